@@ -37,7 +37,7 @@ export const exercises: readonly Exercise[] = [rollCall, ownServer]
 /** A project has at most one. */
 export const exerciseIn = ({ n }: Stage): Exercise | undefined => exercises.find(({ stage }) => stage.n === n)
 
-export const exerciseCheckedBy = (test: { readonly id: string }): Exercise | undefined =>
+export const exerciseTestedBy = (test: { readonly id: string }): Exercise | undefined =>
   exercises.find(({ group }) => test.id.startsWith(`${group}.`))
 
 /** @param file  relative to the project's folder */

@@ -45,14 +45,14 @@ function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
  * the short tests come before the long ones, whose failures are harder to read.
  * @param tests  sorted by id
  */
-export function inPageOrder<C extends OrderedTest>(spec: Rules, tests: readonly C[]): readonly C[] {
-  const placed = tests.map((test) => {
+export function inPageOrder<T extends OrderedTest>(spec: Rules, tests: readonly T[]): readonly T[] {
+  const withSteps = tests.map((test) => {
     const step = lessonStepOf(spec, test)
     const hasWaited = !spec.rules.some((rule) => rule.step === step && rule.group === groupOf(test))
     return { test, step, hasWaited: Number(hasWaited), isLong: Number(isLong(test)) }
   })
 
-  return placed
+  return withSteps
     .toSorted((a, b) => a.step - b.step || a.hasWaited - b.hasWaited || a.isLong - b.isLong)
     .map(({ test }) => test)
 }
@@ -61,7 +61,7 @@ export function inPageOrder<C extends OrderedTest>(spec: Rules, tests: readonly 
  * Returns a test among `others` that the student should fix before `test`, because it belongs to an earlier step.
  * A test in the first step of its group never waits.
  */
-export function waitsFor<C extends OrderedTest>(spec: Rules, test: OrderedTest, others: readonly C[]): C | undefined {
+export function waitsFor<T extends OrderedTest>(spec: Rules, test: OrderedTest, others: readonly T[]): T | undefined {
   const step = lessonStepOf(spec, test)
   if (step === firstLessonStepOf(spec, groupOf(test))) return undefined
   return inPageOrder(spec, others).find((other) => lessonStepOf(spec, other) < step)

@@ -2,16 +2,16 @@
 import { ownServer } from "./exercises.ts"
 import type { Spec } from "./spec.ts"
 
-interface Checked {
+interface TestResult {
   readonly id: string
   readonly rules: readonly number[]
   readonly passed: boolean
 }
 
 /** A project's tests: the required work, which must pass for the project to be done, and optional ones. */
-export interface RequiredAndOptional<C> {
-  readonly required: readonly C[]
-  readonly optional: readonly C[]
+export interface RequiredAndOptional<T> {
+  readonly required: readonly T[]
+  readonly optional: readonly T[]
 }
 
 export function optionalRules({ rules }: Pick<Spec, "rules">): ReadonlySet<number> {
@@ -19,7 +19,7 @@ export function optionalRules({ rules }: Pick<Spec, "rules">): ReadonlySet<numbe
 }
 
 /** A test is optional if any of its rules is. */
-export function isOptional(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "rules">): boolean {
+export function isOptional(spec: Pick<Spec, "rules">, { rules }: Pick<TestResult, "rules">): boolean {
   return spec.rules.some((rule) => rule.isOptional && rules.includes(rule.number))
 }
 
@@ -27,23 +27,23 @@ export function isOptional(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "
  * Names the piece of work that a test is for: the required work, the optional parts, or in project 11 those of one chapter. A
  * fault in one piece must not affect the tests of another.
  */
-export function pieceOf(spec: Pick<Spec, "rules" | "hasChapters">, test: Pick<Checked, "id" | "rules">): string {
+export function categoryOf(spec: Pick<Spec, "rules" | "hasChapters">, test: Pick<TestResult, "id" | "rules">): string {
   const kind = isOptional(spec, test) ? "optional" : "required"
   return spec.hasChapters ? `${groupOf(test)} ${kind}` : kind
 }
 
 /** The required tests, and then the others, which may use up time or leave work behind that fails later. */
-export function requiredFirst<C extends Pick<Checked, "rules">>(
+export function requiredFirst<T extends Pick<TestResult, "rules">>(
   spec: Pick<Spec, "rules">,
-  tests: readonly C[],
-): readonly C[] {
+  tests: readonly T[],
+): readonly T[] {
   return tests.toSorted((a, b) => Number(isOptional(spec, a)) - Number(isOptional(spec, b)))
 }
 
 /** Whether a test needs no code of the student's. It passes from the start, so it must not be worth a point. */
 export function isOfGivenCode(
   spec: Pick<Spec, "rules">,
-  test: Pick<Checked, "rules"> & { readonly points: number },
+  test: Pick<TestResult, "rules"> & { readonly points: number },
 ): boolean {
   const cited = spec.rules.filter(({ number }) => test.rules.includes(number))
   return test.points === 0 && cited.every(({ isGiven }) => isGiven)
@@ -53,10 +53,10 @@ export function isOfGivenCode(
  * A test is in the required work if all of its rules are. If students choose one chapter, the one with the highest pass rate is
  * the required work.
  */
-export function splitRequired<C extends Checked>(
+export function splitRequired<T extends TestResult>(
   spec: Pick<Spec, "rules" | "hasChapters">,
-  tests: readonly C[],
-): RequiredAndOptional<C> {
+  tests: readonly T[],
+): RequiredAndOptional<T> {
   const candidates = tests.filter((test) => !isOptional(spec, test))
   const chapter = spec.hasChapters ? chapterWithBestPassRate(candidates) : undefined
   const required = new Set(chapter === undefined ? candidates : candidates.filter((test) => groupOf(test) === chapter))
@@ -64,9 +64,9 @@ export function splitRequired<C extends Checked>(
 }
 
 /** `11c` for test 11c.4. */
-export const groupOf = ({ id }: Pick<Checked, "id">): string => id.slice(0, id.indexOf("."))
+export const groupOf = ({ id }: Pick<TestResult, "id">): string => id.slice(0, id.indexOf("."))
 
-function chapterWithBestPassRate(tests: readonly Checked[]): string | undefined {
+function chapterWithBestPassRate(tests: readonly TestResult[]): string | undefined {
   const share = (chapter: string): number => {
     const inChapter = tests.filter((test) => groupOf(test) === chapter)
     return countPassed(inChapter) / inChapter.length
@@ -74,17 +74,17 @@ function chapterWithBestPassRate(tests: readonly Checked[]): string | undefined 
   return [...new Set(tests.map(groupOf))].toSorted((a, b) => share(b) - share(a))[0]
 }
 
-export const countPassed = (tests: readonly Checked[]): number => tests.filter(({ passed }) => passed).length
+export const countPassed = (tests: readonly TestResult[]): number => tests.filter(({ passed }) => passed).length
 
 export const pointsOf = (tests: readonly { readonly points: number }[]): number =>
   tests.reduce((sum, { points }) => sum + points, 0)
 
-export const isComplete = (tests: readonly Checked[]): boolean =>
+export const isComplete = (tests: readonly TestResult[]): boolean =>
   tests.length > 0 && tests.every(({ passed }) => passed)
 
 /** `required done · optional 14 of 60`, or `12 of 40 tests` if nothing is optional. */
-export function formatProgress({ required, optional }: RequiredAndOptional<Checked>): string {
-  const share = (tests: readonly Checked[]): string => `${countPassed(tests)} of ${tests.length}`
+export function formatProgress({ required, optional }: RequiredAndOptional<TestResult>): string {
+  const share = (tests: readonly TestResult[]): string => `${countPassed(tests)} of ${tests.length}`
   if (optional.length === 0) return isComplete(required) ? "done" : `${share(required)} tests`
 
   const isOwnServer = optional.every((test) => groupOf(test) === ownServer.group)

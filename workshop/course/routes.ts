@@ -45,8 +45,8 @@ export function chooseRoute(route: Route): void {
 
 /** All projects, in the order of a route. Default: the student's. */
 export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[] {
-  const isForeign = route === "raft-first" && raftStages.some((stage) => isInAnotherLanguage(stage))
-  const order = isForeign ? raftFirstInAnotherLanguage : orders[route]
+  const usesAnotherLanguage = route === "raft-first" && raftStages.some((stage) => isInAnotherLanguage(stage))
+  const order = usesAnotherLanguage ? raftFirstInAnotherLanguage : orders[route]
   return order.flatMap((n) => stagesOf([n]))
 }
 

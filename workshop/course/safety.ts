@@ -8,7 +8,7 @@ export interface SafetyTest {
   readonly rules: readonly number[]
   readonly title: string
   /** What can happen to a cluster's data if the test finds a fault. */
-  readonly harm: string
+  readonly consequence: string
 }
 
 const lostWrite = "a write that a client was told is saved"
@@ -19,177 +19,188 @@ export const safetyTests = {
   "4i.1": {
     rules: [1],
     title: "the end of a log is never misreported",
-    harm: `Elections compare the ends of logs. If one is misreported, a server can win without ${lostWrite}, and then erase it.`,
+    consequence: `Elections compare the ends of logs. If one is misreported, a server can win without ${lostWrite}, and then erase it.`,
   },
   "4i.2": {
     rules: [2],
     title: "`termAt` never gives a term that the entry does not have",
-    harm: `With a wrong term, logs that differ are taken to match, so ${differentData}.`,
+    consequence: `With a wrong term, logs that differ are taken to match, so ${differentData}.`,
   },
   "4i.3": {
     rules: [3],
     title: "`entriesFrom` never skips or changes an entry",
-    harm: `If entries are skipped or changed when they are read, they are sent or applied at the wrong index, so ${differentData}.`,
+    consequence: `If entries are skipped or changed when they are read, they are sent or applied at the wrong index, so ${differentData}.`,
   },
   "4i.4": {
     rules: [4],
     title: "a new command is never lost or changed, and neither is an earlier entry",
-    harm: "If an append loses or changes a command, a client is told that a write is saved although the log does not have it.",
+    consequence:
+      "If an append loses or changes a command, a client is told that a write is saved although the log does not have it.",
   },
   "4i.5": {
     rules: [7],
     title: "a message that would leave a gap is never accepted",
-    harm: `A follower that accepts a gap confirms entries that it lacks, and stores the next ones at the wrong index, so ${differentData}.`,
+    consequence: `A follower that accepts a gap confirms entries that it lacks, and stores the next ones at the wrong index, so ${differentData}.`,
   },
   "4i.6": {
     rules: [8],
     title: "a message is never accepted after an entry from another term",
-    harm: `A follower that ignores the previous entry's term keeps entries that its leader does not have, so ${differentData}.`,
+    consequence: `A follower that ignores the previous entry's term keeps entries that its leader does not have, so ${differentData}.`,
   },
   "4i.7": {
     rules: [12, 13],
     title: "an accepted message is never stored in part, or mixed with entries that it replaces",
-    harm: `If a follower confirms a message but its log is not the leader's, ${differentData}.`,
+    consequence: `If a follower confirms a message but its log is not the leader's, ${differentData}.`,
   },
   "4i.8": {
     rules: [11, 14],
     title: "an entry that the leader also has is never removed",
-    harm: `If a late message removes an entry that the leader has already counted, ${lostWrite} can disappear.`,
+    consequence: `If a late message removes an entry that the leader has already counted, ${lostWrite} can disappear.`,
   },
   "4i.9": {
     rules: [18],
     title: "the log that was passed in is never changed",
-    harm: changedInPlace,
+    consequence: changedInPlace,
   },
   "5i.1": {
     rules: [1],
     title: "a new leader never counts copies from an earlier term as leader",
-    harm: `A new leader that counts old copies can commit an entry that no majority has, so ${lostWrite} can disappear.`,
+    consequence: `A new leader that counts old copies can commit an entry that no majority has, so ${lostWrite} can disappear.`,
   },
   "5i.2": {
     rules: [3, 4],
     title: "only a leader appends a command, once, in its own term, and it reports the right entry",
-    harm: "If a command is appended or reported wrongly, two commands can get the same index and term, or a client gets the result of another's command.",
+    consequence:
+      "If a command is appended or reported wrongly, two commands can get the same index and term, or a client gets the result of another's command.",
   },
   "5i.3": {
     rules: [5, 7],
     title: "only a leader sends AppendEntries, and never with wrong entries or too high a leaderCommit",
-    harm: `Followers believe an AppendEntries. If it is false, or not from the leader, ${differentData}.`,
+    consequence: `Followers believe an AppendEntries. If it is false, or not from the leader, ${differentData}.`,
   },
   "5i.4": {
     rules: [10],
     title: "a follower never removes an entry that its leader has, or stores one that does not fit",
-    harm: `If a follower removes an entry that the leader has counted, ${lostWrite} can disappear. If it stores one that does not fit, ${differentData}.`,
+    consequence: `If a follower removes an entry that the leader has counted, ${lostWrite} can disappear. If it stores one that does not fit, ${differentData}.`,
   },
   "5i.5": {
     rules: [10, 11],
     title: "a follower never confirms an entry that it lacks, or that is not its leader's",
-    harm: `If a follower confirms too much, the leader counts a copy that does not exist, so ${lostWrite} can disappear.`,
+    consequence: `If a follower confirms too much, the leader counts a copy that does not exist, so ${lostWrite} can disappear.`,
   },
   "5i.6": {
     rules: [14, 16],
     title: "a leader never counts a copy that the follower has not confirmed",
-    harm: `A leader that counts unconfirmed copies can commit an entry that no majority has, so ${lostWrite} can disappear.`,
+    consequence: `A leader that counts unconfirmed copies can commit an entry that no majority has, so ${lostWrite} can disappear.`,
   },
   "5i.7": {
     rules: [20],
     title: "replication never forgets a term or a vote, and makes no leader or commit without reason",
-    harm: "A server that forgets its vote can vote twice, which allows two leaders in one term. An entry that is committed too early can be lost.",
+    consequence:
+      "A server that forgets its vote can vote twice, which allows two leaders in one term. An entry that is committed too early can be lost.",
   },
   "5i.8": {
     rules: [20],
     title: "the log, the term and the vote that were passed in are never changed",
-    harm: changedInPlace,
+    consequence: changedInPlace,
   },
   "6i.1": {
     rules: [1, 4],
     title: "only a leader commits by counting, and never without a majority",
-    harm: `If no majority has a committed entry, the other servers can elect a leader without it, and ${lostWrite} disappears.`,
+    consequence: `If no majority has a committed entry, the other servers can elect a leader without it, and ${lostWrite} disappears.`,
   },
   "6i.2": {
     rules: [2],
     title: "an entry from an older term is never committed by counting",
-    harm: `A later leader can replace an entry from an older term even if a majority has it (Figure 8), and then ${lostWrite} disappears.`,
+    consequence: `A later leader can replace an entry from an older term even if a majority has it (Figure 8), and then ${lostWrite} disappears.`,
   },
   "6i.3": {
     rules: [5, 6],
     title: "a follower never commits an entry that its leader has not committed",
-    harm: `A follower that commits too far applies a command that may be replaced later, so ${differentData}.`,
+    consequence: `A follower that commits too far applies a command that may be replaced later, so ${differentData}.`,
   },
   "6i.4": {
     rules: [8, 9],
     title: "no command is skipped, or applied twice, out of order or before it is committed",
-    harm: "A server that applies other commands than the rest, or in another order, has different data for good.",
+    consequence:
+      "A server that applies other commands than the rest, or in another order, has different data for good.",
   },
   "6i.5": {
     rules: [11],
     title: "with commitment added, a step still keeps the safety rules of project 5",
-    harm: `Commitment relies on the logs and on matchIndex. If they are wrong, ${differentData}.`,
+    consequence: `Commitment relies on the logs and on matchIndex. If they are wrong, ${differentData}.`,
   },
   "6i.6": {
     rules: [13],
     title: "a client is never told `applied` too early, or with another command's result",
-    harm: "A client that is told `applied` wrongly relies on a write that may never happen, or on a wrong result.",
+    consequence:
+      "A client that is told `applied` wrongly relies on a write that may never happen, or on a wrong result.",
   },
   "6i.7": {
     rules: [14],
     title: "the machine never misses a command, or gets one twice",
-    harm: "If the machine misses a command or gets one twice, a saved write is missing or counted twice.",
+    consequence: "If the machine misses a command or gets one twice, a saved write is missing or counted twice.",
   },
   "6i.8": {
     rules: [15],
     title: "a client is never told that its command is lost while it can still be applied",
-    harm: "A client that is wrongly told that its command is lost sends it again, and it is applied twice.",
+    consequence: "A client that is wrongly told that its command is lost sends it again, and it is applied twice.",
   },
   "7i.1": {
     rules: [1],
     title: "a server never acts on a message from a newer term without becoming a follower in that term",
-    harm: "A server that misses a newer term can go on leading, or obey an older leader, so two leaders overwrite each other's entries.",
+    consequence:
+      "A server that misses a newer term can go on leading, or obey an older leader, so two leaders overwrite each other's entries.",
   },
   "7i.2": {
     rules: [3, 4],
     title: "a message from an older term never counts",
-    harm: "If old messages count, a deposed leader can overwrite committed entries, and an old reply passes for a vote or a copy that was never given.",
+    consequence:
+      "If old messages count, a deposed leader can overwrite committed entries, and an old reply passes for a vote or a copy that was never given.",
   },
   "7i.3": {
     rules: [5],
     title: "a term never decreases, and a vote is never withdrawn",
-    harm: "A server that forgets its term or its vote can vote twice in one term, which allows two leaders in that term.",
+    consequence:
+      "A server that forgets its term or its vote can vote twice in one term, which allows two leaders in that term.",
   },
   "7i.4": {
     rules: [6],
     title: "a server never votes for two candidates in one term",
-    harm: "With two votes from one server, two candidates can win one term, and store different commands under the same index and term.",
+    consequence:
+      "With two votes from one server, two candidates can win one term, and store different commands under the same index and term.",
   },
   "7i.5": {
     rules: [7, 8],
     title: "a server never votes for a candidate whose log is less up to date",
-    harm: `A candidate with an outdated log can win without ${lostWrite}, and then erases it from the other logs.`,
+    consequence: `A candidate with an outdated log can win without ${lostWrite}, and then erases it from the other logs.`,
   },
   "7i.6": {
     rules: [10],
     title: "an election never reuses a term or old votes, and the candidate's own vote is recorded",
-    harm: "If a candidate reuses a term or old votes, or does not record its own, a vote counts twice. That allows two leaders in one term.",
+    consequence:
+      "If a candidate reuses a term or old votes, or does not record its own, a vote counts twice. That allows two leaders in one term.",
   },
   "7i.7": {
     rules: [11],
     title: "a candidate never claims a log that is more up to date than its own",
-    harm: `A candidate that overstates its log can win without ${lostWrite}, and then erases it from the other logs.`,
+    consequence: `A candidate that overstates its log can win without ${lostWrite}, and then erases it from the other logs.`,
   },
   "7i.8": {
     rules: [14, 15],
     title: "a server never becomes the leader without a quorum of votes from that term",
-    harm: "If a server leads without a quorum, another can win the same term, and two leaders store different commands under the same index and term.",
+    consequence:
+      "If a server leads without a quorum, another can win the same term, and two leaders store different commands under the same index and term.",
   },
   "7i.9": {
     rules: [16, 18],
     title: "a new leader never counts old copies, or commits older entries at once",
-    harm: `A new leader that commits too early commits entries that a later leader can replace, so ${lostWrite} can disappear.`,
+    consequence: `A new leader that commits too early commits entries that a later leader can replace, so ${lostWrite} can disappear.`,
   },
   "7i.10": {
     rules: [23],
     title: "with elections added, a step still keeps the safety rules of projects 5 and 6",
-    harm: `Elections cannot protect an entry that was replicated or committed wrongly, so ${lostWrite} can disappear.`,
+    consequence: `Elections cannot protect an entry that was replicated or committed wrongly, so ${lostWrite} can disappear.`,
   },
 } as const satisfies Readonly<Record<string, SafetyTest>>
 
@@ -201,5 +212,5 @@ export const isSafetyId = (id: string): id is SafetyId => Object.hasOwn(safetyTe
  * Whether a safety test has seen unsafe behaviour. Any other kind of failure means only that the code is not written,
  * or does not get far enough to be judged.
  */
-export const showsDanger = (id: string, failure: { readonly kind: string } | undefined): boolean =>
+export const showsSafetyViolation = (id: string, failure: { readonly kind: string } | undefined): boolean =>
   isSafetyId(id) && failure?.kind === "broken"

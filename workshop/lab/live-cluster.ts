@@ -2,7 +2,7 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { isDeepStrictEqual } from "node:util"
 import { isInterrupted, type After } from "../lib/clean-up.ts"
-import { makeTree } from "../lib/trees.ts"
+import { makeTempFolder } from "../lib/temp-folders.ts"
 import { referenceSource } from "../run/code-source.ts"
 import { withoutOperatorAdvice } from "../raft/cluster/student-data.ts"
 import { Load, type Client, type Connect } from "../raft/cluster/load.ts"
@@ -47,7 +47,7 @@ export async function serveCluster(
   listenOptions: ListenOptions,
   { server, count, what }: System & { readonly count: number },
 ): Promise<string> {
-  const folder = makeTree("live")
+  const folder = makeTempFolder("live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBePartitioned: true })
   cluster.heal()
 

@@ -1,13 +1,13 @@
 /**
- * Drains `list`, running `width` calls to `work` at a time. `work` may add items. Errors are rethrown once all workers
+ * Drains `list`, running `concurrency` calls to `work` at a time. `work` may add items. Errors are rethrown once all workers
  * finish.
  */
-export async function inParallel<T>(list: T[], width: number, work: (item: T) => Promise<void>): Promise<void> {
+export async function inParallel<T>(list: T[], concurrency: number, work: (item: T) => Promise<void>): Promise<void> {
   const worker = async (): Promise<void> => {
     for (let item = list.shift(); item !== undefined; item = list.shift()) await work(item)
   }
 
-  const results = await Promise.allSettled(Array.from({ length: width }, worker))
+  const results = await Promise.allSettled(Array.from({ length: concurrency }, worker))
   for (const result of results) if (result.status === "rejected") throw result.reason
 }
 

@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { root } from "../lib/root.ts"
-import { bold, mark, red } from "../lib/text/style.ts"
+import { bold, icon, red } from "../lib/text/style.ts"
 
 const quick = ["tidy", "lint", "typecheck", "format:check"]
 
@@ -40,7 +40,7 @@ async function run(script: string): Promise<Result> {
 
   const passed = child.exitCode === 0
   const seconds = ((performance.now() - start) / 1000).toFixed(1)
-  const line = `${passed ? mark.pass : mark.fail} ${script.padEnd(16)}${seconds.padStart(7)} s\n`
+  const line = `${passed ? icon.pass : icon.fail} ${script.padEnd(16)}${seconds.padStart(7)} s\n`
   process.stdout.write(line)
 
   const heading = bold(red(`npm run ${script} failed`))

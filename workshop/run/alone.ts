@@ -7,12 +7,12 @@ import { inPageOrder } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import type { TestInfo, FailureKind } from "../suite/protocol.ts"
-import { failuresOf, type CheckOutcome } from "./outcome.ts"
+import { failuresOf, type TestOutcome } from "./outcome.ts"
 
 type RunAlone = (
   tests: readonly TestInfo[],
-  isEnough: (test: CheckOutcome) => boolean,
-) => Promise<readonly CheckOutcome[]>
+  isEnough: (test: TestOutcome) => boolean,
+) => Promise<readonly TestOutcome[]>
 
 /** The failures that leftover state can cause. A timeout is not listed, since it has had its second try already. */
 const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set(["broken", "threw", "shape", "mutated", "stuck"])
@@ -23,10 +23,10 @@ const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set(["broken", "t
  */
 export async function markPassingAlone(
   stage: Stage,
-  tests: readonly CheckOutcome[],
+  tests: readonly TestOutcome[],
   tries: number,
   runAlone: RunAlone,
-): Promise<readonly CheckOutcome[]> {
+): Promise<readonly TestOutcome[]> {
   if (tries === 0 || tests.length < 2) return tests
 
   const failed = inPageOrder(readSpec(stage), failuresOf({ stage, subject: "mine", tests }))

@@ -19,7 +19,7 @@ import { mayFallBack, type Fallback } from "./compile/fallbacks.ts"
 import { optionalPartsOf, type OptionalPart } from "./compile/optional-parts.ts"
 import { StudentFiles } from "./compile/student-files.ts"
 import { formatNumbered } from "../lib/text/list.ts"
-import { exerciseCheckedBy, exerciseIn, moduleNameOf, type Exercise } from "../course/exercises.ts"
+import { exerciseTestedBy, exerciseIn, moduleNameOf, type Exercise } from "../course/exercises.ts"
 
 type Tests = readonly Pick<TestInfo, "id" | "rules">[]
 
@@ -39,7 +39,7 @@ export async function bundleForTests(
   const byTest: Record<string, MixedBuild | Failure> = {}
 
   const exercise = exerciseIn(stage)
-  const exerciseTests = (await tests).filter(exerciseCheckedBy)
+  const exerciseTests = (await tests).filter(exerciseTestedBy)
   if (exercise && exerciseTests.length > 0) {
     const build = await bundleExercise(exercise, source, outputFolder, options)
     for (const { id } of exerciseTests) byTest[id] = build
@@ -54,7 +54,7 @@ export async function bundleForTests(
   const bundle = createPartsBundler(stage, source, outputFolder, options)
 
   for (const { id, rules } of await tests) {
-    if (exerciseCheckedBy({ id })) continue
+    if (exerciseTestedBy({ id })) continue
 
     const tested = parts.filter((part) => part.rules.some((rule) => rules.includes(rule)))
     const unfinishedTested = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
@@ -71,7 +71,7 @@ export async function bundleForTests(
       // So if the mix with ours does not compile, the test keeps the usual build, and otherwise it may fall back to
       // it.
       if (filesFromReference.length === 0 || readSpec(stage).hasChapters) byTest[id] = build
-      else if ("module" in build) byTest[id] = { ...build, mayNotFit: true }
+      else if ("module" in build) byTest[id] = { ...build, mayBeIncompatible: true }
     }
   }
 
@@ -124,10 +124,11 @@ function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: stri
 
 /** The files with an optional export that is finished, and that we could replace. */
 async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly string[]> {
-  if (isInAnotherLanguage(stage, source.tree)) return []
-  const attempts = await new StudentFiles(source.tree, source.edits).attempts(stage)
-  const replaceable = attempts.filter(
-    (attempt) => attempt.isOptional && attempt.state === "finished" && mayFallBack(source, stage, attempt),
+  if (isInAnotherLanguage(stage, source.sourceRoot)) return []
+  const studentExports = await new StudentFiles(source.sourceRoot, source.edits).studentExports(stage)
+  const replaceable = studentExports.filter(
+    (studentExport) =>
+      studentExport.isOptional && studentExport.state === "finished" && mayFallBack(source, stage, studentExport),
   )
   return replaceable.map(({ file }) => file)
 }
@@ -145,12 +146,12 @@ function partsKeptOut(
 }
 
 /** What a skeleton would throw. Saying so at once saves a bundle for each part that the student has not touched. */
-function notWritten({ n }: Stage, untouched: readonly Fallback[], checked: readonly number[]): Failure {
+function notWritten({ n }: Stage, untouched: readonly Fallback[], testedRules: readonly number[]): Failure {
   const stubs = untouched.flatMap(({ stubs }) => stubs)
-  const stubForTest = stubs.find(({ rules }) => rules.some((rule) => checked.includes(rule)))
+  const stubForTest = stubs.find(({ rules }) => rules.some((rule) => testedRules.includes(rule)))
   const { what = "", rules = [] } = stubForTest ?? stubs[0] ?? {}
 
-  const common = rules.filter((rule) => checked.includes(rule))
+  const common = rules.filter((rule) => testedRules.includes(rule))
   const named = common.length > 0 ? common : rules
   const where = formatNumbered("rule", named.map(String))
   return {

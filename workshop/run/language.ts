@@ -39,8 +39,8 @@ export function languageFor(stage: Stage): string | undefined {
  * For the commands that are about a project's exercise.
  * @throws UsageError if the project is in another language
  */
-export function requireTypeScript(stage: Stage, tree = root): void {
-  const language = languageOf(stage, tree)
+export function requireTypeScript(stage: Stage, sourceRoot = root): void {
+  const language = languageOf(stage, sourceRoot)
   if (language === undefined) return
 
   throw new UsageError(
@@ -100,8 +100,8 @@ function exportsIn(contract: string): readonly string[] {
 }
 
 /** Adds a language's shared files, unless they already exist. */
-export function addShared(language: string, tree = root): void {
-  const to = join(tree, "projects", language)
+export function addShared(language: string, sourceRoot = root): void {
+  const to = join(sourceRoot, "projects", language)
   cpSync(join(root, templates, language), to, { recursive: true, force: false })
   cpSync(join(root, templates, "bridge.ts"), join(to, "bridge.ts"))
   cpSync(join(root, templates, "pipe"), join(to, "pipe"), { recursive: true })

@@ -10,7 +10,7 @@ import { unseal, type Texts } from "../course/sealed/seal.ts"
 import { folder, raftStages, type Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
-import { parseMutants, type Bug, type Swap, type Variant } from "../suite/mutants.ts"
+import { parseMutants, type Bug, type ReplaceWholeFile, type Variant } from "../suite/mutants.ts"
 import { editsIn, referenceSource, type Edits, type CodeSource } from "./code-source.ts"
 import { isExerciseFile } from "../course/exercises.ts"
 
@@ -22,7 +22,7 @@ export function mutantName(stage: Stage, { id }: Bug | Variant): string {
 let unsealed: Texts | undefined
 
 /** Returns the linked code stored under `name`, or `undefined` in a kit without linked Rafts. */
-export function sealedLink(name: string): string | undefined {
+export function sealedBundle(name: string): string | undefined {
   if (!unsealed) {
     const file = join(root, sealedPath.rafts)
     unsealed = existsSync(file) ? unseal(readFileSync(file)) : {}
@@ -37,10 +37,10 @@ interface Mutants {
 
 export function loadMutants(stage: Stage): Mutants {
   if (kit) {
-    if (sealedLink("raft") === undefined) {
+    if (sealedBundle("raft") === undefined) {
       throw new UsageError("this kit has no planted bugs: your instructor has them as part of the suites")
     }
-    return JSON.parse(sealedLink(stage.name) ?? '{ "bugs": [], "variants": [] }') as Mutants
+    return JSON.parse(sealedBundle(stage.name) ?? '{ "bugs": [], "variants": [] }') as Mutants
   }
 
   const bugs = readDiffs(stage, "bugs")
@@ -58,11 +58,11 @@ function readDiffs(stage: Stage, kind: keyof Mutants): readonly Bug[] {
   const diffs = filesIn(folder("tests", stage)).filter((path) => path.endsWith(".diff") && path.includes(`/${kind}`))
 
   return diffs.flatMap((path) => {
-    const swap: Swap = (file, beside) => ({
+    const replaceWholeFile: ReplaceWholeFile = (file, beside) => ({
       find: textOf(folder("solutions", stage), file),
       replace: textOf(dirname(path), beside),
     })
-    return parseMutants(textOf(path), path, swap)
+    return parseMutants(textOf(path), path, replaceWholeFile)
   })
 }
 
@@ -86,7 +86,7 @@ export const isInExercise = (stage: Stage, { edit }: Pick<Variant, "edit">): boo
   edit.every(({ file = "index.ts" }) => isExerciseFile(stage, file))
 
 /** The mutants that change what a project exports. */
-export function linkableMutants(stage: Stage): Mutants {
+export function mutantsOfExports(stage: Stage): Mutants {
   const { bugs, variants } = loadMutants(stage)
   if (kit) return { bugs, variants } // it has no others
 
@@ -97,7 +97,7 @@ export function linkableMutants(stage: Stage): Mutants {
 }
 
 export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] {
-  return raftStages.map((stage) => ({ stage, ...linkableMutants(stage) }))
+  return raftStages.map((stage) => ({ stage, ...mutantsOfExports(stage) }))
 }
 
 /**

@@ -8,10 +8,10 @@ import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "./code-source.ts"
 
 /** What a suite's process is asked to do: load a project, or run a test. */
-export type Task = { readonly load: RunSettings } | { readonly run: string }
+export type WorkerTask = { readonly load: RunSettings } | { readonly run: string }
 
 /** To the suite's process: a task, the linked text that it requested, or the time that it has used, in milliseconds. */
-export type SuiteRequest = Task | { readonly linked: number; readonly text: string } | { readonly used: number }
+export type SuiteRequest = WorkerTask | { readonly bundled: number; readonly text: string } | { readonly used: number }
 
 /** To the parent: first the list of tests, then a reply to each request, preceded by the test's output. */
 export type SuiteReport =
@@ -24,7 +24,7 @@ export type SuiteReport =
   | { readonly callLimit: number | null }
   /** Our own code failed before any project was loaded. */
   | { readonly fault: string }
-  | { readonly link: number; readonly source: CodeSource; readonly entry: string }
+  | { readonly bundleRequest: number; readonly source: CodeSource; readonly entry: string }
   | {
       readonly ran: string
       readonly failure: Failure | undefined
@@ -56,7 +56,7 @@ export const mustFail: TestInfo = {
 export const isSandboxed = "permission" in process
 
 /** The first byte of a report. Anything before it is output from the project. */
-const mark = "\0"
+const reportStart = "\0"
 
 /**
  * Included in every report. Without this secret, the project cannot forge a report, even though it can write to the
@@ -69,7 +69,7 @@ const stdoutDescriptor = 1
 /** Sends a report to the parent. The first one is sent before any project is loaded. */
 export function report(what: SuiteReport): void {
   // Avoid Buffer, because buffers share a memory pool that a project could read.
-  const bytes = new TextEncoder().encode(`${mark}${secret}${JSON.stringify(what)}\n`)
+  const bytes = new TextEncoder().encode(`${reportStart}${secret}${JSON.stringify(what)}\n`)
 
   let written = 0
   while (written < bytes.length) {
@@ -98,14 +98,14 @@ export function reportReader(
   let childSecret: string | undefined
 
   const readReport = (line: string): void => {
-    const report = line.slice(line.lastIndexOf(mark) + 1) // the project may have printed the same byte before it
+    const report = line.slice(line.lastIndexOf(reportStart) + 1) // the project may have printed the same byte before it
     childSecret ??= report.slice(0, secret.length)
     if (report.startsWith(childSecret)) onReport(JSON.parse(report.slice(secret.length)) as SuiteReport)
   }
 
   const drain = (): void => {
     for (;;) {
-      const start = unread.indexOf(mark)
+      const start = unread.indexOf(reportStart)
       const printed = start === -1 ? unread : unread.slice(0, start)
       if (printed !== "") onPrinted(printed)
       unread = unread.slice(printed.length)
@@ -129,8 +129,8 @@ export function reportReader(
 }
 
 /** The callbacks that wait for linked texts. A request's number is its position here. */
-const linkCallbacks: ((text: string) => void)[] = []
-let handle: (task: Task) => void = () => undefined
+const bundleCallbacks: ((text: string) => void)[] = []
+let handle: (task: WorkerTask) => void = () => undefined
 let input: Interface | undefined
 
 /** Reads the parent's requests. When the parent exits, so does this process, along with every process it started. */
@@ -138,7 +138,7 @@ function readRequests(): void {
   input ??= createInterface(process.stdin)
     .on("line", (line) => {
       const request = JSON.parse(line) as SuiteRequest
-      if ("linked" in request) linkCallbacks[request.linked]?.(request.text)
+      if ("bundled" in request) bundleCallbacks[request.bundled]?.(request.text)
       else if ("used" in request) setUsedTime(request.used)
       else handle(request)
     })
@@ -156,13 +156,13 @@ export function listen(onTask: typeof handle): void {
 }
 
 /** Asks the parent to call `linkedText` and send back the result (see `raft/link/link.ts`). */
-export async function linkedByParent(source: CodeSource, entry: string): Promise<string> {
+export async function bundledByParent(source: CodeSource, entry: string): Promise<string> {
   readRequests()
   const busy = setInterval(() => undefined, 60_000) // for `isIdle`: a reply is pending
   try {
     return await new Promise((resolve) => {
-      linkCallbacks.push(resolve)
-      report({ link: linkCallbacks.length - 1, source, entry })
+      bundleCallbacks.push(resolve)
+      report({ bundleRequest: bundleCallbacks.length - 1, source, entry })
     })
   } finally {
     clearInterval(busy)

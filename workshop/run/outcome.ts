@@ -5,9 +5,9 @@ import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type TestInfo, type Failure, isUndecided } from "../suite/protocol.ts"
 import { prefer } from "../lib/prefer.ts"
-import { exerciseCheckedBy } from "../course/exercises.ts"
+import { exerciseTestedBy } from "../course/exercises.ts"
 
-export interface CheckOutcome extends TestInfo {
+export interface TestOutcome extends TestInfo {
   readonly failure: Failure | undefined
   /** Something that the test has measured, as a sentence. */
   readonly remark?: string | undefined
@@ -21,11 +21,11 @@ export interface CheckOutcome extends TestInfo {
 export interface SuiteOutcome {
   readonly stage: Stage
   readonly subject: string
-  readonly tests: readonly CheckOutcome[]
+  readonly tests: readonly TestOutcome[]
 }
 
 /** Whether a test failed even though the code it tests is written. */
-export const isWrong = ({ failure }: CheckOutcome): boolean =>
+export const isWrong = ({ failure }: TestOutcome): boolean =>
   failure !== undefined && failure.kind !== "not-written" && !isUndecided(failure)
 
 /** Whether no test could run. */
@@ -35,7 +35,7 @@ export const doesNotLoad = ({ tests }: SuiteOutcome): boolean =>
 export function splitOutcome({
   stage,
   tests,
-}: SuiteOutcome): RequiredAndOptional<CheckOutcome & { readonly passed: boolean }> {
+}: SuiteOutcome): RequiredAndOptional<TestOutcome & { readonly passed: boolean }> {
   const results = tests.map((test) => ({ ...test, passed: !test.failure }))
   return splitRequired(readSpec(stage), results)
 }
@@ -47,7 +47,7 @@ export const passes = (outcome: SuiteOutcome): boolean => failuresOf(outcome).le
  * The failures that make a run fail. Optional parts may be unwritten, and a student's required function may break its
  * optional rules.
  */
-export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
+export function failuresOf(outcome: SuiteOutcome): readonly TestOutcome[] {
   const { required, optional } = splitOutcome(outcome)
   return [
     ...required.filter(({ passed }) => !passed),
@@ -59,7 +59,7 @@ export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
  * Whether a wrong result in this test counts against the run. It does not if the test is for an optional rule of a
  * required function: the student had to write that function, and may never have attempted the rule.
  */
-export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
+export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: TestOutcome): boolean {
   return (
     subject === "reference" ||
     !readSpec(stage).rules.some((rule) => rule.isInRequiredFunction && rules.includes(rule.number))
@@ -70,15 +70,15 @@ export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: Check
  * The failure to fix next. The required work comes first. Optional parts can be written in any order, so of those, one that has
  * been begun comes first.
  */
-export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
+export function nextToFix(outcome: SuiteOutcome): TestOutcome | undefined {
   const { required, optional } = splitOutcome(outcome)
 
   const begun = new Set(failuresOf(outcome).map(groupOf))
   const inBegunParts = optional.filter((test) => begun.has(groupOf(test)) && countsIfWrong(outcome, test))
   return (
-    mostTelling(outcome, required) ??
-    mostTelling(outcome, inBegunParts) ??
-    mostTelling(outcome, optional) ??
+    mostInformativeFailure(outcome, required) ??
+    mostInformativeFailure(outcome, inBegunParts) ??
+    mostInformativeFailure(outcome, optional) ??
     failuresOf(outcome)[0]
   )
 }
@@ -87,12 +87,12 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
  * Of these tests, the failure that best explains a mistake. Code that is right so far also fails the tests of later
  * steps of the page, so it is about the first step that has a failure.
  */
-function mostTelling(outcome: SuiteOutcome, tests: readonly CheckOutcome[]): CheckOutcome | undefined {
+function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutcome[]): TestOutcome | undefined {
   const decided = tests.filter(({ failure }) => failure && !isUndecided(failure))
-  const placed = decided.map((test) => withLessonStep(outcome, test))
+  const withSteps = decided.map((test) => withLessonStep(outcome, test))
 
-  const firstStep = Math.min(...placed.map(({ step }) => step))
-  const inFirstStep = placed.filter(({ step }) => step === firstStep)
+  const firstStep = Math.min(...withSteps.map(({ step }) => step))
+  const inFirstStep = withSteps.filter(({ step }) => step === firstStep)
   const candidates = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ test }) => test)
 
   const [first] = candidates
@@ -102,11 +102,11 @@ function mostTelling(outcome: SuiteOutcome, tests: readonly CheckOutcome[]): Che
 
 /** A failed test and the step that its failure is about. `rules` has the cited and the broken ones. */
 interface FailureInLessonStep extends OrderedTest {
-  readonly test: CheckOutcome
+  readonly test: TestOutcome
   readonly step: number
 }
 
-function withLessonStep(outcome: SuiteOutcome, test: CheckOutcome): FailureInLessonStep {
+function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLessonStep {
   const spec = readSpec(outcome.stage)
   const { id, timeFactor, failure } = test
   const ordered = { id, timeFactor, rules: [...test.rules, ...brokenRules(outcome, test)] }
@@ -122,13 +122,13 @@ function withLessonStep(outcome: SuiteOutcome, test: CheckOutcome): FailureInLes
 const easyToRead = { lines: 12, rules: 2 }
 
 /** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
-function clearestOf(outcome: SuiteOutcome, failed: readonly CheckOutcome[]): CheckOutcome | undefined {
-  const hasValue = ({ failure }: CheckOutcome): boolean => failure?.kind !== "late" && failure?.kind !== "stuck"
-  const isShort = ({ failure }: CheckOutcome): boolean =>
+function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
+  const hasValue = ({ failure }: TestOutcome): boolean => failure?.kind !== "late" && failure?.kind !== "stuck"
+  const isShort = ({ failure }: TestOutcome): boolean =>
     (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
-  const hasOneEvent = ({ failure }: CheckOutcome): boolean => (failure?.callTrace?.events.length ?? 0) <= 1
+  const hasOneEvent = ({ failure }: TestOutcome): boolean => (failure?.callTrace?.events.length ?? 0) <= 1
 
-  const hasFewRules = (test: CheckOutcome): boolean => {
+  const hasFewRules = (test: TestOutcome): boolean => {
     // A long run can fail for many reasons, whichever rules its test cites.
     const areCertain = isShort(test) || test.failure?.rules !== undefined
     return areCertain && brokenRules(outcome, test).length <= easyToRead.rules
@@ -146,7 +146,7 @@ function clearestOf(outcome: SuiteOutcome, failed: readonly CheckOutcome[]): Che
  */
 export function brokenRules(
   { stage, tests }: Pick<SuiteOutcome, "stage" | "tests">,
-  test: CheckOutcome,
+  test: TestOutcome,
 ): readonly number[] {
   const { rules, failure } = test
   if (failure?.kind === "missing") return []
@@ -157,7 +157,7 @@ export function brokenRules(
     if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
   }
 
-  if (failure?.kind === "mutated" && !exerciseCheckedBy(test)) {
+  if (failure?.kind === "mutated" && !exerciseTestedBy(test)) {
     const aboutPurity = readSpec(stage).rules.filter(({ isAboutPurity }) => isAboutPurity)
     return aboutPurity.map(({ number }) => number)
   }
@@ -167,11 +167,11 @@ export function brokenRules(
 
 /** What a student is told to do after a run. */
 export type NextAction =
-  | { readonly kind: "fix"; readonly test: CheckOutcome }
+  | { readonly kind: "fix"; readonly test: TestOutcome }
   /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
-  | { readonly kind: "later"; readonly test: CheckOutcome; readonly first: TestInfo }
+  | { readonly kind: "later"; readonly test: TestOutcome; readonly first: TestInfo }
   /** The required work passes, and the optional tests that fail are not due. */
-  | { readonly kind: "optional"; readonly test: CheckOutcome }
+  | { readonly kind: "optional"; readonly test: TestOutcome }
   | { readonly kind: "nothing" }
 
 /**
@@ -196,7 +196,7 @@ interface TestJson extends Pick<TestInfo, "id" | "title" | "points"> {
   message?: string
 }
 
-function testToJson({ id, title, points, failure, passesAlone }: CheckOutcome, isOptional: boolean): TestJson {
+function testToJson({ id, title, points, failure, passesAlone }: TestOutcome, isOptional: boolean): TestJson {
   const json: TestJson = { id, title, status: failure ? "failed" : "passed", points }
   if (isOptional) json.optional = true
   if (isUndecided(failure)) json.undecided = true

@@ -1,14 +1,14 @@
 /** Which projects the student has started and finished, and which one a command means by default. */
-import { passingWork, savedResult } from "./saved-results.ts"
+import { passingMilestones, savedResult } from "./saved-results.ts"
 import { isComplete, splitRequired } from "../course/required.ts"
 import { modifiedAt } from "../lib/files.ts"
-import { foreignSourceOf, ownFiles } from "../course/project-files.ts"
+import { nonTypeScriptSourceOf, ownFiles } from "../course/project-files.ts"
 import { skippedProjects, stagesOnRoute } from "../course/routes.ts"
 import { readSpec } from "../course/spec.ts"
 import { changedFiles } from "../course/skeletons.ts"
 import { parseStage, stages, type Stage, formatProjects } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
-import { exerciseCheckedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
+import { exerciseTestedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
 
 /**
  * Whether the required work has passed with the project's files as they are. Work on other projects and optional parts does not
@@ -22,11 +22,11 @@ export function isDone(stage: Stage): boolean {
 
 /** Like `isDone`, but ignores the project's exercise, which no other project needs. */
 export function canBuildOn(stage: Stage): boolean {
-  return passingWork(stage).some(({ kind }) => kind === "required")
+  return passingMilestones(stage).some(({ kind }) => kind === "required")
 }
 
 export function isExerciseDone({ stage }: Exercise): boolean {
-  return passingWork(stage).some(({ kind }) => kind === "exercise")
+  return passingMilestones(stage).some(({ kind }) => kind === "exercise")
 }
 
 /** Whether the required work, apart from an exercise, passed in the last run: on the current files, or on an earlier version. */
@@ -37,12 +37,12 @@ export function wasDone(stage: Stage): "as it is" | "before" | false {
   if (!result) return false
 
   const { required } = splitRequired(readSpec(stage), result.tests)
-  const needed = required.filter((test) => !exerciseCheckedBy(test))
+  const needed = required.filter((test) => !exerciseTestedBy(test))
   return isComplete(needed) ? "before" : false
 }
 
-export function isStarted(stage: Stage, tree?: string): boolean {
-  return changedFiles(stage, tree).length > 0
+export function isStarted(stage: Stage, sourceRoot?: string): boolean {
+  return changedFiles(stage, sourceRoot).length > 0
 }
 
 export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
@@ -74,8 +74,8 @@ function isInProgress(stage: Stage): boolean {
 
 /** When the student last saved a file of this project. An update writes only files that they have not changed. */
 function editedAt(stage: Stage): number {
-  const foreignSource = foreignSourceOf(stage)
-  const edited = foreignSource === undefined ? changedFiles(stage) : [foreignSource, ...changedFiles(stage)]
+  const nonTypeScriptSource = nonTypeScriptSourceOf(stage)
+  const edited = nonTypeScriptSource === undefined ? changedFiles(stage) : [nonTypeScriptSource, ...changedFiles(stage)]
   return Math.max(...edited.map((path) => modifiedAt(path)))
 }
 

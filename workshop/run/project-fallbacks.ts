@@ -11,23 +11,27 @@ import { folder, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import type { CodeSource } from "./code-source.ts"
 import { optionalPartsOf } from "./compile/optional-parts.ts"
-import { passingWork } from "./saved-results.ts"
-import type { Work } from "./work.ts"
+import { passingMilestones } from "./saved-results.ts"
+import type { Milestone } from "./milestones.ts"
 
 /** A student's route, and their progress on it. */
 export interface StudentProgress {
   readonly route: readonly Stage[]
   /** What has passed its own tests in a project. */
-  readonly passing: (stage: Stage) => readonly Work[]
+  readonly passing: (stage: Stage) => readonly Milestone[]
 }
 
-const currentProgress = (): StudentProgress => ({ route: stagesOnRoute(), passing: passingWork })
+const currentProgress = (): StudentProgress => ({ route: stagesOnRoute(), passing: passingMilestones })
 
 /** The projects that `stage` imports, that come after it on the route, and whose required work do not pass yet. */
-export function laterProjects(stage: Stage, { route, passing } = currentProgress(), tree = root): readonly Stage[] {
+export function laterProjects(
+  stage: Stage,
+  { route, passing } = currentProgress(),
+  sourceRoot = root,
+): readonly Stage[] {
   const later = route.slice(route.indexOf(stage) + 1)
   const isDone = (project: Stage): boolean => passing(project).some(({ kind }) => kind === "required")
-  return importedStages(stage, tree).filter((project) => later.includes(project) && !isDone(project))
+  return importedStages(stage, sourceRoot).filter((project) => later.includes(project) && !isDone(project))
 }
 
 /** The other projects that `stage` imports: those in which a mistake of the student's can fail its tests. */
@@ -42,21 +46,25 @@ export async function withProjectFallbacks(
   stage: Stage,
   progress = currentProgress(),
 ): Promise<CodeSource> {
-  const later = laterProjects(stage, progress, source.tree).filter(hasReference)
-  const reference = [...new Set([...source.referenceProjects, ...later.map(({ n }) => n)])]
+  const later = laterProjects(stage, progress, source.sourceRoot).filter(hasReference)
+  const referenceProjects = [...new Set([...source.referenceProjects, ...later.map(({ n }) => n)])]
 
-  const written = importedStages(stage, source.tree).filter(
-    (project) => !reference.includes(project.n) && hasReference(project),
+  const written = importedStages(stage, source.sourceRoot).filter(
+    (project) => !referenceProjects.includes(project.n) && hasReference(project),
   )
-  const unpassed = await Promise.all(
-    written.map((project) => openParts(project, source.tree, progress.passing(project))),
+  const notYetPassing = await Promise.all(
+    written.map((project) => partsNotYetPassing(project, source.sourceRoot, progress.passing(project))),
   )
-  return { ...source, referenceProjects: reference, forcedFallbacks: unpassed.flat() }
+  return { ...source, referenceProjects, forcedFallbacks: notYetPassing.flat() }
 }
 
 /** The edited files with an optional part that has not passed. */
-async function openParts(stage: Stage, tree: string, passing: readonly Work[]): Promise<readonly string[]> {
-  const changed = isInAnotherLanguage(stage, tree) ? [] : changedFiles(stage, tree)
+async function partsNotYetPassing(
+  stage: Stage,
+  sourceRoot: string,
+  passing: readonly Milestone[],
+): Promise<readonly string[]> {
+  const changed = isInAnotherLanguage(stage, sourceRoot) ? [] : changedFiles(stage, sourceRoot)
   if (changed.length === 0) return []
 
   const parts = await optionalPartsOf(stage)

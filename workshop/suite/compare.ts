@@ -131,14 +131,14 @@ function hasEmptyPart(pattern: unknown, strict: StrictFields, field = ""): boole
 export function refuseEmpty(pattern: unknown, strict: StrictFields): void {
   if (!hasEmptyPart(pattern, strict)) return
 
-  const text = showOnOneLine(withoutExactMarks(pattern))
+  const text = showOnOneLine(withoutExactWrappers(pattern))
   throw new Error(`{} in a pattern matches every object; use \`same\` or \`exactly\`: ${text}`)
 }
 
 /** A pattern as plain data. */
-export function withoutExactMarks(pattern: unknown): unknown {
+export function withoutExactWrappers(pattern: unknown): unknown {
   if (pattern instanceof Exact) return pattern.value
-  if (Array.isArray(pattern)) return pattern.map(withoutExactMarks)
+  if (Array.isArray(pattern)) return pattern.map(withoutExactWrappers)
   if (!isObject(pattern) || Object.getPrototypeOf(pattern) !== Object.prototype) return pattern
-  return Object.fromEntries(Object.entries(pattern).map(([key, part]) => [key, withoutExactMarks(part)]))
+  return Object.fromEntries(Object.entries(pattern).map(([key, part]) => [key, withoutExactWrappers(part)]))
 }

@@ -47,8 +47,8 @@ export async function stopInOwnCode(): Promise<void> {
 }
 
 function setBreakpoints(session: Session, { url, scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
-  const { tree, kind, stage } = settings()
-  const folder = join(tree, kind, stages[stage - 1]?.name ?? "") + sep
+  const { sourceRoot, kind, stage } = settings()
+  const folder = join(sourceRoot, kind, stages[stage - 1]?.name ?? "") + sep
   const map = findSourceMap(url)
 
   const isStudentLine = (line: number): boolean => {

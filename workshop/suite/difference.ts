@@ -3,7 +3,7 @@
  * lines.
  */
 import { inspect, types } from "node:util"
-import { firstDifference, withoutExactMarks } from "./compare.ts"
+import { firstDifference, withoutExactWrappers } from "./compare.ts"
 import { showOnOneLine } from "./show.ts"
 import { strictFields } from "../course/contract-fields.ts"
 
@@ -23,7 +23,7 @@ export function describeDifference(
   wanted: unknown,
   isPattern: boolean,
 ): readonly [expected: string, got: string] {
-  const wantedData = withoutExactMarks(wanted)
+  const wantedData = withoutExactWrappers(wanted)
   const expected = showOnOneLine(wantedData)
   const actual = showOnOneLine(got)
   if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]")) {
@@ -42,8 +42,8 @@ export function describeDifference(
   const [expectedPart = "", actualPart = ""] = parts.every(isShort) ? parts.map(describePart) : excerpts(parts)
   if (path === "") return [expectedPart, actualPart]
 
-  const place = path.length > maxPathLength ? `…${path.slice(-maxPathLength)}` : path.replace(/^\./, "")
-  return [`${place}: ${expectedPart}\nin ${expected}`, `${place}: ${actualPart}\nin ${actual}`]
+  const shownPath = path.length > maxPathLength ? `…${path.slice(-maxPathLength)}` : path.replace(/^\./, "")
+  return [`${shownPath}: ${expectedPart}\nin ${expected}`, `${shownPath}: ${actualPart}\nin ${actual}`]
 }
 
 /** Stands for an item or a field that only the other value has. */

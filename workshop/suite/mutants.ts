@@ -33,10 +33,10 @@ export interface Bug extends Variant {
   /**
    * Its label in `bugs.diff`, if it is not `unsafe` but must still fail a safety test, which caps a student's grade.
    */
-  readonly limitsMark?: (typeof reasonsToLimit)[number]
+  readonly scoreCapReason?: (typeof scoreCapReasons)[number]
 }
 
-const reasonsToLimit = ["endangers data", "endangers data in a rare run", "too broken to be judged safe"] as const
+const scoreCapReasons = ["endangers data", "endangers data in a rare run", "too broken to be judged safe"] as const
 
 /** Ends the message for an edit that does not fit its file. `verify/change-problems.ts` finds the reason. */
 export const staleAdvice = "To see why, run npx workshop verify"
@@ -64,21 +64,21 @@ function applyEdit(text: string, { find, replace, origin }: Edit, where: string)
 const heading = /^([a-z0-9]\S*)(?: \[([\d, ]+)\])?(?: ([\w/-]+\.ts):)? (.+)$/
 
 /** Returns an edit that replaces all of `file` with a file that lies beside the diff. */
-export type Swap = (file: string, beside: string) => Pick<Edit, "find" | "replace">
+export type ReplaceWholeFile = (file: string, beside: string) => Pick<Edit, "find" | "replace">
 
 interface Draft extends Variant {
   why: string
   readonly breaks: readonly number[]
   readonly edit: { readonly file: string; find: string; replace: string; readonly origin: string }[]
   unsafe?: number
-  limitsMark?: NonNullable<Bug["limitsMark"]>
+  scoreCapReason?: NonNullable<Bug["scoreCapReason"]>
 }
 
 /**
- * Parses `bugs.diff` and `variants.diff`; see docs/contributing/projects.md. `swap` handles `<< FILE` lines, which
+ * Parses `bugs.diff` and `variants.diff`; see docs/contributing/projects.md. `replaceWholeFile` handles `<< FILE` lines, which
  * replace a whole file.
  */
-export function parseMutants(text: string, where: string, swap?: Swap): readonly Bug[] {
+export function parseMutants(text: string, where: string, replaceWholeFile?: ReplaceWholeFile): readonly Bug[] {
   const mutants: Draft[] = []
 
   for (const [i, line] of text.split("\n").entries()) {
@@ -90,7 +90,7 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
       mutants.push({ id, what, why: "", breaks, edit: [emptyEdit(file, location, id)], line: i + 1 })
     } else {
-      addBodyLine(mutants.at(-1), line, location, swap)
+      addBodyLine(mutants.at(-1), line, location, replaceWholeFile)
     }
   }
 
@@ -112,7 +112,12 @@ const emptyEdit = (file: string, location: string, id: string) => ({
 })
 
 /** Adds a line below a heading to that heading's mutant. */
-function addBodyLine(mutant: Draft | undefined, line: string, location: string, swap: Swap | undefined): void {
+function addBodyLine(
+  mutant: Draft | undefined,
+  line: string,
+  location: string,
+  replaceWholeFile: ReplaceWholeFile | undefined,
+): void {
   const edit = mutant?.edit.at(-1)
   if (!mutant || !edit) throw new UsageError(`${location}: expected "name [rules] what it does"`)
 
@@ -120,8 +125,8 @@ function addBodyLine(mutant: Draft | undefined, line: string, location: string, 
     addComment(mutant, line.slice("# ".length))
   } else if (line.startsWith("@@ ")) {
     mutant.edit.push(emptyEdit(line.slice("@@ ".length), location, mutant.id))
-  } else if (swap && line.startsWith("<< ")) {
-    Object.assign(edit, swap(edit.file, line.slice("<< ".length)))
+  } else if (replaceWholeFile && line.startsWith("<< ")) {
+    Object.assign(edit, replaceWholeFile(edit.file, line.slice("<< ".length)))
   } else if (/^[-+ ]/.test(line)) {
     if (!line.startsWith("+")) edit.find += `${line.slice(1)}\n`
     if (!line.startsWith("-")) edit.replace += `${line.slice(1)}\n`
@@ -133,9 +138,9 @@ function addBodyLine(mutant: Draft | undefined, line: string, location: string, 
 /** A comment is either a mark that tools read, or a part of the explanation. */
 function addComment(mutant: Draft, comment: string): void {
   const servers = /^unsafe with (\d+) servers$/.exec(comment)?.[1]
-  const reason = reasonsToLimit.find((known) => known === comment)
+  const reason = scoreCapReasons.find((known) => known === comment)
 
   if (servers !== undefined) mutant.unsafe = Number(servers)
-  else if (reason !== undefined) mutant.limitsMark = reason
+  else if (reason !== undefined) mutant.scoreCapReason = reason
   else mutant.why = `${mutant.why} ${comment}`.trim()
 }

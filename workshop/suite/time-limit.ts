@@ -85,14 +85,14 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   let result = runWithin(body, scale * limit)
 
   // After a timeout, there are two reasons to try again. The limit was shortened because of another function…
-  const wasCut = isShortened && looping.has(culprit())
-  if (!result && isShortened && !wasCut) {
+  const hadLessTime = isShortened && looping.has(culprit())
+  if (!result && isShortened && !hadLessTime) {
     interrupted.ever = true
     result = runWithin(body, scale * computing)
   }
 
   // …or the time went into many calls that did return, so the code may be merely slow.
-  if (!result && !wasCut && !isInOneCall()) {
+  if (!result && !hadLessTime && !isInOneCall()) {
     interrupted.ever = true
     result = runWithin(body, slowCodeFactor * scale * computing)
   }
@@ -105,7 +105,7 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   }
 
   const failure = hungFailure()
-  throw new TestFailure(wasCut ? markCutShort(failure) : failure)
+  throw new TestFailure(hadLessTime ? markCutShort(failure) : failure)
 }
 
 function hungFailure(): Failure {

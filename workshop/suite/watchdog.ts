@@ -12,7 +12,7 @@ export function cpuTime(): number {
 
 // In milliseconds.
 const heartbeatInterval = 200
-const limitForOurWork = 120_000
+const suiteWorkLimit = 120_000
 
 let notifyParent: (callLimit: number | null) => void = () => undefined
 let callLimit: number | null = null
@@ -64,8 +64,8 @@ export function setUsedTime(milliseconds: number): void {
  * Runs our own slow work, which must not count as the project's. On Windows, loading a large package can block for many
  * seconds.
  */
-export async function ourOwn<T>(work: () => Promise<T>): Promise<T> {
-  setCallLimit(limitForOurWork)
+export async function outsideTimeLimit<T>(work: () => Promise<T>): Promise<T> {
+  setCallLimit(suiteWorkLimit)
   // Under Vitest, an import waits for another process, which looks idle.
   const pending = setInterval(() => undefined, 60_000)
   try {

@@ -30,7 +30,7 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
 
   // A bug must cost points, and safety tests have none, so an ordinary test must catch it. The exception is a bug
   // that shows only in the safety tests' generated scenarios. `bugs.diff` labels such a bug with this text.
-  const needsSafetyTest = bug.limitsMark === "endangers data in a rare run"
+  const needsSafetyTest = bug.scoreCapReason === "endangers data in a rare run"
 
   const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {
     const isRightKind = needsSafetyTest ? isSafetyId(id) : !isSafetyId(id)

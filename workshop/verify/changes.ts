@@ -6,7 +6,7 @@ import { filesIn } from "../lib/files.ts"
 import { folder, parseStage, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { editsIn } from "../run/code-source.ts"
-import { parseMutants, type Edit, type Swap } from "../suite/mutants.ts"
+import { parseMutants, type Edit, type ReplaceWholeFile } from "../suite/mutants.ts"
 
 export interface DiffChange {
   readonly id: string
@@ -32,16 +32,19 @@ const wholeFile = "<whole file>"
 
 const hasLinesToFind = ({ find }: Edit): boolean => find !== "" && find !== wholeFile
 
-export function allChanges(tree = root): readonly DiffChange[] {
-  return filesIn("tests", tree)
+export function allChanges(sourceRoot = root): readonly DiffChange[] {
+  return filesIn("tests", sourceRoot)
     .filter((diff) => diff.endsWith(".diff"))
-    .flatMap((diff) => changesInDiff(tree, diff))
+    .flatMap((diff) => changesInDiff(sourceRoot, diff))
 }
 
-/** The changes in one `.diff` file, whose path is absolute or starts at `tree`. */
-export function changesInDiff(tree: string, diff: string): readonly DiffChange[] {
-  const swap: Swap = (_, beside) => ({ find: wholeFile, replace: posix.join(posix.dirname(diff), beside) })
-  const parsed = parseMutants(readFileSync(resolve(tree, diff), "utf8"), diff, swap)
+/** The changes in one `.diff` file, whose path is absolute or starts at `sourceRoot`. */
+export function changesInDiff(sourceRoot: string, diff: string): readonly DiffChange[] {
+  const replaceWholeFile: ReplaceWholeFile = (_, beside) => ({
+    find: wholeFile,
+    replace: posix.join(posix.dirname(diff), beside),
+  })
+  const parsed = parseMutants(readFileSync(resolve(sourceRoot, diff), "utf8"), diff, replaceWholeFile)
 
   const isCumulative = diff === "tests/lesson-steps.diff"
   const inOrder = isCumulative ? parsed.toReversed() : parsed // steps are taken away from the last to the first

@@ -12,7 +12,7 @@ import { root } from "../lib/root.ts"
 import { parseMutants } from "../suite/mutants.ts"
 import type { TestInfo } from "../suite/protocol.ts"
 import { editsIn, type Edits } from "../run/code-source.ts"
-import type { CheckOutcome } from "../run/outcome.ts"
+import type { TestOutcome } from "../run/outcome.ts"
 import { testsOfRequiredWork } from "./required-work.ts"
 
 const path = "tests/first-steps.diff"
@@ -78,7 +78,7 @@ export function testsOfFirstStep(stage: Stage, step: FirstStep, all: readonly Te
 /** @param checks  the results up to the first failure that is not one of the green tests */
 export function firstStepProblems(
   { page, green, next, edits }: FirstStep,
-  tests: readonly CheckOutcome[],
+  tests: readonly TestOutcome[],
 ): readonly string[] {
   const where = `${page}: the first step`
   if (green.length === 0) return [`${where} does not say which tests turn green`]

@@ -10,7 +10,7 @@ import type { Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { applyEdits, type Variant } from "../suite/mutants.ts"
 import { writeFiles } from "../lib/files.ts"
-import { makeTree } from "../lib/trees.ts"
+import { makeTempFolder } from "../lib/temp-folders.ts"
 import { withCatchers, type PlantedBug } from "./catchers.ts"
 import { readCaughtBy } from "./caught-by.ts"
 import { requiredAmongBrokenWork, requiredWorkOf, type RequiredWork } from "./required-work.ts"
@@ -73,9 +73,9 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   return jobs
 }
 
-/** @param skeletons  a tree from `makeSkeletonTree` */
+/** @param skeletons  a tree from `makeSkeletonRoot` */
 export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource> {
-  const student = { tree: skeletons, referenceProjects: [], fallbackScope: job.stage.n }
+  const student = { sourceRoot: skeletons, referenceProjects: [], fallbackScope: job.stage.n }
   switch (job.kind) {
     case "reference":
       return referenceSource
@@ -128,11 +128,11 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
  * Creates a tree with the skeletons. Each gets a comment, since the tests of an untouched optional part would not run
  * at all.
  */
-export function makeSkeletonTree(): string {
-  const tree = makeTree("skeletons")
+export function makeSkeletonRoot(): string {
+  const sourceRoot = makeTempFolder("skeletons")
   for (const [path, text] of Object.entries(readSkeletons())) {
     const touched = path.endsWith(".ts") ? `${text}// touched\n` : text
-    writeFiles(tree, [[path, touched]])
+    writeFiles(sourceRoot, [[path, touched]])
   }
-  return tree
+  return sourceRoot
 }

@@ -2,8 +2,8 @@
 import { readSpec, type Spec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import type { Bug } from "../suite/mutants.ts"
-import { convincingKinds, type TestInfo } from "../suite/protocol.ts"
-import type { CheckOutcome } from "../run/outcome.ts"
+import { conclusiveKinds, type TestInfo } from "../suite/protocol.ts"
+import type { TestOutcome } from "../run/outcome.ts"
 import type { PlantedBug } from "./catchers.ts"
 import type { CaughtBy } from "./caught-by.ts"
 import { firstStepProblems } from "./first-steps.ts"
@@ -35,7 +35,7 @@ export interface StageVerdict {
   readonly problems: readonly string[]
 }
 
-type Tests = readonly CheckOutcome[]
+type Tests = readonly TestOutcome[]
 
 type Problems = readonly string[]
 
@@ -68,7 +68,7 @@ class Findings {
         break
       }
       case "variants":
-        // A job with several variants has no failures: otherwise `prove` would have split it into one job for each.
+        // A job with several variants has no failures: otherwise `runJobs` would have split it into one job for each.
         for (const { id } of job.variants) this.variants.push({ id, failures: failuresIn(jobName(job), tests) })
         break
       case "required":
@@ -144,8 +144,8 @@ function requiredWorkProblems(
 }
 
 /** The failures that show a broken rule, unlike a syntax error or a crash, for example. */
-const convincingFailures = (tests: Tests): Tests =>
-  tests.filter(({ failure }) => failure && convincingKinds.has(failure.kind))
+const conclusiveFailures = (tests: Tests): Tests =>
+  tests.filter(({ failure }) => failure && conclusiveKinds.has(failure.kind))
 
 /** Which test caught each of a stage's planted bugs. A bug that survived is left out. */
 export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Tests>): CaughtBy {
@@ -154,7 +154,7 @@ export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Tests>): Ca
   for (const [job, tests] of results) {
     if (job.stage !== stage || job.kind !== "bug") continue
 
-    const catcher = convincingFailures(tests).find(job.bug.isCatcher)
+    const catcher = conclusiveFailures(tests).find(job.bug.isCatcher)
     if (catcher) caughtBy.set(job.bug.id, catcher.id)
   }
 
@@ -163,7 +163,7 @@ export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Tests>): Ca
 
 /** Explains why a bug survived. Returns `undefined` if one of the tests that must catch it did so. */
 export function whySurvived(tests: Tests, { isCatcher, catcherDescription }: PlantedBug): string | undefined {
-  const failed = convincingFailures(tests)
+  const failed = conclusiveFailures(tests)
   if (failed.some(isCatcher)) return undefined
   if (failed.length > 0) {
     return `survives: none of the failing tests (${failed.map(({ id }) => id).join(", ")}) is a ${catcherDescription}`
@@ -216,9 +216,9 @@ export function ruleProblems(
     if (numbers.indexOf(number) !== i) problems.push(`${path}: rule ${number} appears twice`)
   }
 
-  const checked = new Set(tests.flatMap(({ rules }) => rules))
+  const testedRules = new Set(tests.flatMap(({ rules }) => rules))
   for (const { number, path } of spec.rules) {
-    if (!checked.has(number)) problems.push(`${path}: no test covers rule ${number}`)
+    if (!testedRules.has(number)) problems.push(`${path}: no test covers rule ${number}`)
   }
 
   for (const { id, rules, group } of tests) {

@@ -16,11 +16,11 @@ import { parseMutants, type Edit } from "../suite/mutants.ts"
 import type { TestInfo } from "../suite/protocol.ts"
 import { editsIn, type CodeSource } from "../run/code-source.ts"
 import { rulesOf } from "../run/compile/declared-exports.ts"
-import type { CheckOutcome } from "../run/outcome.ts"
+import type { TestOutcome } from "../run/outcome.ts"
 import {
   testsOfRequiredWork,
   nameOfReferenceCopy,
-  makeStudentTree,
+  makeStudentRoot,
   rulesOfRequiredWork,
   type RequiredWork,
 } from "./required-work.ts"
@@ -66,7 +66,7 @@ export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
 /** The code of a student who has followed the page up to this step. */
 export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const earlierRules = rulesOfRequiredWork(start).filter((rule) => rule.step < start.first.step)
-  const tree = await makeStudentTree((stage, exported) => {
+  const sourceRoot = await makeStudentRoot((stage, exported) => {
     if (stage !== start.stage) return "skeleton"
     const isAskedFor = earlierRules.some(({ number }) => rulesOf(exported).includes(number))
     return isAskedFor ? "reference" : "skeleton"
@@ -77,7 +77,7 @@ export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const editsByPath = editsIn(() => projectFolder, edits)
 
   // As for a student, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
-  return { tree, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
+  return { sourceRoot, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
 }
 
 export const isOfLessonStep = ({ stage, first }: LessonStepStart, test: TestInfo): boolean =>
@@ -91,7 +91,7 @@ export function testsUpTo(start: LessonStepStart, all: readonly TestInfo[]): rea
   )
 }
 
-export function lessonStepProblems(start: LessonStepStart, tests: readonly CheckOutcome[]): readonly string[] {
+export function lessonStepProblems(start: LessonStepStart, tests: readonly TestOutcome[]): readonly string[] {
   const { number, path: page } = start.first
   if (!start.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(start)}`]
 

@@ -11,7 +11,7 @@ import { readSkeletons } from "../course/skeletons.ts"
 import { readSpec, type Rule } from "../course/spec.ts"
 import { folder, stages, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
-import { makeTree } from "../lib/trees.ts"
+import { makeTempFolder } from "../lib/temp-folders.ts"
 import type { TestInfo } from "../suite/protocol.ts"
 import type { CodeSource } from "../run/code-source.ts"
 import { exportsDeclaredBy, rulesOf, skeletonText, type DeclaredExport } from "../run/compile/declared-exports.ts"
@@ -70,13 +70,13 @@ export async function requiredAmongBrokenWork(work: RequiredWork & { readonly ro
   const later = route.slice(route.indexOf(work.stage) + 1)
   const numbers = rulesOfRequiredWork(work).map(({ number }) => number)
 
-  const tree = await makeStudentTree((stage, declaredExport) => {
+  const sourceRoot = await makeStudentRoot((stage, declaredExport) => {
     if (stage === work.stage && rulesOf(declaredExport).some((rule) => numbers.includes(rule))) return "reference"
     return declaredExport.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
 
   // None of the other work has passed its tests, so our code should stand in for all of it.
-  return await withProjectFallbacks({ tree, referenceProjects: [], fallbackScope: work.stage.n }, work.stage, {
+  return await withProjectFallbacks({ sourceRoot, referenceProjects: [], fallbackScope: work.stage.n }, work.stage, {
     route,
     passing: () => [],
   })
@@ -85,7 +85,7 @@ export async function requiredAmongBrokenWork(work: RequiredWork & { readonly ro
 /** Where a student's export comes from. A broken one has no stub left, so it looks finished. */
 type Version = "reference" | "skeleton" | "broken"
 
-/** The name that one of our files has in a tree from `makeStudentTree`. */
+/** The name that one of our files has in a tree from `makeStudentRoot`. */
 export const nameOfReferenceCopy = (file: string): string => `reference-${file}`
 
 /** Code that declares `broken`, a value that throws however it is used. */
@@ -95,23 +95,23 @@ const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fa
 /**
  * Creates a tree in which each file re-exports what `choose` says from a copy of ours and from a copy of the skeleton.
  */
-export async function makeStudentTree(
+export async function makeStudentRoot(
   choose: (stage: Stage, declaredExport: DeclaredExport) => Version,
 ): Promise<string> {
-  const tree = makeTree("student")
-  writeFiles(tree, Object.entries(readSkeletons()))
+  const sourceRoot = makeTempFolder("student")
+  writeFiles(sourceRoot, Object.entries(readSkeletons()))
 
   for (const stage of stages) {
     const stubs = (await exportsDeclaredBy(stage)).filter(({ stubs }) => stubs.length > 0)
     const versions = stubs.map((declaredExport) => ({ ...declaredExport, version: choose(stage, declaredExport) }))
     if (versions.every(({ version }) => version === "skeleton")) continue
 
-    const place = join(tree, folder("projects", stage))
+    const projectFolder = join(sourceRoot, folder("projects", stage))
     if (versions.some(({ version }) => version === "reference")) {
       // Copy all our files, since some are helpers that the skeleton lacks.
       const referenceFiles = sourcesIn(".", join(root, folder("solutions", stage)))
       const texts = new Map(referenceFiles.map((file) => [file, solutionFile(stage, file) ?? ""]))
-      writeFiles(place, texts)
+      writeFiles(projectFolder, texts)
     }
 
     for (const file of new Set(stubs.map(({ file }) => file))) {
@@ -119,11 +119,11 @@ export async function makeStudentTree(
         versions
           .filter((declaredExport) => declaredExport.file === file && declaredExport.version === wanted)
           .map(({ name }) => name)
-      writeFiles(place, mixedFile(stage, file, namesFrom))
+      writeFiles(projectFolder, mixedFile(stage, file, namesFrom))
     }
   }
 
-  return tree
+  return sourceRoot
 }
 
 /** `tests/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore begins with this line. */

@@ -1,6 +1,6 @@
 /** The client's pauses and deadlines. They are measured in virtual time, so a busy machine changes nothing. */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
-import { awaiting, test, countConnections, group, holds, hurryTimers, same, type After } from "#suite"
+import { awaiting, test, countConnections, group, holds, speedUpTimers, same, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
@@ -232,7 +232,7 @@ group("10e", "The client", () => {
     "only `timeoutMs` limits the number of attempts and redirects",
     { timeFactor: 4 },
     async ({ after }) => {
-      hurryTimers(after, 500)
+      speedUpTimers(after, 500)
       const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
         const end = performance.now() + 300 // a client may pause in another way
         const server: ScriptedServer = await startLeader(after, () => {

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from "node:path"
 import { folder as folderOf, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { formatList, oneLine, messageOf } from "../../lib/text/style.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { autograderMetadata, exportMetadata, findInAutograder, findInExport } from "./gradescope.ts"
 import { time } from "./marks.ts"
 import { formatPerson, isSamePerson, moodleId, personOf } from "./person.ts"
@@ -49,7 +49,7 @@ let scratch: string | undefined
 
 /** A temporary folder that is removed when this process exits. */
 function scratchRoot(): string {
-  scratch ??= makeTree("class")
+  scratch ??= makeTempFolder("class")
   return scratch
 }
 

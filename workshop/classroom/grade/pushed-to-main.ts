@@ -1,6 +1,6 @@
 /** Finds work that was pushed to a class's `main`. Whoever cloned or pulled after that has it too. */
 import { isForwarder } from "../../course/project-files.ts"
-import { isForWriting } from "../../course/skeletons.ts"
+import { isWrittenByStudents } from "../../course/skeletons.ts"
 import { readCourseFiles } from "../../course/update/course-files.ts"
 import { versionsIn, treeOf } from "../../course/update/git-files.ts"
 import { git, remoteCommit, remoteRef, tryGit } from "../../lib/git.ts"
@@ -54,7 +54,7 @@ function workIn(clone: string, main: string, commits: readonly string[]) {
   const ours = new Set(shipped.flatMap(([, hashes]) => [...hashes]))
 
   const pushed = versionsIn(clone, ["--full-history", ...commits, "--", "projects"])
-  const written = [...pushed].filter(([path]) => /^projects\/[^/]+\//.test(path) && isForWriting(path))
+  const written = [...pushed].filter(([path]) => /^projects\/[^/]+\//.test(path) && isWrittenByStudents(path))
   const versions = written.flatMap(([path, hashes]) => [...hashes].map((hash) => ({ path, hash })))
   return versions.filter(({ path, hash }) => !ours.has(hash) && isWanted(path))
 }

@@ -5,13 +5,13 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
-import { showsDanger } from "../../course/safety.ts"
+import { showsSafetyViolation } from "../../course/safety.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { root } from "../../lib/root.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import type { Stage } from "../../course/stages.ts"
-import { brokenRules, nextToFix, passes, type CheckOutcome } from "../../run/outcome.ts"
+import { brokenRules, nextToFix, passes, type TestOutcome } from "../../run/outcome.ts"
 import { person } from "./person.ts"
 import { formatLocation } from "../../lib/location.ts"
 
@@ -126,10 +126,10 @@ export function projectsIn(students: readonly StudentRecord[]): readonly number[
   return [...graded].toSorted((a, b) => a - b)
 }
 
-export function toTestRecord({ id, title, rules, points, failure }: CheckOutcome): TestRecord {
+export function toTestRecord({ id, title, rules, points, failure }: TestOutcome): TestRecord {
   const record: TestRecord = { id, title, rules: [...rules], points, passed: failure === undefined }
 
-  if (showsDanger(id, failure)) record.unsafe = true
+  if (showsSafetyViolation(id, failure)) record.unsafe = true
   if (failure) record.message = formatFailure(failure)
   if (failure?.kind === "not-written") record.unwritten = true
 
@@ -137,7 +137,7 @@ export function toTestRecord({ id, title, rules, points, failure }: CheckOutcome
 }
 
 /** Records a whole run, with what `test` would say about it. */
-export function toTestRecords(stage: Stage, tests: readonly CheckOutcome[]): TestRecord[] {
+export function toTestRecords(stage: Stage, tests: readonly TestOutcome[]): TestRecord[] {
   const outcome = { stage, subject: "mine", tests }
 
   // A failure that the student can reproduce with `test` comes first.

@@ -5,32 +5,32 @@
 import { cpSync, existsSync } from "node:fs"
 import { join } from "node:path"
 import { writeFiles } from "../../lib/files.ts"
-import { languageOf, foreignSourceOf } from "../../course/project-files.ts"
+import { languageOf, nonTypeScriptSourceOf } from "../../course/project-files.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { makeTree, removeTree } from "../../lib/trees.ts"
+import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import type { Whose } from "../../course/whose.ts"
 import { addShared, fileIn, skeletonIn } from "../../run/language.ts"
 import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 
 /** @param language  for the projects that are available in it; `undefined` means TypeScript */
 export const referenceSubmission = memoize((language: string | undefined): ProjectFiles => {
-  const tree = makeTree("reference")
-  const copy = (from: string, to: string): void => cpSync(join(root, from), join(tree, to), { recursive: true })
+  const sourceRoot = makeTempFolder("reference")
+  const copy = (from: string, to: string): void => cpSync(join(root, from), join(sourceRoot, to), { recursive: true })
 
   for (const stage of stages) {
     if (fileIn(language, stage) === undefined) copy(folder("solutions", stage), folder("projects", stage))
-    else writeFiles(tree, Object.entries(skeletonIn(language, stage)))
+    else writeFiles(sourceRoot, Object.entries(skeletonIn(language, stage)))
   }
 
   if (language !== undefined) {
-    addShared(language, tree)
+    addShared(language, sourceRoot)
     copy(`solutions/${language}`, `projects/${language}`)
   }
 
-  const { files } = readSubmission({ folder: tree }, stages)
-  removeTree(tree)
+  const { files } = readSubmission({ folder: sourceRoot }, stages)
+  removeTempFolder(sourceRoot)
   return files
 })
 
@@ -38,11 +38,13 @@ export const referenceSubmission = memoize((language: string | undefined): Proje
  * The language other than TypeScript of a project, or else of an earlier project that it may build on. Its file must
  * really exist.
  */
-export function languageUsed(stage: Stage, tree: string, on: Whose): string | undefined {
+export function languageUsed(stage: Stage, sourceRoot: string, on: Whose): string | undefined {
   const used = on === "mine" ? stages.slice(0, stage.n) : [stage]
   const last = used.findLast((project) => {
-    const file = fileIn(languageOf(project, tree), project)
-    return file !== undefined && file === foreignSourceOf(project, tree) && existsSync(join(tree, file))
+    const file = fileIn(languageOf(project, sourceRoot), project)
+    return (
+      file !== undefined && file === nonTypeScriptSourceOf(project, sourceRoot) && existsSync(join(sourceRoot, file))
+    )
   })
-  return last && languageOf(last, tree)
+  return last && languageOf(last, sourceRoot)
 }

@@ -55,7 +55,7 @@ export function describeLimits(results: readonly StageResult[]): readonly string
   return results.flatMap((record) => {
     if ("notGraded" in record || !record.limit) return []
 
-    const harm = failedSafetyTests(record.checks).find(({ unsafe }) => unsafe)?.harm
+    const harm = failedSafetyTests(record.checks).find(({ unsafe }) => unsafe)?.consequence
     const line = `project ${record.stage} is ${formatLimit(record) ?? ""}, so it gets at most ${record.limit.percent}%.`
     return [harm === undefined ? line : `${line} ${harm}`]
   })
@@ -95,7 +95,7 @@ export function formatLimitFeedback(record: StageRecord): readonly string[] {
 
   const paragraphs = [
     `**This project breaks a rule on which safety rests, so it gets ${most}.**${cost}\n`,
-    formatTests(unsafe, (test) => `${formatItem(test)} ${test.harm}`),
+    formatTests(unsafe, (test) => `${formatItem(test)} ${test.consequence}`),
   ]
 
   const buildsOnEarlierRaft = stage > 4

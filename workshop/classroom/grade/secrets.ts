@@ -4,7 +4,7 @@
  * without any. See ADR 39.
  */
 import type { Stage } from "../../course/stages.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
+import type { TestOutcome } from "../../run/outcome.ts"
 import type { TestInfo, FailureKind } from "../../suite/protocol.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 import {
@@ -23,7 +23,7 @@ import type { SubmissionJudge } from "./submission-judge.ts"
  * @param publicJudge  a judge that has only the public tests and seeds
  */
 export async function withPublicMessages(
-  outcomes: readonly CheckOutcome[],
+  outcomes: readonly TestOutcome[],
   publicJudge: SubmissionJudge,
   stage: Stage,
   files: ProjectFiles,
@@ -60,7 +60,7 @@ export async function withPublicMessages(
 }
 
 /** Replaces a failure by the one from the run without secrets. If that run has none, only the kind is kept. */
-function withPublicFailure(outcome: CheckOutcome, rerun: readonly CheckOutcome[]): CheckOutcome {
+function withPublicFailure(outcome: TestOutcome, rerun: readonly TestOutcome[]): TestOutcome {
   if (!outcome.failure) return outcome
 
   const reproduced = rerun.find(({ id }) => id === outcome.id)?.failure

@@ -6,14 +6,14 @@ import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { removeTree } from "../../lib/trees.ts"
+import { removeTempFolder } from "../../lib/temp-folders.ts"
 import { linkedFor } from "../../raft/link/link.ts"
 import { BrokenSuite } from "../../run/bundle-suite.ts"
 import { openSandbox } from "../../run/sandbox/sandbox.ts"
-import { layOut, codeSourceFor, type Subject } from "../../run/code-source.ts"
+import { subjectFromFiles, codeSourceFor, type Subject } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { mustFail } from "../../run/messages.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
+import type { TestOutcome } from "../../run/outcome.ts"
 import type { RunOptions } from "../../run/suite-run.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { runnableTests, thoroughnessFor } from "../../run/test-session.ts"
@@ -23,7 +23,7 @@ import type { TestInfo, Failure, FailureKind, TestConfig } from "../../suite/pro
 import { languageUsed, referenceSubmission } from "./reference-submission.ts"
 import type { PrivateFolder } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
-import { exerciseCheckedBy } from "../../course/exercises.ts"
+import { exerciseTestedBy } from "../../course/exercises.ts"
 
 export interface JudgeOptions {
   readonly on: Whose
@@ -68,7 +68,7 @@ const badPathCodes = [
 
 /** The results of a run, and the language other than TypeScript that it needed. */
 interface Run {
-  readonly tests: readonly CheckOutcome[]
+  readonly tests: readonly TestOutcome[]
   readonly language?: string | undefined
 }
 
@@ -96,7 +96,7 @@ export class SubmissionJudge {
       const tests = await this.#runner.list(stage)
       const [problem] = folder === "" ? [] : ruleProblems(readSpec(stage), tests, [])
       if (problem !== undefined) throw new BrokenSuite(problem)
-      return tests.filter((test) => exerciseCheckedBy(test)?.isRequired !== false)
+      return tests.filter((test) => exerciseTestedBy(test)?.isRequired !== false)
     } catch (error) {
       if (folder === "" || !(error instanceof BrokenSuite)) throw error
       const what = error.message.replace(/\n\s+at .*/g, "") // without the stack trace
@@ -113,7 +113,7 @@ export class SubmissionJudge {
     stage: Stage,
     files: ProjectFiles,
     select: RunOptions["select"] = (all) => all,
-  ): Promise<readonly CheckOutcome[]> {
+  ): Promise<readonly TestOutcome[]> {
     const all = await this.testsOf(stage)
     const allowed = all.filter(({ startsPrograms }) => this.#options.trust || !startsPrograms)
 
@@ -157,21 +157,21 @@ export class SubmissionJudge {
     const { on, trust } = this.#options
     let subject: Subject
     try {
-      subject = layOut("a submission", stage, files)
+      subject = subjectFromFiles("a submission", stage, files)
     } catch (error) {
       if (!hasCode(error, badPathCodes)) throw error
       return failed({ kind: "load", summary: `your files cannot be unpacked: ${messageOf(error)}` })
     }
 
     try {
-      const language = languageUsed(stage, subject.tree, on)
-      const claimed = languageOf(stage, subject.tree)
+      const language = languageUsed(stage, subject.sourceRoot, on)
+      const claimed = languageOf(stage, subject.sourceRoot)
       if (claimed !== undefined && claimed !== language) {
         return failed({ kind: "load", summary: `this project says that it is in ${claimed}, but its file is missing` })
       }
       if (claimed !== undefined && !trust) throw new NeedsTrust(claimed)
 
-      const tests = await this.#test(stage, subject, runnableTests(stage, subject.tree, all))
+      const tests = await this.#test(stage, subject, runnableTests(stage, subject.sourceRoot, all))
 
       // A project in TypeScript needs trust only if it really imports an earlier one in another language.
       const isRefused =
@@ -179,11 +179,11 @@ export class SubmissionJudge {
       if (isRefused && !trust) throw new NeedsTrust(language)
       return { tests, language: trust ? language : undefined }
     } finally {
-      removeTree(subject.tree)
+      removeTempFolder(subject.sourceRoot)
     }
   }
 
-  #test(stage: Stage, subject: Subject, all: readonly TestInfo[]): Promise<readonly CheckOutcome[]> {
+  #test(stage: Stage, subject: Subject, all: readonly TestInfo[]): Promise<readonly TestOutcome[]> {
     const { on, seconds, memory, config, trust, private: privateFolder } = this.#options
     const readable =
       privateFolder.folder === ""
@@ -195,10 +195,10 @@ export class SubmissionJudge {
       const hardLimitSeconds = 2 * seconds + 60 // well above `seconds`, which normally ends the run
       const sandbox = trust
         ? {}
-        : { sandbox: openSandbox(after, { readable, memory, seconds: hardLimitSeconds, link: linkedFor }) }
+        : { sandbox: openSandbox(after, { readable, memory, seconds: hardLimitSeconds, bundleRaft: linkedFor }) }
 
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
-        config: { untrusted, thoroughness: thoroughnessFor(stage, subject.tree), ...config },
+        config: { untrusted, thoroughness: thoroughnessFor(stage, subject.sourceRoot), ...config },
         select: () => [...requiredFirst(readSpec(stage), all), mustFail],
         shuffle: config?.seedShift ?? 0, // so that a submission cannot return prepared answers in the right order
         maps: true,

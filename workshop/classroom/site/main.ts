@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { Command, InvalidArgumentError, Option } from "commander"
 import { repositoryAddress } from "../../book/repository.ts"
 import { writeFiles } from "../../lib/files.ts"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { requireRecorded } from "../kit/up-to-date.ts"
@@ -29,7 +29,7 @@ async function writeSite(options: { readonly for?: string; readonly address?: st
   const address = options.address ?? (forStudents ? undefined : pagesAddress())
   const files = await siteFiles({ forStudents, address })
 
-  const folder = join(scratch, forStudents ? "site-for-students" : "site")
+  const folder = join(stateFolder, forStudents ? "site-for-students" : "site")
   rmSync(folder, { recursive: true, force: true })
   writeFiles(folder, files)
   print(`The site is in ${folder}`)

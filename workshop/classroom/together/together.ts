@@ -8,8 +8,8 @@ import { electionStage, raftStages, stagesOfWholeRaft } from "../../course/stage
 import { bundleText, bundleProject } from "../../run/bundle.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { sandboxedCommand, environment, openSandbox } from "../../run/sandbox/sandbox.ts"
-import { makeTree, removeTree } from "../../lib/trees.ts"
-import { codeSourceForTool, referenceSource, layOut } from "../../run/code-source.ts"
+import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
+import { codeSourceForTool, referenceSource, subjectFromFiles } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
 import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/read-submission.ts"
 import type { ClusterTrial, TrialVerdict } from "./trial.ts"
@@ -50,7 +50,7 @@ export async function tryTogether(
   return await withCleanUp(async (after) => {
     after(await limitBundler())
 
-    const folder = makeTree("together")
+    const folder = makeTempFolder("together")
     const program = join(folder, "trial.mjs")
     const { outputFiles } = await bundleText(referenceSource, 'import "./workshop/classroom/together/trial.ts"', {})
     writeFileSync(program, outputFiles[0]?.text ?? "")
@@ -99,12 +99,12 @@ async function bundleRaft(
   const { files } = readSubmission(submission, stagesOfWholeRaft)
 
   return await withCleanUp(async (after) => {
-    const subject = layOut("a submission", electionStage, files)
-    after(() => removeTree(subject.tree))
+    const subject = subjectFromFiles("a submission", electionStage, files)
+    after(() => removeTempFolder(subject.sourceRoot))
 
-    if (!isStarted(electionStage, subject.tree)) return { module: null, problem: "not started" } as const
+    if (!isStarted(electionStage, subject.sourceRoot)) return { module: null, problem: "not started" } as const
 
-    const isForeign = raftStages.some((stage) => isInAnotherLanguage(stage, subject.tree))
+    const isForeign = raftStages.some((stage) => isInAnotherLanguage(stage, subject.sourceRoot))
     if (isForeign) return { module: null, problem: inAnotherLanguage } as const
 
     return await bundleProject(electionStage, codeSourceForTool(subject, electionStage, undefined), folder, {

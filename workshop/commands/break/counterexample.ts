@@ -10,7 +10,7 @@ import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
 import { canBuildOn, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/project-fallbacks.ts"
 import { runWithin } from "../../suite/time-limit.ts"
-import { exerciseCheckedBy } from "../../course/exercises.ts"
+import { exerciseTestedBy } from "../../course/exercises.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimitMs = 2_000
@@ -54,7 +54,7 @@ async function withoutConsoleLog<T>(work: () => Promise<T>): Promise<T> {
 
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   const next = nextToFix(outcome)
-  if (!next?.failure || !reproducibleStages.includes(outcome.stage) || exerciseCheckedBy(next)) return false
+  if (!next?.failure || !reproducibleStages.includes(outcome.stage) || exerciseTestedBy(next)) return false
   return !["not-written", "hung", "load"].includes(next.failure.kind)
 }
 

@@ -1,7 +1,7 @@
 /** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { print } from "../../lib/text/output.ts"
-import { cyan, dim, mark, wrap, yellow } from "../../lib/text/style.ts"
+import { cyan, dim, icon, wrap, yellow } from "../../lib/text/style.ts"
 import { isUnusual, unusualSeed } from "../../raft/link/unusual.ts"
 import type { Choice, Chosen } from "../../raft/choose/choose.ts"
 import type { Program } from "../../raft/program/index.ts"
@@ -60,7 +60,7 @@ export interface Tried {
 /** Prints that nothing was found, with a green mark only if enough was tried. */
 export function printNothingFound(text: string, { unit, count }: Tried): void {
   if (count >= enoughTries[unit]) {
-    print(`${mark.pass} ${wrap(text, 2)}`)
+    print(`${icon.pass} ${wrap(text, 2)}`)
     return
   }
 

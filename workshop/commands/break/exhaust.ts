@@ -14,12 +14,12 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
   readonly rounds?: boolean
 }
 
-const link = (source: CodeSource) => linkTesting(source)
+const loadTool = (source: CodeSource) => linkTesting(source)
 
 /** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`
-  return withRaft(heading, testingStage, options, link, (chosen, testing) => {
+  return withRaft(heading, testingStage, options, loadTool, (chosen, testing) => {
     const started = performance.now()
     const result = tryAll(options, chosen, testing)
 

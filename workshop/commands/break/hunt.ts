@@ -8,7 +8,7 @@ import { stages, simulationStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { bold, cyan, dim, green, mark, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
+import { bold, cyan, dim, green, icon, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
 import { Foul } from "../../raft/simulation/hunt/fair-play.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
@@ -49,7 +49,7 @@ const stage = simulationStage
 
 /** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
 const studentsCode: CodeSource = {
-  tree: root,
+  sourceRoot: root,
   referenceProjects: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
   fallbackScope: stage.n,
 }
@@ -77,7 +77,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
     if (!(error instanceof Foul)) throw withAdvice(error, options)
 
     const label = red(`nemesis${name}:`)
-    print(`${mark.fail} ` + wrap(`${label} ${error.message}`, 2))
+    print(`${icon.fail} ` + wrap(`${label} ${error.message}`, 2))
     return false
   } finally {
     chosen?.program?.close()
@@ -101,11 +101,11 @@ async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
 }
 
 function withErrorsAsFouls<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
-  const placed = withLocations(call)
+  const callWithLocations = withLocations(call)
 
   return (arg) => {
     try {
-      return placed(arg)
+      return callWithLocations(arg)
     } catch (error) {
       if (isUnwritten(error)) throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
 
@@ -154,7 +154,7 @@ async function attackTicketRaft(name: TicketName, contest: Contest, options: Hun
 
   const won = green(`Ticket ${name} is won.`)
   const command = `npx workshop hunt ${name} --subject mine`
-  print(`\n${mark.pass} ` + wrap(`${won} ${ticket.cause}`, 2))
+  print(`\n${icon.pass} ` + wrap(`${won} ${ticket.cause}`, 2))
   print(`${dim("Does your Raft survive?")} ${cyan(command)}`)
   return true
 }
@@ -175,7 +175,7 @@ async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOpti
   if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
 
   const stillOpen = red(`Ticket ${name} is still open:`)
-  print(`\n${mark.fail} ${stillOpen} the Raft must break in ${runsToWin} runs.`)
+  print(`\n${icon.fail} ${stillOpen} the Raft must break in ${runsToWin} runs.`)
 
   const hintCommand = `npx workshop hunt ${name} --hint`
   if (options.hint) printHint(hintFor(trial))
@@ -210,7 +210,7 @@ async function attackOtherRaft(
 
   if (!best.violation) {
     const scope = trial ? `, in all ${runsPerTrial} runs` : ""
-    print(`\n${mark.pass} ` + green(`This Raft survives your nemesis${scope}.`))
+    print(`\n${icon.pass} ` + green(`This Raft survives your nemesis${scope}.`))
     return true
   }
 

@@ -6,7 +6,7 @@ import { formatTimeline } from "../../raft/simulation/simulation-timeline.ts"
 import { legend } from "../../raft/simulation/table.ts"
 import { parseEvent, type SimulationVerdict } from "../../raft/simulation/runs.ts"
 import { print } from "../../lib/text/output.ts"
-import { count, dim, green, mark, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
+import { count, dim, green, icon, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
 import { printWarning } from "./effort.ts"
 
 const timelineRows = 30
@@ -34,9 +34,9 @@ export function printVerdict({ wrong, slow, notLive }: SimulationVerdict): void 
   if (failure === undefined) {
     const live =
       notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
-    print(`\n${mark.pass} ${green(slow === null ? live : "Safe and linearizable.")}`)
+    print(`\n${icon.pass} ${green(slow === null ? live : "Safe and linearizable.")}`)
   } else {
-    print(`\n${mark.fail} ${red(failure)}`)
+    print(`\n${icon.fail} ${red(failure)}`)
     for (const detail of details) print(`  ${wrap(detail, 2)}`)
   }
 

@@ -31,14 +31,14 @@ const defaultSchedules = 20_000
 /** After a search that finds nothing, one more schedule runs in an unusual cluster for every so many. */
 const schedulesPerUnusual = 10
 
-const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.invariants)
+const loadTool = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.invariants)
 
 /**
  * `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if
  * none is found.
  */
 export async function search(options: RandomOptions): Promise<boolean> {
-  return withRaft(`Search · ${options.servers} servers`, testingStage, options, link, (chosen, testing) =>
+  return withRaft(`Search · ${options.servers} servers`, testingStage, options, loadTool, (chosen, testing) =>
     searchWith(options, chosen, testing),
   )
 }
@@ -95,21 +95,21 @@ function findFirst(
   chosen: Chosen,
   testing: TestingWithInvariants,
 ): Found | null {
-  let worstInvariant: Pick<Found, "violation" | "seed"> | undefined
+  let worstViolation: Pick<Found, "violation" | "seed"> | undefined
 
   function onBrokenInvariant(violation: Violation): void {
     searcher.line.clear()
     printBrokenInvariant(violation, searcher.currentSeed, chosen.program)
-    if (!worstInvariant) print(`  ${dim("The search goes on, to see whether that does harm…")}`)
+    if (!worstViolation) print(`  ${dim("The search goes on, to see whether that does harm…")}`)
 
-    const isWorst = !worstInvariant || rankOf(violation, testing) < rankOf(worstInvariant.violation, testing)
-    if (isWorst) worstInvariant = { violation, seed: searcher.currentSeed }
+    const isWorst = !worstViolation || rankOf(violation, testing) < rankOf(worstViolation.violation, testing)
+    if (isWorst) worstViolation = { violation, seed: searcher.currentSeed }
   }
 
   function searchFor(raft: Raft, { properties }: Pick<SearchOptions, "properties">): Pick<Searched, "found"> {
     // The second call, if no safety property broke: repeat just the schedule that broke the worst invariant.
-    if (properties === testing.invariants && worstInvariant) {
-      const { violation, seed: invariantSeed } = worstInvariant
+    if (properties === testing.invariants && worstViolation) {
+      const { violation, seed: invariantSeed } = worstViolation
       const invariant = testing.invariants.filter(({ name }) => name === violation.property)
       const cluster = inClusterOf({ ...chosen, raft }, servers, invariantSeed)
       return testing.search({ raft: cluster.raft, servers, seed: invariantSeed, schedules: 1, properties: invariant })

@@ -47,7 +47,7 @@ const defaultSeeds = 1_000
 /** After hunts that find nothing, one more runs in an unusual cluster for every so many. */
 const huntsPerUnusual = 3
 
-const link = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
+const loadTool = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
   readonly testing: TestingWithInvariants
@@ -59,7 +59,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   const options = resolveOptions(given)
   const choice = { ...options, servers: options.servers ?? usualServers }
 
-  return withRaft(formatHeading(options), simulationStage, choice, link, async (chosen, simulation, source) => {
+  return withRaft(formatHeading(options), simulationStage, choice, loadTool, async (chosen, simulation, source) => {
     const testing = await linkTesting(referenceSource, chosen.program?.invariants)
     const hunting = await linkHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)

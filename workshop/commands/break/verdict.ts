@@ -1,7 +1,7 @@
 /** How `search` and `exhaust` print what they have found, or that they have found nothing. */
 import type { Found, Project as Testing, Violation } from "../../../projects/08-testing/contract.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, mark, red, wrap } from "../../lib/text/style.ts"
+import { bold, icon, red, wrap } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import type { Chosen } from "../../raft/choose/choose.ts"
 import type { ToolChoice } from "../../raft/choose/with-raft.ts"
@@ -50,13 +50,13 @@ export function printNoViolation(text: string, never: readonly string[], tried?:
   if (never.includes(leaderElected)) {
     const why =
       "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"
-    print(`${mark.fail} ${wrap(text, 2)}`)
+    print(`${icon.fail} ${wrap(text, 2)}`)
     print("  " + wrap(`${red("But nothing was tested:")} ${why}`, 2))
     return false
   }
 
   if (tried) printNothingFound(text, tried)
-  else print(`${mark.pass} ${wrap(text, 2)}`)
+  else print(`${icon.pass} ${wrap(text, 2)}`)
 
   if (never.length > 0) printWarning(`These cases never occurred, so they were not tested: ${never.join("; ")}.`)
   return true

@@ -3,9 +3,9 @@ import { importedStages, languageOf } from "../../course/project-files.ts"
 import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts"
 import { folder, stages, type Stage, titleOf } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../../lib/text/style.ts"
+import { bold, count, cyan, dim, green, icon, wrap, formatSome } from "../../lib/text/style.ts"
 import type { Whose } from "../../course/whose.ts"
-import { doesNotLoad, failuresOf, nextToFix, type CheckOutcome, type SuiteOutcome, isWrong } from "../../run/outcome.ts"
+import { doesNotLoad, failuresOf, nextToFix, type TestOutcome, type SuiteOutcome, isWrong } from "../../run/outcome.ts"
 import { projectsInUse } from "../../run/project-fallbacks.ts"
 import { TestSession } from "../../run/test-session.ts"
 import { formatSummary } from "../results/report.ts"
@@ -71,9 +71,9 @@ async function runSuite(stage: Stage, on: Whose, what: string): Promise<SuiteOut
   })
   progress.clear()
 
-  const sign = failuresOf(outcome).length === 0 ? mark.pass : mark.fail
+  const statusIcon = failuresOf(outcome).length === 0 ? icon.pass : icon.fail
   const label = `project ${stage.n} ${what}`.padEnd(42)
-  print(`  ${sign} ${label} ${formatSummary(outcome)}`)
+  print(`  ${statusIcon} ${label} ${formatSummary(outcome)}`)
   return outcome
 }
 
@@ -88,7 +88,7 @@ function describeOwnMistake(stage: Stage, outcome: SuiteOutcome): string {
   return [verdict, formatFirstFailure(outcome), formatNextStep(stage)].join("\n\n")
 }
 
-function describeFixedTests(fixed: readonly CheckOutcome[]): string {
+function describeFixedTests(fixed: readonly TestOutcome[]): string {
   const ids = formatSome(fixed.map(({ id }) => id))
   return `With our earlier projects, ${ids} ${fixed.length === 1 ? "passes" : "pass"}.`
 }

@@ -10,7 +10,7 @@ import type { TestSession } from "../../run/test-session.ts"
  */
 export async function testToInspect(session: TestSession, only: readonly string[]): Promise<string> {
   const { stage, subject } = session
-  const language = subject.kind === "projects" ? languageOf(stage, subject.tree) : undefined
+  const language = subject.kind === "projects" ? languageOf(stage, subject.sourceRoot) : undefined
   if (language !== undefined) {
     throw new UsageError(`--inspect debugs TypeScript, but this project is in ${language}: print, and run one test`)
   }

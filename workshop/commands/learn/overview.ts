@@ -8,9 +8,9 @@ import { workingFolderOf } from "../../course/project-files.ts"
 import { languageFor } from "../../run/language.ts"
 import { formatChallengesWon } from "../results/challenges.ts"
 import { formatFirstStep } from "./start.ts"
-import { bold, clip, cyan, dim, formatList, green, mark, wrap, yellow } from "../../lib/text/style.ts"
-import { exerciseCheckedBy } from "../../course/exercises.ts"
-import { formatOwnServerOffer, formatWayPast, isOwnServerDue } from "../results/own-server.ts"
+import { bold, clip, cyan, dim, formatList, green, icon, wrap, yellow } from "../../lib/text/style.ts"
+import { exerciseTestedBy } from "../../course/exercises.ts"
+import { formatOwnServerOffer, formatHowToSkip, isOwnServerDue } from "../results/own-server.ts"
 
 /** The width of the overview's left column. */
 const labelWidth = 25
@@ -34,12 +34,12 @@ function formatRow(stage: Stage, isCurrent: boolean): string {
   const number = String(stage.n).padStart(2)
   const title = stage.title.padEnd(18)
   const state = [formatState(stage, isStarted(stage)), formatChallengesWon(stage)].filter(Boolean).join("  ")
-  return `${signOf(stage, isCurrent)} ${number}  ${isCurrent ? bold(title) : title} ${wrap(state, labelWidth)}`.trimEnd()
+  return `${iconFor(stage, isCurrent)} ${number}  ${isCurrent ? bold(title) : title} ${wrap(state, labelWidth)}`.trimEnd()
 }
 
-function signOf(stage: Stage, isCurrent: boolean): string {
-  if (isCurrent) return mark.next
-  return isDone(stage) ? mark.pass : mark.todo
+function iconFor(stage: Stage, isCurrent: boolean): string {
+  if (isCurrent) return icon.next
+  return isDone(stage) ? icon.pass : icon.todo
 }
 
 /**
@@ -77,19 +77,19 @@ function formatState(stage: Stage, started: boolean): string {
   if (!result) return yellow("started, not tested yet")
 
   const on = result.on !== "mine" ? dim(" with our earlier projects") : ""
-  const standing = splitRequired(readSpec(stage), result.tests)
-  if (isDone(stage) && !isComplete(standing.required)) return green("done") // its files are again those that passed
+  const progress = splitRequired(readSpec(stage), result.tests)
+  if (isDone(stage) && !isComplete(progress.required)) return green("done") // its files are again those that passed
   if (isDone(stage)) {
-    return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
+    return green(formatProgress(progress)) + on + (result.stale ? dim(" (before your last changes)") : "")
   }
 
   // The fingerprint is empty if the results do not all come from one version of the files.
   const isPartialRun = result.fingerprint === "" && !result.isEdited
   const whyStale = isPartialRun ? " (some tests not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
-  if (isComplete(standing.required)) return green(formatProgress(standing)) + on + stale
+  if (isComplete(progress.required)) return green(formatProgress(progress)) + on + stale
   if (!started) return "" // only tests of given code can have passed
-  return `${formatProgress(standing)}${on}${stale}`
+  return `${formatProgress(progress)}${on}${stale}`
 }
 
 function formatNextStep(stage: Stage | undefined, started: boolean): string {
@@ -114,13 +114,13 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.next
   const test = bold(clip(`${id} ${title}`, 90))
   const task = doesNotLoad ? "make your files load" : `make this test pass: ${test}`
-  const exercise = exerciseCheckedBy({ id })
+  const exercise = exerciseTestedBy({ id })
   const isOptional = exercise?.isRequired === false
   const command = cyan(`npx workshop test ${isOptional ? exercise.group : n} --watch`)
   const lines = [wrap(`Next: ${task}`, 6), `      in ${location}`, `      with ${command}`]
 
   const nextStage = isOptional ? stageAfter(stage) : undefined
-  if (nextStage) lines.push(formatWayPast(nextStage))
+  if (nextStage) lines.push(formatHowToSkip(nextStage))
   return lines.join("\n")
 }
 

@@ -7,7 +7,7 @@ import type { Whose } from "../../course/whose.ts"
 import { parseStage, testingStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, count, dim, green, mark, red, wrap, messageOf } from "../../lib/text/style.ts"
+import { bold, count, dim, green, icon, red, wrap, messageOf } from "../../lib/text/style.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 import { deepFreeze } from "../../suite/freeze.ts"
 
@@ -38,10 +38,10 @@ export async function tryTests(stageText: string | undefined, id: string, on: Wh
       printTest(dim("·"), test.name)
     } else if (errorOf(test, correct) !== null) {
       const note = "also throws on a correct Raft implementation, so it does not count."
-      printTest(mark.fail, `${test.name}: ${note} ${error}`)
+      printTest(icon.fail, `${test.name}: ${note} ${error}`)
     } else {
       caught++
-      printTest(mark.pass, `${test.name}: ${error}`)
+      printTest(icon.pass, `${test.name}: ${error}`)
     }
   }
 
@@ -50,7 +50,7 @@ export async function tryTests(stageText: string | undefined, id: string, on: Wh
   return caught > 0
 }
 
-const printTest = (sign: string, text: string): void => print(`  ${sign} ${wrap(text, 4)}`)
+const printTest = (statusIcon: string, text: string): void => print(`  ${statusIcon} ${wrap(text, 4)}`)
 
 /** Runs a test on a Raft. Returns the error message, or null if it passes. */
 function errorOf(test: Test, raft: RaftUnderTest): string | null {

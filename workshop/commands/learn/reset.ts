@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, relative } from "node:path"
 import { writeFiles, filesIn, readFiles, type Files } from "../../lib/files.ts"
-import { languageOf, foreignSourceOf } from "../../course/project-files.ts"
+import { languageOf, nonTypeScriptSourceOf } from "../../course/project-files.ts"
 import { removeResult } from "../../run/saved-results.ts"
 import type { Skeletons } from "../../course/skeletons.ts"
 import { folder, parseStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root, scratch } from "../../lib/root.ts"
+import { root, stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { cyan, formatList } from "../../lib/text/style.ts"
 import { confirm, type Consent } from "../../lib/text/ask.ts"
@@ -15,23 +15,23 @@ import { skeletonIn } from "../../run/language.ts"
 /**
  * The folder for a project's backups. Each is a subfolder named after its time, with the same paths as the repository.
  */
-const backupFolderOf = (stage: Stage): string => join(scratch, "kept", stage.name)
+const backupFolderOf = (stage: Stage): string => join(stateFolder, "kept", stage.name)
 
 /** `workshop reset`: restores a project's skeleton, or a copy that an earlier reset made of the student's files. */
 export async function reset(n: string, { yes, restore }: Consent & { readonly restore?: string }): Promise<boolean> {
   const stage = parseStage(n)
-  const place = foreignSourceOf(stage) ?? folder("projects", stage)
+  const projectPath = nonTypeScriptSourceOf(stage) ?? folder("projects", stage)
   if (restore !== undefined) {
     replaceProject(stage, readBackup(stage, restore))
     print(`Project ${stage.n} is as it was at ${restore}.`)
     return true
   }
 
-  const question = `Restore the project ${n} skeleton? A copy of your ${place} will be kept.`
+  const question = `Restore the project ${n} skeleton? A copy of your ${projectPath} will be kept.`
   if (!(await confirm(question, yes))) return false
 
   putSkeleton(stage, skeletonIn(languageOf(stage), stage))
-  print(`${place} has been reset to the skeleton.`)
+  print(`${projectPath} has been reset to the skeleton.`)
   return true
 }
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process"
 import { sourcesIn } from "../../lib/files.ts"
-import { foreignSourceOf, languageOf } from "../../course/project-files.ts"
+import { nonTypeScriptSourceOf, languageOf } from "../../course/project-files.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { folder, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -17,8 +17,8 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   const isConfirmed = await confirm(`Look at the reference solution for project ${n}? A hint may be enough.`, yes)
   if (!isConfirmed) return false
 
-  const foreign = foreignSolution(stage)
-  const files = foreign === undefined ? sourcesIn(folder("solutions", stage)) : [foreign]
+  const nonTypeScriptSource = nonTypeScriptSolution(stage)
+  const files = nonTypeScriptSource === undefined ? sourcesIn(folder("solutions", stage)) : [nonTypeScriptSource]
   process.stdout.write(
     [
       bold(`The reference solution for project ${n}`),
@@ -45,7 +45,7 @@ export async function diff(n: string, { yes }: Consent): Promise<boolean> {
 }
 
 /** The reference solution in the student's language, if that is not TypeScript. */
-function foreignSolution(stage: Stage): string | undefined {
+function nonTypeScriptSolution(stage: Stage): string | undefined {
   const language = languageOf(stage)
   return language === undefined ? undefined : solutionIn(language, stage)
 }
@@ -53,8 +53,8 @@ function foreignSolution(stage: Stage): string | undefined {
 /** The paths to the student's code and the reference solution. */
 function pathsToCompare(stage: Stage): { readonly mine: string; readonly reference: string } {
   return {
-    mine: foreignSourceOf(stage) ?? folder("projects", stage),
-    reference: foreignSolution(stage) ?? folder("solutions", stage),
+    mine: nonTypeScriptSourceOf(stage) ?? folder("projects", stage),
+    reference: nonTypeScriptSolution(stage) ?? folder("solutions", stage),
   }
 }
 

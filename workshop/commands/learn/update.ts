@@ -6,7 +6,7 @@ import { stagesOf } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { count, cyan, formatList, mark, yellow } from "../../lib/text/style.ts"
+import { count, cyan, formatList, icon, yellow } from "../../lib/text/style.ts"
 import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/update/update.ts"
 
 /** Where git remembers an address that was typed. */
@@ -23,7 +23,7 @@ export function update(typed: string | undefined): void {
 
   const { changes, kept, keptWork, modifiedOnMain } = takeUpdate(root, course)
   if (changes.size > 0) {
-    print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
+    print(`${icon.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
   }
 
   const isNothingNew = changes.size + kept.length + keptWork.length === 0

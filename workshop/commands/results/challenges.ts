@@ -6,7 +6,7 @@ import { cyan, yellow } from "../../lib/text/style.ts"
 import type { Level } from "../../game/level.ts"
 import { levels } from "../../game/levels/index.ts"
 import type { SuiteOutcome } from "../../run/outcome.ts"
-import { passingWork, wonLevels } from "../../run/saved-results.ts"
+import { passingMilestones, wonLevels } from "../../run/saved-results.ts"
 
 const challengesOf = ({ n }: Stage): readonly Level[] => levels.filter(({ challenge }) => challenge?.project === n)
 
@@ -31,7 +31,7 @@ export function formatOpenChallenges({ stage, tests }: SuiteOutcome, isWhole: bo
 
     const group = `${stage.n}${"abcdefgh".charAt(challenge.chapter - 1)}` // chapter 3 of project 11 is group 11c
     const hasRun = tests.some((test) => groupOf(test) === group)
-    return hasRun && passingWork(stage).some(({ name }) => name === group)
+    return hasRun && passingMilestones(stage).some(({ name }) => name === group)
   }
 
   return challengesOf(stage)

@@ -1,12 +1,12 @@
 /** The list of all tests, group by group. */
 import { groupOf, isOptional, isOfGivenCode } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
-import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
-import { doesNotLoad, countsIfWrong, isWrong, type CheckOutcome } from "../../run/outcome.ts"
+import { bold, clip, columns, count, dim, icon, wrap } from "../../lib/text/style.ts"
+import { doesNotLoad, countsIfWrong, isWrong, type TestOutcome } from "../../run/outcome.ts"
 import { type TestInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 import { describeFallback } from "./whose-code.ts"
-import { exerciseCheckedBy } from "../../course/exercises.ts"
+import { exerciseTestedBy } from "../../course/exercises.ts"
 
 /** The column at which a test's title begins. */
 const titleIndent = 11
@@ -22,7 +22,7 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
   const complete = leadingCompleteGroups(groups, decided)
 
   // Dozens of optional tests would hide the required work's, and red ones would make a finished required work look broken.
-  const isLeftForLater = (test: CheckOutcome): boolean => {
+  const isLeftForLater = (test: TestOutcome): boolean => {
     if (selection.only.length > 0 || !test.failure || !showsOptional(test)) return false
     return !isWrong(test) || !countsIfWrong(outcome, test)
   }
@@ -33,29 +33,29 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
     const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (optional)" : ""}`
 
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
-      const fallback = group.some(exerciseCheckedBy)
+      const fallback = group.some(exerciseTestedBy)
         ? "for when the required work is done"
         : describeFallback(session.stage)
       const what = isOptional ? `optional: ${fallback}` : "not written yet"
-      return `${heading}\n  ${mark.todo} ${count(group.length, "test")}: ${what}`
+      return `${heading}\n  ${icon.todo} ${count(group.length, "test")}: ${what}`
     }
 
     const given = group.filter(
       (test) => groups.length > 1 && !test.failure && isOfGivenCode(readSpec(session.stage), test),
     )
-    if (given.length === group.length) return `${heading}\n  ${mark.pass} ${count(group.length, "test")}`
+    if (given.length === group.length) return `${heading}\n  ${icon.pass} ${count(group.length, "test")}`
 
     const lines = group
       .filter((test) => !isLeftForLater(test) && !given.includes(test))
       .map((test) => formatLine(test, !isOptional && showsOptional(test) ? " (optional)" : "", wrong))
-    if (given.length > 0) lines.push(`  ${mark.pass} ${count(given.length, "test")} of given code`)
+    if (given.length > 0) lines.push(`  ${icon.pass} ${count(given.length, "test")} of given code`)
 
     return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
   })
 }
 
 function leadingCompleteGroups(groups: readonly (readonly TestInfo[])[], decided: RunRecord["decided"]) {
-  const complete: CheckOutcome[][] = []
+  const complete: TestOutcome[][] = []
 
   for (const group of groups) {
     const outcomes = group.map(({ id }) => decided.get(id))
@@ -66,11 +66,11 @@ function leadingCompleteGroups(groups: readonly (readonly TestInfo[])[], decided
   return complete
 }
 
-function formatLeftForLater(tests: readonly CheckOutcome[]): readonly string[] {
+function formatLeftForLater(tests: readonly TestOutcome[]): readonly string[] {
   const [first] = tests
   if (!first) return []
   return [
-    `  ${mark.todo} ${count(tests.length, "optional test")}: optional. To list them: npx workshop test ${groupOf(first)}`,
+    `  ${icon.todo} ${count(tests.length, "optional test")}: optional. To list them: npx workshop test ${groupOf(first)}`,
   ]
 }
 
@@ -85,20 +85,20 @@ function inGroups(tests: readonly TestInfo[]): readonly (readonly TestInfo[])[] 
 }
 
 /** @param wrong  the failed tests. Only the first one that fails for a reason shows it */
-function formatLine({ id, title, failure }: CheckOutcome, note: string, wrong: readonly CheckOutcome[]): string {
-  const line = (sign: string, suffix = ""): string =>
-    `  ${sign} ${id.padEnd(7)}${wrap(title + note + suffix, titleIndent)}`
+function formatLine({ id, title, failure }: TestOutcome, note: string, wrong: readonly TestOutcome[]): string {
+  const line = (statusIcon: string, suffix = ""): string =>
+    `  ${statusIcon} ${id.padEnd(7)}${wrap(title + note + suffix, titleIndent)}`
 
-  if (!failure) return line(mark.pass)
-  if (failure.kind === "not-written") return line(mark.todo)
-  if (isUndecided(failure)) return line(mark.todo, dim(" (undecided, after another test's timeout)"))
+  if (!failure) return line(icon.pass)
+  if (failure.kind === "not-written") return line(icon.todo)
+  if (isUndecided(failure)) return line(icon.todo, dim(" (undecided, after another test's timeout)"))
 
   const first = wrong.find((other) => other.failure && reasonOf(other.failure) === reasonOf(failure))
-  if (first && first.id !== id) return line(mark.fail, dim(` (same as ${first.id})`))
+  if (first && first.id !== id) return line(icon.fail, dim(` (same as ${first.id})`))
 
   const maxLength = 3 * (columns() - titleIndent) - 5 // three lines, less what wrapping wastes
   const reason = wrap(clip(formatOneLine(failure), maxLength), titleIndent)
-  return `${line(mark.fail)}\n${dim(" ".repeat(titleIndent) + reason)}`
+  return `${line(icon.fail)}\n${dim(" ".repeat(titleIndent) + reason)}`
 }
 
 /** The end of the line may be cut off, so the summary comes first. */

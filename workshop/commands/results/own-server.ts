@@ -23,11 +23,11 @@ export function isOwnServerDue(next: Stage): boolean {
 
 export function formatOwnServerOffer(next: Stage): string {
   const command = cyan(`npx workshop start ${ownServer.group}`)
-  return `Next: write your own server, and kill it: ${command}\n${formatWayPast(next)}`
+  return `Next: write your own server, and kill it: ${command}\n${formatHowToSkip(next)}`
 }
 
 /** The last line of a "Next" that is about the server. */
-export const formatWayPast = ({ n }: Stage): string =>
+export const formatHowToSkip = ({ n }: Stage): string =>
   `      It is optional. To pass it by: ${cyan(`npx workshop start ${n}`)}`
 
 export function formatOwnServerDone(): string {

@@ -1,5 +1,5 @@
 import { withoutOurFrames } from "../../lib/text/stack.ts"
-import { byId, type CheckOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
+import { byId, type TestOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
 import type { RunListener, TestSelection, TestSession } from "../../run/test-session.ts"
 import type { TypeProblem } from "../../run/type-check.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
@@ -24,7 +24,7 @@ export class RunRecord {
   readonly passedBefore: ReadonlySet<string> | undefined
   /** The tests of this run, in the order in which they are listed. */
   tests: readonly TestInfo[] = []
-  readonly decided = new Map<string, CheckOutcome>()
+  readonly decided = new Map<string, TestOutcome>()
   /** The tests that are running, with the times at which they began. */
   readonly running = new Map<TestInfo, number>()
   readonly printed = new Map<string, Printed>()

@@ -13,12 +13,12 @@ import {
   dim,
   formatSome,
   green,
-  mark,
+  icon,
   red,
   yellow,
   wrap,
 } from "../../lib/text/style.ts"
-import { doesNotLoad, isWrong, splitOutcome, type CheckOutcome } from "../../run/outcome.ts"
+import { doesNotLoad, isWrong, splitOutcome, type TestOutcome } from "../../run/outcome.ts"
 import { type TypeProblem, explains } from "../../run/type-check.ts"
 import { formatShare, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
@@ -29,7 +29,7 @@ import { isUndecided } from "../../suite/protocol.ts"
 import { formatLocation } from "../../lib/location.ts"
 
 /** The failure to show, if there is one that the student can fix now. */
-export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
+export function firstFailure({ next }: RunRecord): TestOutcome | undefined {
   return next.kind === "fix" ? next.test : undefined
 }
 
@@ -66,12 +66,12 @@ function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
   const broken = outcome.tests.filter(({ id, failure }) => failure && !isUndecided(failure) && passedBefore.has(id))
 
   const lines: string[] = []
-  if (fixed.length > 0) lines.push(`${mark.pass} ${green(describeTests(fixed, "passes now", "pass now"))}`)
-  if (broken.length > 0) lines.push(`${mark.fail} ${red(describeTests(broken, "no longer passes", "no longer pass"))}`)
+  if (fixed.length > 0) lines.push(`${icon.pass} ${green(describeTests(fixed, "passes now", "pass now"))}`)
+  if (broken.length > 0) lines.push(`${icon.fail} ${red(describeTests(broken, "no longer passes", "no longer pass"))}`)
   return lines.length > 0 ? [block(lines)] : []
 }
 
-function describeTests(tests: readonly CheckOutcome[], singular: string, plural: string): string {
+function describeTests(tests: readonly TestOutcome[], singular: string, plural: string): string {
   const [first] = tests
   const ids = formatSome(tests.map(({ id }) => id))
   const text = first && tests.length === 1 ? `${first.id} ${singular}: ${first.title}` : `${ids} ${plural}`
@@ -83,7 +83,7 @@ const sizeOf = ({ lines, leftOut }: Printed): number => lines.length + leftOut
 /** The output of the test that failed, or else of the first test that has any. */
 function printedBlocks(
   { tests, printed, outcome }: RunRecord,
-  first: CheckOutcome | undefined,
+  first: TestOutcome | undefined,
   maxLines: number,
 ): readonly Block[] {
   const { id = "" } = [first, ...tests].find((test) => test && printed.has(test.id)) ?? {}

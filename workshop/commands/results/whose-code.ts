@@ -10,12 +10,12 @@ import { optionalPartsOf } from "../../run/compile/optional-parts.ts"
 import { canBuildOn, isStarted, wasDone } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/project-fallbacks.ts"
 import { describeBegun, toReplace } from "../../run/compile/fallbacks.ts"
-import { StudentFiles, type Attempt } from "../../run/compile/student-files.ts"
+import { StudentFiles, type StudentExport } from "../../run/compile/student-files.ts"
 import { languageOf } from "../../course/project-files.ts"
 
 /** Returns wrapped lines: first the warnings, then the notes that need no action. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
-  const files = new StudentFiles(source.tree)
+  const files = new StudentFiles(source.sourceRoot)
   const replaced = await begunButReplaced({ ...source, fallbackScope: stage.n }, stage, files)
   const stubbed = replaced.filter(({ state }) => state === "unfinished")
 
@@ -34,8 +34,8 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
 async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
   if (wasDone(stage) === false || !hasReference(stage) || readSpec(stage).hasChapters) return []
 
-  const attempts = await files.attempts(stage)
-  const stubbed = attempts.filter(
+  const studentExports = await files.studentExports(stage)
+  const stubbed = studentExports.filter(
     ({ state, isBegun, isOptional, file }) =>
       state === "unfinished" && isBegun && !isOptional && !isExerciseFile(stage, file),
   )
@@ -92,7 +92,7 @@ export const describeReferenceInUse = (referenceProjects: readonly Stage[]): str
 export const describeFallback = (stage: Stage): string =>
   hasReference(stage) ? "until you write it, our code is used" : "unless a test of the required work asks for it"
 
-type Replaced = Attempt & { readonly project: number }
+type Replaced = StudentExport & { readonly project: number }
 
 /** The functions that the student has begun in the projects that `stage` uses, but that are still replaced by ours. */
 async function begunButReplaced(source: CodeSource, stage: Stage, files: StudentFiles): Promise<readonly Replaced[]> {
@@ -100,9 +100,10 @@ async function begunButReplaced(source: CodeSource, stage: Stage, files: Student
   const replaced: Replaced[] = []
 
   for (const project of started) {
-    const attempts = await files.attempts(project)
-    for (const attempt of toReplace(source, project, attempts)) {
-      if (attempt.isBegun && attempt.stubs.length > 0) replaced.push({ ...attempt, project: project.n })
+    const studentExports = await files.studentExports(project)
+    for (const studentExport of toReplace(source, project, studentExports)) {
+      if (studentExport.isBegun && studentExport.stubs.length > 0)
+        replaced.push({ ...studentExport, project: project.n })
     }
   }
 
@@ -120,7 +121,7 @@ async function describeParts(stage: Stage, files: StudentFiles): Promise<readonl
   if (languageOf(stage) !== undefined) return []
 
   const { hasChapters } = readSpec(stage)
-  const begun = (await files.attempts(stage)).filter(({ isOptional, isBegun }) => isOptional && isBegun)
+  const begun = (await files.studentExports(stage)).filter(({ isOptional, isBegun }) => isOptional && isBegun)
   const parts = (await optionalPartsOf(stage)).filter((part) => begun.some(({ file }) => file === part.file))
   const begunGroups = new Set(parts.map(({ group }) => group))
   if (begunGroups.size < (hasChapters ? 2 : 1)) return []

@@ -8,7 +8,7 @@ import { projectFiles } from "../../course/project-files.ts"
 import { isFree } from "../../lib/ports.ts"
 import { parseStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green } from "../../lib/text/style.ts"
 import { DataOrigin, withoutOperatorAdvice } from "../../raft/cluster/student-data.ts"
@@ -16,7 +16,7 @@ import { LocalCluster, type Ports, type ServerState } from "../../raft/cluster/l
 import { findCode } from "../../raft/link/find-code.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 
@@ -44,14 +44,14 @@ export async function cluster(options: ClusterOptions): Promise<void> {
 
   await withCleanUp(async (after) => {
     const ports = await choosePorts(options)
-    const folder = join(scratch, `cluster-${project}-${options.port}`) // so that no two clusters share it
-    const bundle = makeTree("program")
+    const folder = join(stateFolder, `cluster-${project}-${options.port}`) // so that no two clusters share it
+    const bundle = makeTempFolder("program")
     const { server, fallbacks } = await bundleServer(stage, source, bundle)
 
     const origin = new DataOrigin(folder)
     const code = `${ports.length} servers of ${hashCode(server, bundle, stage, source)}`
-    const hasForeignData = !options.fresh && existsSync(folder) && origin.read() !== code
-    const fresh = options.fresh || hasForeignData
+    const hasDataOfOtherCode = !options.fresh && existsSync(folder) && origin.read() !== code
+    const fresh = options.fresh || hasDataOfOtherCode
     if (fresh || !existsSync(folder)) origin.forget()
 
     const onLine = (id: string, line: string): void => {
@@ -65,7 +65,7 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     for (const warning of formatReplacedWork(fallbacks)) print(warning)
     print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeUnwritten(fallbacks)}`))
     print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
-    if (hasForeignData) print("starting without data: the last cluster had other code or servers, or did not start")
+    if (hasDataOfOtherCode) print("starting without data: the last cluster had other code or servers, or did not start")
 
     local.heal()
     after(() => process.stdin.destroy()) // an open stdin would keep the process alive
@@ -74,9 +74,11 @@ export async function cluster(options: ClusterOptions): Promise<void> {
 }
 
 /** Hashes the code that a server runs: the bundle or, for a program in another language, the project's files. */
-function hashCode(server: readonly string[], bundle: string, stage: Stage, { tree }: CodeSource): string {
+function hashCode(server: readonly string[], bundle: string, stage: Stage, { sourceRoot }: CodeSource): string {
   const isBundled = server[0] === process.execPath
-  return hashFiles(isBundled ? readFiles(filesIn(".", bundle), bundle) : readFiles(projectFiles(stage, tree), tree))
+  return hashFiles(
+    isBundled ? readFiles(filesIn(".", bundle), bundle) : readFiles(projectFiles(stage, sourceRoot), sourceRoot),
+  )
 }
 
 /** Client ports start at `--port`. */

@@ -4,7 +4,7 @@ import { parseStage, trafficLightStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import type { Whose } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
 import { findBug, findChangedRaft } from "../../raft/link/changed-rafts.ts"
@@ -100,7 +100,7 @@ async function bundleSystem({
   on,
   project,
 }: LabOptions): Promise<System & { readonly fallbacks?: string }> {
-  const folder = makeTree("program")
+  const folder = makeTempFolder("program")
   const servers = `project ${project} servers`
 
   if (bug !== undefined) {

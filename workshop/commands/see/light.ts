@@ -21,7 +21,7 @@ export function setLamp(lights: Lights, datagram: string): Lights | undefined {
 }
 
 /** Whether neither direction is red. */
-export function isDangerous({ NS, EW }: Lights): boolean {
+export function isUnsafe({ NS, EW }: Lights): boolean {
   const moving = (lamp: Lamp) => lamp === "G" || lamp === "Y"
   return moving(NS) && moving(EW)
 }
@@ -83,5 +83,5 @@ function parseController(address: string): { readonly host: string; readonly por
 function describeLights(lights: Lights): string {
   const lamps = { G: green("● green"), Y: yellow("● yellow"), R: red("● red"), off: "○ dark" }
   const text = `NS ${lamps[lights.NS]}   EW ${lamps[lights.EW]}`
-  return isDangerous(lights) ? `${text}   ${red(bold("DANGER: neither direction is red"))}` : text
+  return isUnsafe(lights) ? `${text}   ${red(bold("DANGER: neither direction is red"))}` : text
 }

@@ -23,7 +23,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { bold, count, cyan, dim, formatJson, formatList, mark as sign, oneLine } from "../../lib/text/style.ts"
+import { bold, count, cyan, dim, formatJson, formatList, icon, oneLine } from "../../lib/text/style.ts"
 import { parseTopics } from "../../exam/paper.ts"
 import { pointsField, totalPoints } from "../../exam/questions.ts"
 import { loadExamRafts, type ExamRafts } from "../../exam/rafts.ts"
@@ -77,7 +77,7 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
 
   const points = totalPoints(exam.papers[0].questions)
   print(
-    `${sign.pass} ${count(people.length, "paper")} in ${bold(out)}, each with ${count(questions, "question")} and ${points} points`,
+    `${icon.pass} ${count(people.length, "paper")} in ${bold(out)}, each with ${count(questions, "question")} and ${points} points`,
   )
   for (const { name, purpose } of files) print(`  ${name.padEnd(12)} ${dim(purpose)}`)
 
@@ -141,7 +141,7 @@ export async function mark(
   warnAboutEditedGrades(grades)
 
   for (const note of notes) warn(note)
-  for (const problem of refused) print(`${sign.fail} not marked: ${problem}`)
+  for (const problem of refused) print(`${icon.fail} not marked: ${problem}`)
   print(
     `\n${bold(join(folder, "marks.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(grades, "grades.csv")}`,
   )
@@ -176,7 +176,7 @@ function printResults(results: readonly ExamResult[], review: string): void {
   const slips = results.flatMap((result) =>
     describeSlips(result).map((slip) => `${formatPerson(result.person)}, ${slip}`),
   )
-  print(`${sign.pass} ${count(results.length, "paper")} marked`)
+  print(`${icon.pass} ${count(results.length, "paper")} marked`)
   if (slips.length === 0) return
 
   print(`\n${count(slips.length, "answer")} for a person to look at, in ${bold(review)}:`)

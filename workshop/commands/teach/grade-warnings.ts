@@ -22,14 +22,14 @@ import { specOf } from "../../course/spec.ts"
 import { formatProjects, stages, stagesOf, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, count, formatList, formatSome, mark, yellow } from "../../lib/text/style.ts"
+import { bold, count, formatList, formatSome, icon, yellow } from "../../lib/text/style.ts"
 
 export const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
 
 export const warn = (text: string): void => print(yellow(`! ${text}`))
 
 export function warnAbout(names: readonly string[], what: string): void {
-  if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
+  if (names.length > 0) print(`${icon.todo} ${what}: ${formatSome(names)}`)
 }
 
 export function warnAboutFiles(students: readonly StudentRecord[]): void {
@@ -139,7 +139,7 @@ export function warnAboutLostPoints(students: readonly StudentRecord[], before: 
 export function warnAboutGainedPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
   const hasGained: ResultFilter = ({ points }, earlier) => earlier !== undefined && points > earlier.points
   const better = describeMatching(students, before, hasGained, formatEarlierMark)
-  if (better.length > 0) print(`${mark.todo} the work earns more points than in the last run: ${formatList(better)}`)
+  if (better.length > 0) print(`${icon.todo} the work earns more points than in the last run: ${formatList(better)}`)
 }
 
 /** @param graded  the projects of this run */
@@ -184,7 +184,7 @@ export function warnAboutPartners(submissions: readonly Submission[]): void {
   if (teams.length === 0) return
 
   const names = teams.map((team) => namesOf(team).join(" & "))
-  print(`${mark.todo} these have one submission together: ${formatList(names)}`)
+  print(`${icon.todo} these have one submission together: ${formatList(names)}`)
 }
 
 /** @param before  the records as they were before this run */

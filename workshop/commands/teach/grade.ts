@@ -30,7 +30,7 @@ import {
   formatJson,
   formatList,
   formatSome,
-  mark,
+  icon,
   messageOf,
   wrap,
   yellow,
@@ -265,9 +265,9 @@ function formatTotalLine(student: StudentRecord): string {
 
   // A bonus can make up for the points of a required test, but not for its failure.
   const isDone = student.stages.filter(isGraded).every((record) => isComplete(requiredAndOptionalOf(record).required))
-  let sign = mark.todo
-  if (earned >= worth && isDone) sign = mark.pass
-  else if (earned === 0) sign = mark.fail
+  let statusIcon = icon.todo
+  if (earned >= worth && isDone) statusIcon = icon.pass
+  else if (earned === 0) statusIcon = icon.fail
 
-  return `  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`
+  return `  ${statusIcon} ${formatPerson(student)} ${dim(formatTotal(student))}`
 }

@@ -9,7 +9,7 @@ import { git, reasonOf } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, formatList, formatSome, mark } from "../../lib/text/style.ts"
+import { bold, formatList, formatSome, icon } from "../../lib/text/style.ts"
 import { warn } from "./grade-warnings.ts"
 
 const scripts = "workshop/classroom/grade/ready/gradescope"
@@ -37,7 +37,7 @@ export function gradescope(file: string, options: { readonly private?: string })
     privateFiles.size === 0
       ? "no private folder, so no deadlines"
       : `private/ with ${formatList([...privateFiles.keys()])}`
-  print(`${mark.pass} ${bold(file)}: your last commit, the two scripts, and ${what}`)
+  print(`${icon.pass} ${bold(file)}: your last commit, the two scripts, and ${what}`)
 
   const changed = git(root, ["diff", "--name-only", "HEAD", "--", ".", `:!${scripts}`, ":!private"])
   if (changed !== "") warn(`these changes are not committed, so they are left out: ${formatSome(changed.split("\n"))}`)

@@ -7,7 +7,7 @@ import { kitFile, parseStages, stagesOf, type Stage, formatProjects } from "../.
 import { UsageError } from "../../lib/usage-error.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, count, cyan, dim, green, mark, wrap, yellow } from "../../lib/text/style.ts"
+import { bold, count, cyan, dim, green, icon, wrap, yellow } from "../../lib/text/style.ts"
 import { printKept } from "../learn/update.ts"
 
 export interface KitOptions {
@@ -89,7 +89,7 @@ async function bringUpToDate(out: string, contents: KitContents): Promise<void> 
   print("Making the new version …")
   const { changes, kept, version } = await updateKit(out, contents)
   if (changes.size === 0) print("The kit is up to date.")
-  else print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Push, and ${askStudents}`)
+  else print(`${icon.pass} ${count(changes.size, "file")} updated and committed. Push, and ${askStudents}`)
 
   const changesSite = [...changes.keys()].some((path) => /^(docs|projects)\//.test(path))
   if (changesSite) {
@@ -120,7 +120,7 @@ async function make(out: string, contents: KitContents): Promise<void> {
       : `the reference solution to ${formatProjects(contents.released)}, for students to read`,
   ]
 
-  print(`${mark.pass} ${bold(out)} ` + dim(`(${count(size, "file")})`))
+  print(`${icon.pass} ${bold(out)} ` + dim(`(${count(size, "file")})`))
   for (const fact of facts) print(`  ${wrap(fact, 4)}`)
   if (problem === undefined) print("  a git history with one commit")
   else print(`  ${yellow("!")} ` + wrap(`no git history: ${problem}. Run git init, add and commit yourself`, 4))
@@ -137,7 +137,7 @@ async function make(out: string, contents: KitContents): Promise<void> {
 async function buildSite(out: string): Promise<void> {
   requireEmptyFolder(out)
   writeFiles(out, await siteFiles({ forStudents: true }))
-  print(`${mark.pass} ${bold(out)} ${dim("(works with any web server)")}`)
+  print(`${icon.pass} ${bold(out)} ${dim("(works with any web server)")}`)
 }
 
 function printRelease(folder: string, asked: readonly Stage[], added: readonly Stage[]): void {

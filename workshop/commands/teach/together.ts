@@ -3,9 +3,9 @@ import { join } from "node:path"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { describeVerdict, formatTogetherPage, resultOf, type Cluster } from "../../classroom/together/page.ts"
 import { tryTogether } from "../../classroom/together/together.ts"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, formatList, mark } from "../../lib/text/style.ts"
+import { bold, formatList, icon } from "../../lib/text/style.ts"
 import { requireSandbox } from "../../run/sandbox/sandbox.ts"
 
 const schedulesPerCluster = 1_000
@@ -21,7 +21,7 @@ export async function together(path: string): Promise<void> {
   const clusters: Cluster[] = []
   const add = (cluster: Cluster): void => {
     clusters.push(cluster)
-    print(`${mark[resultOf(cluster)]} ${bold(cluster.title)}: ${describeVerdict(cluster)}`)
+    print(`${icon[resultOf(cluster)]} ${bold(cluster.title)}: ${describeVerdict(cluster)}`)
   }
 
   const combined = await tryTogether(submissions, schedulesPerCluster, ({ student, verdict }) => {
@@ -31,8 +31,8 @@ export async function together(path: string): Promise<void> {
     add({ title: `one cluster of ${formatList(members)}`, owners: members, verdict })
   }
 
-  mkdirSync(scratch, { recursive: true })
-  const file = join(scratch, "together.html")
+  mkdirSync(stateFolder, { recursive: true })
+  const file = join(stateFolder, "together.html")
   writeFileSync(file, formatTogetherPage(clusters))
   print(`\n${bold(file)}`)
 }

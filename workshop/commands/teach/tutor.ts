@@ -4,7 +4,7 @@ import { tutorFiles } from "../../classroom/kit/contents.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { cyan, formatList, mark } from "../../lib/text/style.ts"
+import { cyan, formatList, icon } from "../../lib/text/style.ts"
 
 /**
  * `workshop tutor`: adds the kit's instructions for coding assistants to a full clone.
@@ -12,31 +12,31 @@ import { cyan, formatList, mark } from "../../lib/text/style.ts"
  */
 export const tutor = (): boolean => addTutorFiles(root)
 
-export function addTutorFiles(tree: string): boolean {
+export function addTutorFiles(sourceRoot: string): boolean {
   const files = [...tutorFiles()]
-  const missing = files.filter(([path]) => !existsSync(join(tree, path)))
+  const missing = files.filter(([path]) => !existsSync(join(sourceRoot, path)))
   const present = files.filter((file) => !missing.includes(file))
 
   // A student's own file is fine if it has our text too.
   const different = present.filter(([path, text]) => {
-    const existing = readFileSync(join(tree, path), "utf8").replaceAll("\r\n", "\n")
+    const existing = readFileSync(join(sourceRoot, path), "utf8").replaceAll("\r\n", "\n")
     return !existing.includes(text.trim())
   })
 
   for (const [path, text] of different) {
     const line = text.trim().includes("\n") ? "" : `, or add this line to it: ${cyan(text.trim())}`
-    print(`${mark.fail} ${path} exists and has other text. Rename it${line}`)
+    print(`${icon.fail} ${path} exists and has other text. Rename it${line}`)
   }
   if (different.length > 0) {
     print(`Nothing was changed. Afterwards, run ${cyan("npx workshop tutor")} again.`)
     return false
   }
 
-  writeFiles(tree, missing)
+  writeFiles(sourceRoot, missing)
 
   const formatPaths = (entries: typeof files): string => formatList(entries.map(([path]) => path))
   const result = missing.length === 0 ? "The instructions are already there" : `Wrote ${formatPaths(missing)}`
-  print(`${mark.pass} ${result}.`)
+  print(`${icon.pass} ${result}.`)
   print("They ask a coding assistant to act as a tutor. Start a new session with it, so that it reads them.")
   print(`To undo this, delete our text from ${formatPaths(files)}, or delete these files.`)
   return true

@@ -1,6 +1,6 @@
 // Given. Exchanges lines with another program, for projects in other languages and for `--program`.
 
-import { exitGrace, type Ending, type Link } from "./link.ts"
+import { exitGrace, type Ending, type Subprocess } from "./subprocess.ts"
 
 /** Why a program gave no more replies. It is no longer running. */
 export type Fault = Ending | { readonly kind: "unasked"; readonly line: string }
@@ -30,12 +30,12 @@ const batchSize = 2_000
 const longestLine = 100_000_000
 
 export class Pipe {
-  readonly #link: Link
+  readonly #subprocess: Subprocess
   #unfinished = ""
   #hasWritten = false
 
-  constructor(link: Link) {
-    this.#link = link
+  constructor(subprocess: Subprocess) {
+    this.#subprocess = subprocess
   }
 
   /** Sends lines, and waits for one reply to each. */
@@ -44,19 +44,19 @@ export class Pipe {
     let sent = 0
     let busy = ""
 
-    this.#link.allow(this.#hasWritten ? limits.reply : limits.start)
+    this.#subprocess.allow(this.#hasWritten ? limits.reply : limits.start)
     while (lines.length < calls.length) {
       const isAllAnswered = sent === lines.length
       const batch = isAllAnswered ? batchFrom(calls, sent) : []
       sent += batch.length
-      const text = this.#link.exchange(batch.length === 0 ? "" : `${batch.join("\n")}\n`)
+      const text = this.#subprocess.exchange(batch.length === 0 ? "" : `${batch.join("\n")}\n`)
       if (text === null) return { lines, fault: this.close(), busy }
 
       for (const line of this.#linesIn(text)) {
         const isBusyLine = line.startsWith('{"busy":')
         if (!isBusyLine && lines.length === sent) return { lines, fault: this.#reject(line) }
 
-        if (!isBusyLine || !this.#hasWritten) this.#link.allow(limits.reply)
+        if (!isBusyLine || !this.#hasWritten) this.#subprocess.allow(limits.reply)
         this.#hasWritten = true
 
         if (isBusyLine) busy = line
@@ -64,17 +64,17 @@ export class Pipe {
       }
     }
 
-    this.#link.allow(null)
+    this.#subprocess.allow(null)
     return { lines }
   }
 
   /** Ends the program's input, and waits until it has exited. After a second, it is killed with all that it started. */
   close(): Ending {
-    return this.#link.stop(exitGrace)
+    return this.#subprocess.stop(exitGrace)
   }
 
   #reject(line: string): Fault {
-    this.#link.stop(0)
+    this.#subprocess.stop(0)
     return { kind: "unasked", line }
   }
 

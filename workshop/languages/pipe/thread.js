@@ -1,4 +1,4 @@
-// Given. The other half of link.ts: the thread that owns the programs. It is JavaScript so that Node can run it as it
+// Given. The other half of subprocess.ts: the thread that owns the programs. It is JavaScript so that Node can run it as it
 // is.
 
 import { spawn, spawnSync } from "node:child_process"
@@ -7,7 +7,7 @@ import { clearTimeout, setInterval, setTimeout } from "node:timers"
 import { fileURLToPath, URL } from "node:url"
 import { workerData } from "node:worker_threads"
 
-/** @import { Answers, Command, Ending, ThreadRequest, Shared, Stderr } from "./link.ts" */
+/** @import { Answers, Command, Ending, ThreadRequest, Shared, Stderr } from "./subprocess.ts" */
 
 /** @type {Shared & { port: import("node:worker_threads").MessagePort }} */
 const { port, answered, timedProgram, timeLimit, clockResets } = workerData

@@ -24,7 +24,7 @@ export function block(lines: readonly string[], { minLines = lines.length, weigh
 }
 
 /** A block that loses lines in the middle, such as a list of steps: the start and the last steps matter most. */
-export function hollowBlock(lines: readonly string[], { indent = 0, weight = 1 }): Block {
+export function middleTruncatedBlock(lines: readonly string[], { indent = 0, weight = 1 }): Block {
   const shortenedTo = (size: number): readonly string[] => {
     if (size === lines.length) return lines
 
@@ -67,8 +67,8 @@ const controlsExceptNewline = /[\0-\x09\x0b-\x1f\x7f]/g
 
 /** Splits text without colours into lines of at most `width` characters: between words if possible. */
 export function linesOf(text: string, width: number): readonly string[] {
-  const harmless = stripVTControlCharacters(text).replaceAll("\t", "  ").replace(controlsExceptNewline, "")
-  return harmless.split("\n").flatMap((paragraph) => splitParagraph(paragraph, width))
+  const printable = stripVTControlCharacters(text).replaceAll("\t", "  ").replace(controlsExceptNewline, "")
+  return printable.split("\n").flatMap((paragraph) => splitParagraph(paragraph, width))
 }
 
 function splitParagraph(paragraph: string, width: number): readonly string[] {

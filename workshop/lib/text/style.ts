@@ -3,7 +3,7 @@ import pc from "picocolors"
 import { formatList } from "./list.ts"
 
 /** The marks have different shapes, so they are also readable without colour. */
-export const mark = {
+export const icon = {
   pass: pc.green("✔"),
   fail: pc.red("✘"),
   todo: pc.dim("·"),

@@ -4,7 +4,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import { promisify } from "node:util"
 import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { print } from "../../lib/text/output.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline, type Status } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
@@ -125,7 +125,7 @@ const printPeak =
 
 /** @param isWatched  whether bytes and memory can be measured, which is slower */
 async function startCluster(after: After, project: number, { isWatched = false } = {}): Promise<LocalCluster> {
-  const folder = makeTree("bench")
+  const folder = makeTempFolder("bench")
   const server = await bundleReference(project, undefined, join(folder, "program"))
   const command = isWatched ? server.toSpliced(1, 0, printPeak) : server
 

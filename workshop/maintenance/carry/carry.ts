@@ -10,7 +10,7 @@ import { tryGit } from "../../lib/git.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { count, mark, wrap } from "../../lib/text/style.ts"
+import { count, icon, wrap } from "../../lib/text/style.ts"
 import { allChanges, changesInDiff, type DiffChange } from "../../verify/changes.ts"
 import { applyEdits, type Edit } from "../../suite/mutants.ts"
 import { hunksBetween } from "./hunks.ts"
@@ -21,7 +21,7 @@ type Texts = Pick<Versions, "before" | "after">
 export interface Carried {
   readonly rewritten: readonly DiffChange[]
   /** The changes that need a person. They are left as they were. */
-  readonly stuck: readonly { readonly change: DiffChange; readonly problem: string }[]
+  readonly conflicts: readonly { readonly change: DiffChange; readonly problem: string }[]
 }
 
 /**
@@ -29,30 +29,30 @@ export interface Carried {
  * @param earlier  returns the text of a file for which they were written
  */
 export async function carry(
-  tree: string,
+  sourceRoot: string,
   earlier: (path: string) => string,
-  changes = allChanges(tree),
+  changes = allChanges(sourceRoot),
 ): Promise<Carried> {
   const textsOf = memoize((path: string): Texts => {
-    const file = join(tree, path)
+    const file = join(sourceRoot, path)
     return { before: earlier(path), after: existsSync(file) ? readFileSync(file, "utf8") : "" }
   })
 
   const accumulated = new Map<string, Texts>()
   const bodies = new Map<DiffChange, readonly string[]>()
-  const stuck: Carried["stuck"][number][] = []
+  const conflicts: Carried["conflicts"][number][] = []
 
   for (const change of changes) {
     const { body, isAffected, problem } = await carryChange(change, textsOf, accumulated)
-    if (problem !== undefined) stuck.push({ change, problem })
+    if (problem !== undefined) conflicts.push({ change, problem })
     else if (isAffected) bodies.set(change, body)
   }
 
   // From the bottom up, so that the line numbers stay valid.
   const bottomUp = [...bodies].toSorted(([a], [b]) => b.line - a.line)
-  for (const [change, body] of bottomUp) replaceBody(tree, change, body)
+  for (const [change, body] of bottomUp) replaceBody(sourceRoot, change, body)
 
-  return { rewritten: [...bodies.keys()], stuck }
+  return { rewritten: [...bodies.keys()], conflicts }
 }
 
 /**
@@ -127,15 +127,15 @@ function tryEdits(text: string, edits: readonly Edit[]): string | undefined {
 }
 
 /** Keeps the heading, the comments, and the empty lines that follow. */
-function replaceBody(tree: string, { diff, line }: DiffChange, body: readonly string[]): void {
-  const lines = readFileSync(resolve(tree, diff), "utf8").split("\n")
+function replaceBody(sourceRoot: string, { diff, line }: DiffChange, body: readonly string[]): void {
+  const lines = readFileSync(resolve(sourceRoot, diff), "utf8").split("\n")
   const nextHeading = lines.findIndex((text, i) => i >= line && /^[a-z0-9]/.test(text))
   const old = lines.slice(line, nextHeading === -1 ? undefined : nextHeading)
 
-  const commentsAndSwaps = old.filter((text) => /^(#|<<) /.test(text))
+  const commentsAndWholeFiles = old.filter((text) => /^(#|<<) /.test(text))
   const emptyLines = old.filter((text) => text === "")
-  lines.splice(line, old.length, ...commentsAndSwaps, ...body, ...emptyLines)
-  writeFileSync(resolve(tree, diff), lines.join("\n"))
+  lines.splice(line, old.length, ...commentsAndWholeFiles, ...body, ...emptyLines)
+  writeFileSync(resolve(sourceRoot, diff), lines.join("\n"))
 }
 
 async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<number> {
@@ -154,13 +154,14 @@ async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<num
 
   const changes = diffs.length > 0 ? diffs.flatMap((diff) => changesInDiff(root, diff)) : allChanges()
   const readAtCommit = (path: string): string => (tryGit(root, ["show", `${commit}:${path}`]) ?? "") + "\n"
-  const { rewritten, stuck } = await carry(root, readAtCommit, changes)
+  const { rewritten, conflicts } = await carry(root, readAtCommit, changes)
 
-  print(`${mark.pass} ${count(rewritten.length, "change")} rewritten.`)
-  for (const { change, problem } of stuck) {
-    print(`${mark.fail} ` + wrap(`${change.diff}:${change.line}: ${change.id} needs a person: ${problem}`, 2))
+  print(`${icon.pass} ${count(rewritten.length, "change")} rewritten.`)
+  for (const { change, problem } of conflicts) {
+    print(`${icon.fail} ` + wrap(`${change.diff}:${change.line}: ${change.id} needs a person: ${problem}`, 2))
   }
-  if (stuck.length > 0) print("If your change is committed already, name the commit before it: npm run carry HEAD~1")
+  if (conflicts.length > 0)
+    print("If your change is committed already, name the commit before it: npm run carry HEAD~1")
 
   const projects = [...new Set(rewritten.map(({ stage }) => stage.n))].toSorted((a, b) => a - b)
   if (projects.length > 0) {
@@ -168,7 +169,7 @@ async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<num
     print(`Read what git diff shows, and run: ${commands.join(", ")}`)
   }
 
-  return stuck.length === 0 ? 0 : 1
+  return conflicts.length === 0 ? 0 : 1
 }
 
 if (process.argv[1] === import.meta.filename) process.exitCode = await main(process.argv.slice(2))

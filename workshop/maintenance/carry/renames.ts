@@ -52,8 +52,8 @@ const fileName = "file.ts"
 
 function rename(text: string, position: number, name: string): string {
   const options = { providePrefixAndSuffixTextForRename: true } // `{ term }` becomes `{ term: name }`
-  const places = serviceFor(text).findRenameLocations(fileName, position, false, false, options) ?? []
-  const lastFirst = places.toSorted((a, b) => b.textSpan.start - a.textSpan.start)
+  const locations = serviceFor(text).findRenameLocations(fileName, position, false, false, options) ?? []
+  const lastFirst = locations.toSorted((a, b) => b.textSpan.start - a.textSpan.start)
 
   let renamed = text
   for (const { textSpan, prefixText = "", suffixText = "" } of lastFirst) {

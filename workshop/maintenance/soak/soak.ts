@@ -2,10 +2,10 @@
 import { Command } from "commander"
 import { renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green, red } from "../../lib/text/style.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { planFaults, runSoak, serverCountFor } from "./run-soak.ts"
 import { integer } from "../../commands/options.ts"
 
@@ -29,7 +29,7 @@ const program = new Command("npm run soak --")
 
 const { project, minutes, seed } = program.parse().opts<{ project: number; minutes: number; seed: number }>()
 const faults = planFaults(seed, project, minutes)
-const folder = makeTree("soak")
+const folder = makeTempFolder("soak")
 
 print(bold(`Soak: ${serverCountFor(seed)} servers, project ${project}, ${minutes} minutes, seed ${seed}`))
 const { violation, load, pipelines } = await runSoak({ project, seed, folder, faults, minutes }, (line) =>
@@ -40,7 +40,7 @@ print(`\n${load.answered} requests answered, ${load.unknown} with an unknown out
 print(`${pipelines.checked} more were sent in pipelines, without waiting for replies`)
 
 if (violation) {
-  const kept = join(scratch, `soak-${process.pid}`)
+  const kept = join(stateFolder, `soak-${process.pid}`)
   renameSync(folder, kept)
   writeFileSync(join(kept, "history.json"), JSON.stringify(violation.history, null, 1))
   print(`${red(violation.message)}\nThe servers' files and the history are in ${kept}`)

@@ -221,7 +221,7 @@ export function chooseTools(
     const changed = done === "before" ? ", changed since its suite ran" : ""
     const onReference = earlierStages.length > 0 ? ", with our earlier projects" : ""
 
-    const source: CodeSource = { tree: root, referenceProjects: earlierStages }
+    const source: CodeSource = { sourceRoot: root, referenceProjects: earlierStages }
     return {
       source: on === "mine" ? source : { ...source, fallbackScope: "all" },
       what: `your project ${stage.n}${changed}${onReference}`,

@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { hashFiles, writeFiles } from "../../lib/files.ts"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 
 /** The record of which code wrote some data. It is kept elsewhere, since the data's folder belongs to the servers. */
 export class DataOrigin {
@@ -14,7 +14,7 @@ export class DataOrigin {
 
   /** @param id  one server, if the record is only about its files */
   constructor(folder: string, id = "") {
-    this.#file = join(scratch, "data-origins", hashFiles([[resolve(folder), id]]))
+    this.#file = join(stateFolder, "data-origins", hashFiles([[resolve(folder), id]]))
   }
 
   /** Returns the hash of the code, or `undefined` if it is not known. */

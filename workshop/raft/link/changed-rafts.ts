@@ -5,7 +5,7 @@ import { kit } from "../../course/sealed/kit-info.ts"
 import { stages, fullStage, raftStages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { referenceSource } from "../../run/code-source.ts"
-import { linkableMutants } from "../../run/load-mutants.ts"
+import { mutantsOfExports } from "../../run/load-mutants.ts"
 import type { Bug, Variant } from "../../suite/mutants.ts"
 import { linkedText, mutantText } from "./link.ts"
 import { parseRaftName } from "./raft-name.ts"
@@ -66,7 +66,7 @@ const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): RaftChange =>
 })
 
 function changesIn(stage: Stage): readonly RaftChange[] {
-  const { bugs, variants } = linkableMutants(stage)
+  const { bugs, variants } = mutantsOfExports(stage)
   const safe = variants.filter(({ id }) => safeVariants.includes(id))
   return [...bugs.map((bug) => plant(stage, bug, false)), ...safe.map((variant) => plant(stage, variant, true))]
 }

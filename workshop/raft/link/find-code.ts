@@ -19,7 +19,7 @@ export function findCode(name: string, last: Stage, on: Whose | undefined): Code
   const source = codeSourceForTool(subject, last, on)
 
   const studentStages = [...importedStages(last), last].filter(({ n }) => !source.referenceProjects.includes(n))
-  if (studentStages.length > 0 && !studentStages.some((stage) => isStarted(stage, subject.tree))) {
+  if (studentStages.length > 0 && !studentStages.some((stage) => isStarted(stage, subject.sourceRoot))) {
     throw new NothingWritten(studentStages)
   }
   return source

@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from "node:util"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import type { Command } from "../../languages/pipe/link.ts"
+import type { Command } from "../../languages/pipe/subprocess.ts"
 import type { Limits } from "../../languages/pipe/pipe.ts"
 import { clip } from "../../lib/text/style.ts"
 import { AdapterProcess } from "./process.ts"

@@ -2,7 +2,7 @@
 
 import { join } from "node:path"
 import { Worker } from "node:worker_threads"
-import { Links, type Command, type Stderr } from "../../languages/pipe/link.ts"
+import { SubprocessLauncher, type Command, type Stderr } from "../../languages/pipe/subprocess.ts"
 import { describeFault, Pipe, type Fault, type Limits } from "../../languages/pipe/pipe.ts"
 import { root } from "../../lib/root.ts"
 import { AdapterError, parseReply, type ServerFailure } from "./protocol.ts"
@@ -22,7 +22,7 @@ const advice: Readonly<Record<Fault["kind"], string>> = {
 const limitAfterHang = 0.2
 
 export class AdapterProcess {
-  readonly #links = new Links(join(root, "workshop/languages/pipe"))
+  readonly #launcher = new SubprocessLauncher(join(root, "workshop/languages/pipe"))
   readonly #command: Command
   #limits: Limits
   #pipe: Pipe | null
@@ -36,7 +36,7 @@ export class AdapterProcess {
   constructor(command: Command, limits: Limits) {
     this.#command = command
     this.#limits = limits
-    this.#pipe = new Pipe(this.#links.open(this.#command, process.cwd()))
+    this.#pipe = new Pipe(this.#launcher.open(this.#command, process.cwd()))
   }
 
   /**
@@ -82,7 +82,7 @@ export class AdapterProcess {
   }
 
   close(): void {
-    this.#links.close()
+    this.#launcher.close()
   }
 
   /**
@@ -107,7 +107,7 @@ export class AdapterProcess {
   #open(): Pipe {
     if (this.#pipe) return this.#pipe
 
-    const pipe = new Pipe(this.#links.open(this.#command, process.cwd(), this.#stderr))
+    const pipe = new Pipe(this.#launcher.open(this.#command, process.cwd(), this.#stderr))
     this.#pipe = pipe
     // A new program's first call gets the long time limit for starting, so use that up.
     if (this.#firstCall !== undefined) this.repeat([this.#firstCall])

@@ -57,7 +57,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
     const building = build({
       ...bundleDefaults,
       ...rest,
-      absWorkingDir: source.tree,
+      absWorkingDir: source.sourceRoot,
       plugins: [...guardPlugins, imports.plugin, readFilesPlugin(source, formatPath), ...plugins],
       metafile: true,
       write: false,
@@ -78,14 +78,14 @@ export const firstErrorOf = (error: unknown): esbuild.Message | undefined =>
   (error as Partial<esbuild.BuildFailure>).errors?.[0]
 
 /** If a syntax error comes from a bracket further up, moves the error there. */
-async function pointToBracket({ tree, edits }: CodeSource, error: esbuild.Message | undefined): Promise<void> {
+async function pointToBracket({ sourceRoot, edits }: CodeSource, error: esbuild.Message | undefined): Promise<void> {
   if (!error?.location) return
 
   const isFromPlugin = error.pluginName !== "" // syntax errors come from esbuild itself
   if (isFromPlugin) return
 
   const { file, line } = error.location
-  const text = new StudentFiles(tree, edits).text(join(tree, file))
+  const text = new StudentFiles(sourceRoot, edits).text(join(sourceRoot, file))
   const bracket = await findUnmatched(text)
   if (!bracket || bracket.line >= line) return
 

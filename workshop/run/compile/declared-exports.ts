@@ -28,7 +28,7 @@ async function exportsDeclaredIn(stage: Stage, file: string): Promise<readonly D
   if (!outline) return []
 
   const optional = optionalRules(stage)
-  const declaredExport: DeclaredExport[] = []
+  const declaredExports: DeclaredExport[] = []
   for (const [name, local] of outline.exports) {
     if (!outline.declarations.has(local)) continue // it is exported again from another file
 
@@ -36,9 +36,9 @@ async function exportsDeclaredIn(stage: Stage, file: string): Promise<readonly D
       .flatMap(({ stubs }) => stubs)
       .map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
     const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
-    declaredExport.push({ name, file, stubs, isOptional })
+    declaredExports.push({ name, file, stubs, isOptional })
   }
-  return declaredExport
+  return declaredExports
 }
 
 export const skeletonText = (stage: Stage, file: string): string => skeletonOf(`${folder("projects", stage)}/${file}`)

@@ -8,13 +8,13 @@ import { solutionFile } from "../../course/sealed/solutions.ts"
 import { folder, logStage, testingStage, systemStage, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { DeclaredExport } from "./declared-exports.ts"
-import type { Attempt } from "./student-files.ts"
+import type { StudentExport } from "./student-files.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { wrap, yellow } from "../../lib/text/style.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
 
 /** One of our exports that stands in for a student's. */
-export interface Fallback extends DeclaredExport, Pick<Attempt, "isBegun"> {
+export interface Fallback extends DeclaredExport, Pick<StudentExport, "isBegun"> {
   readonly project: number
   /** Whether the file that declares the student's version is still the skeleton. */
   readonly isUntouched: boolean
@@ -24,7 +24,7 @@ export interface Fallback extends DeclaredExport, Pick<Attempt, "isBegun"> {
 
 /** Whether our version may stand in for an export, if the student's is unfinished or missing. */
 export function mayFallBack(
-  { fallbackScope, noFallbackIn = [], tree }: CodeSource,
+  { fallbackScope, noFallbackIn = [], sourceRoot }: CodeSource,
   stage: Stage,
   declaredExport: DeclaredExport,
 ): boolean {
@@ -35,7 +35,8 @@ export function mayFallBack(
   // From here on, `fallbackScope` is the number of the project under test.
 
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
-  if (stage === systemStage && declaredExport.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
+  if (stage === systemStage && declaredExport.file === "client.ts" && isInAnotherLanguage(stage, sourceRoot))
+    return true
   if (fallbackScope === stage.n) {
     const isGiven = declaredExport.stubs.length === 0
     return isGiven || (declaredExport.isOptional && !noFallbackIn.includes(declaredExport.file))
@@ -51,18 +52,22 @@ export function mayFallBack(
  * The student's exports to replace with ours. If all the functions in a file are replaced, so are its constants and
  * error classes, since our functions rely on our versions of those.
  */
-export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
-  const isForcedFallback = ({ file, isOptional }: Attempt): boolean =>
+export function toReplace(
+  source: CodeSource,
+  stage: Stage,
+  studentExports: readonly StudentExport[],
+): readonly StudentExport[] {
+  const isForcedFallback = ({ file, isOptional }: StudentExport): boolean =>
     isOptional && source.forcedFallbacks?.includes(`${folder("projects", stage)}/${file}`) === true
-  const isReplaced = (attempt: Attempt): boolean =>
-    (attempt.state !== "finished" || isForcedFallback(attempt)) && mayFallBack(source, stage, attempt)
+  const isReplaced = (studentExport: StudentExport): boolean =>
+    (studentExport.state !== "finished" || isForcedFallback(studentExport)) && mayFallBack(source, stage, studentExport)
 
-  return attempts.filter((attempt) => {
-    if (attempt.stubs.length > 0) return isReplaced(attempt)
+  return studentExports.filter((studentExport) => {
+    if (studentExport.stubs.length > 0) return isReplaced(studentExport)
 
     // An export without stubs in the skeleton is given: a constant, an error class or a helper.
-    const functions = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)
-    return functions.length > 0 && functions.every(isReplaced) && !isInAnotherLanguage(stage, source.tree)
+    const functions = studentExports.filter(({ file, stubs }) => file === studentExport.file && stubs.length > 0)
+    return functions.length > 0 && functions.every(isReplaced) && !isInAnotherLanguage(stage, source.sourceRoot)
   })
 }
 
@@ -91,13 +96,13 @@ export function describeUnwritten(all: readonly Fallback[]): string {
   const skipped = skippedProjects()
   const fallbacks = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
 
-  const foreign = fallbacks.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
-  const unwritten = fallbacks.filter((item) => !foreign.includes(item) && !item.isBegun)
+  const inOtherLanguages = fallbacks.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
+  const unwritten = fallbacks.filter((item) => !inOtherLanguages.includes(item) && !item.isBegun)
 
   let text = ""
   if (unwritten.length > 0)
     text += `; not written yet, so taken from the reference solution: ${describeByProject(unwritten)}`
-  for (const { name, project, language = "" } of foreign) {
+  for (const { name, project, language = "" } of inOtherLanguages) {
     text += `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`
   }
   return text

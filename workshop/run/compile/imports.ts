@@ -19,7 +19,7 @@ import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./declared-exports.ts"
-import { candidatesFor, StudentFiles, type Attempt } from "./student-files.ts"
+import { candidatesFor, StudentFiles, type StudentExport } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
 /** A file in a project's folder. */
@@ -29,8 +29,12 @@ export interface ProjectFile {
   readonly file: string
 }
 
-export function projectFileAt(path: string, tree: string, kind: "projects" | "solutions"): ProjectFile | undefined {
-  const folderOf = (stage: Stage): string => join(tree, folder(kind, stage))
+export function projectFileAt(
+  path: string,
+  sourceRoot: string,
+  kind: "projects" | "solutions",
+): ProjectFile | undefined {
+  const folderOf = (stage: Stage): string => join(sourceRoot, folder(kind, stage))
   const stage = stages.find((candidate) => path.startsWith(folderOf(candidate) + sep))
   return stage && { stage, file: relative(folderOf(stage), path).replaceAll(sep, "/") }
 }
@@ -49,13 +53,13 @@ export class Imports {
   readonly #files: StudentFiles
   readonly #facades = new Map<string, readonly Reexport[]>()
   /** The exports that a facade takes from the reference solution. */
-  readonly #taken = new Map<Attempt, Stage>()
+  readonly #taken = new Map<StudentExport, Stage>()
 
   /** @param external  projects that are not bundled, as `#NN-name` */
   constructor(source: CodeSource, external: readonly string[] = []) {
     this.#external = external
     this.#source = source
-    this.#files = new StudentFiles(source.tree, source.edits)
+    this.#files = new StudentFiles(source.sourceRoot, source.edits)
   }
 
   readonly plugin: Plugin = {
@@ -77,7 +81,7 @@ export class Imports {
         return { contents: lines?.join("\n") ?? "" }
       })
       builder.onLoad({ filter: /.*/, namespace: "skeleton" }, ({ path }) => {
-        const at = projectFileAt(path, this.#source.tree, "projects")
+        const at = projectFileAt(path, this.#source.sourceRoot, "projects")
         return at && { contents: skeletonText(at.stage, at.file), loader: "ts", resolveDir: dirname(path) }
       })
     },
@@ -85,18 +89,20 @@ export class Imports {
 
   /** What was filled in, leaving out exports whose files the bundle does not need. */
   fallbacks({ outputs }: Metafile): readonly Fallback[] {
-    const { tree } = this.#source
+    const { sourceRoot } = this.#source
     const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs))
-    const used = new Set(inputs.filter(([, input]) => input.bytesInOutput > 0).map(([path]) => resolve(tree, path)))
+    const used = new Set(
+      inputs.filter(([, input]) => input.bytesInOutput > 0).map(([path]) => resolve(sourceRoot, path)),
+    )
 
     const all: Fallback[] = []
-    for (const [attempt, stage] of this.#taken) {
-      const { name, file, stubs, isOptional, isBegun } = attempt
+    for (const [studentExport, stage] of this.#taken) {
+      const { name, file, stubs, isOptional, isBegun } = studentExport
       if (stubs.length === 0 || !used.has(referencePath({ stage, file }))) continue
 
-      const text = attempt.state === "missing" ? "" : this.#files.text(attempt.at.path)
+      const text = studentExport.state === "missing" ? "" : this.#files.text(studentExport.at.path)
       const isUntouched = isShipped(`${folder("projects", stage)}/${file}`, text)
-      const language = languageOf(stage, tree)
+      const language = languageOf(stage, sourceRoot)
       all.push({ name, file, stubs, isOptional, isBegun, project: stage.n, isUntouched, language })
     }
 
@@ -122,7 +128,7 @@ export class Imports {
     const wanted = missing.length === 0 ? [] : await this.#namesImported(importer, path)
     const added = missing
       .filter(({ name }) => wanted.includes(name))
-      .map((attempt) => this.#reexportReference(stage, attempt, attempt.name))
+      .map((studentExport) => this.#reexportReference(stage, studentExport, studentExport.name))
 
     const studentModule = (await this.#facadeFor(index)) ?? { path: index }
     if (added.length === 0) return studentModule
@@ -144,7 +150,7 @@ export class Imports {
 
     const isImporterReference = projectFileAt(importer, root, "solutions") !== undefined
     if (isImporterReference) {
-      if (!solution) return { path: join(this.#source.tree, relative(root, target)) } // a given file
+      if (!solution) return { path: join(this.#source.sourceRoot, relative(root, target)) } // a given file
       if (this.#source.fallbackScope === undefined || this.#source.referenceProjects.includes(solution.stage.n)) {
         return resolveToReference(solution)
       }
@@ -153,7 +159,7 @@ export class Imports {
 
     if (!this.#files.has(importer)) return undefined
     // Editors offer this import, since the reference solutions export the same names.
-    if (solution ?? projectFileAt(target, this.#source.tree, "solutions")) {
+    if (solution ?? projectFileAt(target, this.#source.sourceRoot, "solutions")) {
       return refuse(`cannot import "${path}": it is outside projects/, in the reference solution`)
     }
 
@@ -169,21 +175,21 @@ export class Imports {
 
   /** The facade for a student's file, or `undefined` if nothing in it is replaced. */
   async #facadeFor(path: string): Promise<OnResolveResult | undefined> {
-    const { tree, fallbackScope, referenceProjects: reference } = this.#source
-    const at = projectFileAt(path, tree, "projects")
+    const { sourceRoot, fallbackScope, referenceProjects } = this.#source
+    const at = projectFileAt(path, sourceRoot, "projects")
     if (!at || fallbackScope === undefined) return undefined
 
     // If a whole project is ours, that also holds for an import of one of its files by a path.
-    const isReference = reference.includes(at.stage.n)
+    const isReference = referenceProjects.includes(at.stage.n)
     if (isReference && at.file.startsWith("given/")) return undefined
-    const attempts = isReference ? await this.#files.attempts(at.stage) : await this.#replaced(at.stage)
+    const studentExports = isReference ? await this.#files.studentExports(at.stage) : await this.#replaced(at.stage)
 
     const replaced: Reexport[] = []
     let isDefaultReplaced = false
-    for (const attempt of attempts) {
-      if (attempt.state === "missing" || attempt.at.path !== path) continue
-      replaced.push(this.#reexportReference(at.stage, attempt, attempt.at.name))
-      if (attempt.at.name === "default") isDefaultReplaced = true
+    for (const studentExport of studentExports) {
+      if (studentExport.state === "missing" || studentExport.at.path !== path) continue
+      replaced.push(this.#reexportReference(at.stage, studentExport, studentExport.at.name))
+      if (studentExport.at.name === "default") isDefaultReplaced = true
     }
     if (replaced.length === 0) return undefined
 
@@ -194,7 +200,7 @@ export class Imports {
 
     const kept: Reexport[] = [{ what: "*", from }]
     if (exported.includes("default") && !isDefaultReplaced) kept.push({ what: "{ default }", from }) // `*` omits it
-    return this.#addFacade(relative(tree, path), [...kept, ...replaced])
+    return this.#addFacade(relative(sourceRoot, path), [...kept, ...replaced])
   }
 
   /**
@@ -203,27 +209,32 @@ export class Imports {
    */
   async #resolveFromReference(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
     const { stage, file } = target
-    const all = await this.#files.attempts(stage)
-    const attempts = all.filter((attempt) => attempt.file === file && names.includes(attempt.name))
-    const areAllDeclared = names.every((name) => attempts.some((attempt) => attempt.name === name))
-    if (attempts.length === 0 || !areAllDeclared) return resolveToReference(target)
+    const all = await this.#files.studentExports(stage)
+    const studentExports = all.filter(
+      (studentExport) => studentExport.file === file && names.includes(studentExport.name),
+    )
+    const areAllDeclared = names.every((name) => studentExports.some((studentExport) => studentExport.name === name))
+    if (studentExports.length === 0 || !areAllDeclared) return resolveToReference(target)
 
-    const lines = attempts.map(async (attempt): Promise<Reexport> => {
-      if (attempt.state !== "missing") {
-        const { path, name } = attempt.at
-        return { what: formatSpecifier(name, attempt.name), from: (await this.#facadeFor(path)) ?? { path } }
+    const lines = studentExports.map(async (studentExport): Promise<Reexport> => {
+      if (studentExport.state !== "missing") {
+        const { path, name } = studentExport.at
+        return { what: formatSpecifier(name, studentExport.name), from: (await this.#facadeFor(path)) ?? { path } }
       }
-      if (attempt.stubs.length === 0 || mayFallBack(this.#source, stage, attempt)) {
-        return this.#reexportReference(stage, attempt, attempt.name)
+      if (studentExport.stubs.length === 0 || mayFallBack(this.#source, stage, studentExport)) {
+        return this.#reexportReference(stage, studentExport, studentExport.name)
       }
       // Our code never stands in for the code under test, even if the student has deleted it.
-      return { what: `{ ${attempt.name} }`, from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" } }
+      return {
+        what: `{ ${studentExport.name} }`,
+        from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" },
+      }
     })
     return this.#addFacade(`${names.join()} of ${stage.name}/${file}`, await Promise.all(lines))
   }
 
   readonly #replaced = memoize(async (stage: Stage) =>
-    toReplace(this.#source, stage, await this.#files.attempts(stage)),
+    toReplace(this.#source, stage, await this.#files.studentExports(stage)),
   )
 
   async #namesImported(importer: string, path: string): Promise<readonly string[]> {
@@ -232,9 +243,12 @@ export class Imports {
     return namesFrom(await outlineOf(text ?? ""), path)
   }
 
-  #reexportReference(stage: Stage, attempt: Attempt, as: string): Reexport {
-    if (!this.#source.referenceProjects.includes(stage.n)) this.#taken.set(attempt, stage)
-    return { what: formatSpecifier(attempt.name, as), from: resolveToReference({ stage, file: attempt.file }) }
+  #reexportReference(stage: Stage, studentExport: StudentExport, as: string): Reexport {
+    if (!this.#source.referenceProjects.includes(stage.n)) this.#taken.set(studentExport, stage)
+    return {
+      what: formatSpecifier(studentExport.name, as),
+      from: resolveToReference({ stage, file: studentExport.file }),
+    }
   }
 
   #addFacade(name: string, lines: readonly Reexport[]): OnResolveResult {

@@ -27,7 +27,7 @@ export async function findOldNames(
   text: string,
 ): Promise<PartialMessage | undefined> {
   const path = `${folder("projects", stage)}/${file}`
-  if (stage === renamedSkeleton.stage && file === "index.ts") return findOldSkeleton(source.tree)
+  if (stage === renamedSkeleton.stage && file === "index.ts") return findOldSkeleton(source.sourceRoot)
 
   const names = renamedInProjects.get(stage)
   if (names === undefined || file.startsWith("given/") || isShipped(path, text)) return undefined
@@ -72,7 +72,7 @@ function confirm(use: Use, path: string, problems: readonly TypeProblem[]): Use 
 const latest = new Map<Stage, { readonly version: string; readonly problems: Promise<readonly TypeProblem[]> }>()
 
 function typeProblemsOf(stage: Stage, source: CodeSource): Promise<readonly TypeProblem[]> {
-  const version = `${source.tree}\n${stampOf(source.tree, stage)}`
+  const version = `${source.sourceRoot}\n${stampOf(source.sourceRoot, stage)}`
   const known = latest.get(stage)
   if (known?.version === version) return known.problems
 
@@ -81,13 +81,13 @@ function typeProblemsOf(stage: Stage, source: CodeSource): Promise<readonly Type
   return problems
 }
 
-function findOldSkeleton(tree: string): PartialMessage | undefined {
+function findOldSkeleton(sourceRoot: string): PartialMessage | undefined {
   const { stage, before, now } = renamedSkeleton
   const file = `${folder("projects", stage)}/${before.file}`
-  if (!existsSync(join(tree, file))) return undefined
+  if (!existsSync(join(sourceRoot, file))) return undefined
 
   const declaration = new RegExp(`^export const ${before.exportName}\\b`)
-  const lines = readFileSync(join(tree, file), "utf8").split("\n")
+  const lines = readFileSync(join(sourceRoot, file), "utf8").split("\n")
   const index = lines.findIndex((line) => declaration.test(line))
   if (index === -1) return undefined
 

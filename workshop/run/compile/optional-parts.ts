@@ -21,11 +21,11 @@ export interface OptionalPart {
 }
 
 export const optionalPartsOf = memoize(async (stage: Stage): Promise<readonly OptionalPart[]> => {
-  const declaredExport = (await exportsDeclaredBy(stage)).filter(({ stubs }) => stubs.length > 0)
-  const listed = new Set(declaredExport.flatMap(rulesOf))
+  const declaredExports = (await exportsDeclaredBy(stage)).filter(({ stubs }) => stubs.length > 0)
+  const listed = new Set(declaredExports.flatMap(rulesOf))
   const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
 
-  const optional = declaredExport.filter(({ isOptional, file }) => isOptional && !isExerciseFile(stage, file))
+  const optional = declaredExports.filter(({ isOptional, file }) => isOptional && !isExerciseFile(stage, file))
   const files = [...new Set(optional.map(({ file }) => file))]
 
   return files.map((file) => {
@@ -34,7 +34,7 @@ export const optionalPartsOf = memoize(async (stage: Stage): Promise<readonly Op
       file,
       rules: [...rules, ...aboutAll],
       group: readSpec(stage).rules.find(({ number }) => rules.includes(number))?.group ?? "",
-      isWholeFile: declaredExport.every((exported) => exported.file !== file || exported.isOptional),
+      isWholeFile: declaredExports.every((exported) => exported.file !== file || exported.isOptional),
     }
   })
 })

@@ -6,10 +6,10 @@ import { join } from "node:path"
 import { deserialize, serialize } from "node:v8"
 import { hashFiles, writeAtomically } from "../../lib/files.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { root, scratch } from "../../lib/root.ts"
+import { root, stateFolder } from "../../lib/root.ts"
 import { parseOutline, type Outline } from "./outline.ts"
 
-const file = join(scratch, "outlines.bin")
+const file = join(stateFolder, "outlines.bin")
 
 /** About five times the number of files in all projects. */
 const maxKept = 500

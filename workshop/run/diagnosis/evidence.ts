@@ -2,9 +2,9 @@
 import { groupOf } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
-import { isWrong, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
+import { isWrong, type TestOutcome, type SuiteOutcome } from "../outcome.ts"
 import type { StudentCode, Line, Part } from "./student-code.ts"
-import { findTask, tasksOf, type Task } from "./tasks.ts"
+import { findStudentVersion, skeletonFunctionsOf, type SkeletonFunction } from "./skeleton-functions.ts"
 
 const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]
 
@@ -13,23 +13,31 @@ const shareAny = (a: readonly number[], b: readonly number[]): boolean => a.some
 export class Evidence {
   /** The files that the skeleton has for the rules of the test's group. */
   readonly filesOfGroup: readonly string[]
-  readonly #tests: readonly CheckOutcome[]
-  readonly #tasks: ReadonlyMap<Task, Line | undefined>
+  readonly #tests: readonly TestOutcome[]
+  readonly #skeletonFunctions: ReadonlyMap<SkeletonFunction, Line | undefined>
   /** The guards, handlers and triggers that have acted in any test, by their names in `because`. */
   readonly #parts = new Map<string, Part>()
 
-  constructor({ stage, tests }: SuiteOutcome, test: CheckOutcome, code: StudentCode) {
+  constructor({ stage, tests }: SuiteOutcome, test: TestOutcome, code: StudentCode) {
     const { rules, hasChapters } = readSpec(stage)
     const rulesOfGroup = rules.filter(({ group }) => group === groupOf(test)).map(({ number }) => number)
-    const tasks = tasksOf(stage, code.tree)
-    this.filesOfGroup = tasks.filter((task) => shareAny(task.rules, rulesOfGroup)).map(({ file }) => file)
+    const skeletonFunctions = skeletonFunctionsOf(stage, code.sourceRoot)
+    this.filesOfGroup = skeletonFunctions
+      .filter((skeletonFunction) => shareAny(skeletonFunction.rules, rulesOfGroup))
+      .map(({ file }) => file)
 
     // A chapter's tests run our code for the other chapters.
     const isOfOtherChapter = ({ file }: Pick<Line, "file">): boolean =>
-      hasChapters && !this.filesOfGroup.includes(file) && tasks.some((task) => task.file === file)
+      hasChapters &&
+      !this.filesOfGroup.includes(file) &&
+      skeletonFunctions.some((skeletonFunction) => skeletonFunction.file === file)
 
     this.#tests = hasChapters ? tests.filter((other) => groupOf(other) === groupOf(test)) : tests
-    this.#tasks = new Map(tasks.filter((task) => !isOfOtherChapter(task)).map((task) => [task, findTask(code, task)]))
+    this.#skeletonFunctions = new Map(
+      skeletonFunctions
+        .filter((skeletonFunction) => !isOfOtherChapter(skeletonFunction))
+        .map((skeletonFunction) => [skeletonFunction, findStudentVersion(code, skeletonFunction)]),
+    )
 
     const acted = this.#tests.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.callTrace?.acted ?? [])])
     for (const name of new Set(acted)) {
@@ -41,9 +49,7 @@ export class Evidence {
   /** The functions that a test calls by this name, such as `lead` or `queue.push`. */
   calledAs(called: string): readonly Line[] {
     const lastName = called.split(".").at(-1)
-    return this.#linesOfTasks(
-      ({ name, label, table }) => table === undefined && (label === called || name === lastName),
-    )
+    return this.#linesOf(({ name, label, table }) => table === undefined && (label === called || name === lastName))
   }
 
   /** The functions that were called, were given an event, or have acted. */
@@ -51,39 +57,42 @@ export class Evidence {
     const { called, events } = callTrace
     return unique([
       ...called.flatMap((name) => this.calledAs(name)),
-      ...this.#linesOfTasks(({ name = "", table }) => table === "handlers" && events.includes(name)),
+      ...this.#linesOf(({ name = "", table }) => table === "handlers" && events.includes(name)),
       ...this.actedIn(callTrace).map(({ line }) => line),
     ])
   }
 
   ranInAllFailures(line: Line): boolean {
-    const trails = this.#tests.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
-    return trails.every((callTrace) => this.ranIn(callTrace).includes(line))
+    const callTraces = this.#tests.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
+    return callTraces.every((callTrace) => this.ranIn(callTrace).includes(line))
   }
 
   /** The tasks for any of these rules, each with just those rules. Handlers of other events are left out. */
-  tasksFor(rules: readonly number[], { events }: CallTrace): readonly Task[] {
-    const couldRun = ({ name = "", table }: Task): boolean =>
+  skeletonFunctionsFor(rules: readonly number[], { events }: CallTrace): readonly SkeletonFunction[] {
+    const couldRun = ({ name = "", table }: SkeletonFunction): boolean =>
       table !== "handlers" || events.length === 0 || events.includes(name)
 
-    return [...this.#tasks.keys()]
-      .filter((task) => shareAny(task.rules, rules) && couldRun(task))
-      .map((task) => ({ ...task, rules: task.rules.filter((rule) => rules.includes(rule)) }))
+    return [...this.#skeletonFunctions.keys()]
+      .filter((skeletonFunction) => shareAny(skeletonFunction.rules, rules) && couldRun(skeletonFunction))
+      .map((skeletonFunction) => ({
+        ...skeletonFunction,
+        rules: skeletonFunction.rules.filter((rule) => rules.includes(rule)),
+      }))
   }
 
   /**
    * The function that does a task. If the student has renamed or split it, that is one of their own parts in its table:
    * one that has acted in the failure, or else the one that is most typical of the tests of the task's rules.
    */
-  functionsFor(task: Task, { acted }: CallTrace): readonly Line[] {
-    const kept = this.#linesOfTasks((other) => isSameFunction(other, task))
+  studentVersionsOf(skeletonFunction: SkeletonFunction, { acted }: CallTrace): readonly Line[] {
+    const kept = this.#linesOf((other) => isSameFunction(other, skeletonFunction))
     if (kept.length > 0) return kept
 
-    const heirs = [...this.#parts].filter(([, part]) => this.#mayReplace(part, task))
-    const acting = heirs.filter(([name]) => acted.includes(name))
-    const scored = (acting.length > 0 ? acting : heirs).map(([name, { line }]) => ({
+    const replacements = [...this.#parts].filter(([, part]) => this.#mayReplace(part, skeletonFunction))
+    const acting = replacements.filter(([name]) => acted.includes(name))
+    const scored = (acting.length > 0 ? acting : replacements).map(([name, { line }]) => ({
       line,
-      score: this.#typicality(name, task.rules),
+      score: this.#correlation(name, skeletonFunction.rules),
     }))
 
     const best = Math.max(...scored.map(({ score }) => score))
@@ -91,8 +100,8 @@ export class Evidence {
   }
 
   /** The parts that the student has added to a task's table. They may have taken over some of its rules. */
-  addedBeside(task: Task): readonly Line[] {
-    const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, task))
+  addedBeside(skeletonFunction: SkeletonFunction): readonly Line[] {
+    const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, skeletonFunction))
     return parts.map(({ line }) => line).filter((line) => this.isAdded(line))
   }
 
@@ -104,28 +113,35 @@ export class Evidence {
   /** Whether this is a part that the skeleton does not have, and that replaces none of the skeleton's. */
   isAdded(line: Line): boolean {
     const part = [...this.#parts.values()].find((candidate) => candidate.line === line)
-    if (!part || this.#isTask(line)) return false
-    return ![...this.#tasks].some(([task, kept]) => !kept && this.#mayReplace(part, task))
+    if (!part || this.#isFromSkeleton(line)) return false
+    return ![...this.#skeletonFunctions].some(
+      ([skeletonFunction, kept]) => !kept && this.#mayReplace(part, skeletonFunction),
+    )
   }
 
-  #mayReplace({ line, table }: Part, task: Task): boolean {
-    return !this.#isTask(line) && table === task.table && line.file === task.file
+  #mayReplace({ line, table }: Part, skeletonFunction: SkeletonFunction): boolean {
+    return !this.#isFromSkeleton(line) && table === skeletonFunction.table && line.file === skeletonFunction.file
   }
 
   /** High if a part acts in many tests that cite these rules, and in few others. Long tests make every part act. */
-  #typicality(name: string, rules: readonly number[]): number {
+  #correlation(name: string, rules: readonly number[]): number {
     const actedIn = this.#tests.filter(({ timeFactor, acted }) => timeFactor === 1 && acted?.includes(name))
     const citing = actedIn.filter((test) => shareAny(test.rules, rules))
     return citing.length ** 2 / Math.max(1, actedIn.length)
   }
 
-  #isTask(line: Line): boolean {
-    return [...this.#tasks.values()].includes(line)
+  #isFromSkeleton(line: Line): boolean {
+    return [...this.#skeletonFunctions.values()].includes(line)
   }
 
-  #linesOfTasks(test: (task: Task) => boolean): readonly Line[] {
-    return unique([...this.#tasks].flatMap(([task, line]) => (line && test(task) ? [line] : [])))
+  #linesOf(matches: (skeletonFunction: SkeletonFunction) => boolean): readonly Line[] {
+    return unique(
+      [...this.#skeletonFunctions].flatMap(([skeletonFunction, line]) =>
+        line && matches(skeletonFunction) ? [line] : [],
+      ),
+    )
   }
 }
 
-const isSameFunction = (a: Task, b: Task): boolean => a.file === b.file && a.owner === b.owner && a.name === b.name
+const isSameFunction = (a: SkeletonFunction, b: SkeletonFunction): boolean =>
+  a.file === b.file && a.owner === b.owner && a.name === b.name

@@ -1,7 +1,7 @@
 /** Says where a student should look for a mistake. A wrong line is worse than none, so a line needs evidence. */
 import { workingFolderOf } from "../../course/project-files.ts"
 import { root } from "../../lib/root.ts"
-import type { CheckOutcome, SuiteOutcome } from "../outcome.ts"
+import type { TestOutcome, SuiteOutcome } from "../outcome.ts"
 import { isGiven, StudentCode } from "./student-code.ts"
 import { stateInModules } from "./module-state.ts"
 import { findSuspects } from "./suspects.ts"
@@ -11,17 +11,17 @@ import type { Location } from "../../lib/location.ts"
  * Returns the line that threw, the stub that was reached, or the one function that a wrong result can
  * come from. Otherwise, returns a file or the project's folder.
  */
-export function locationToFix(outcome: SuiteOutcome, test: CheckOutcome, tree = root): Location {
+export function locationToFix(outcome: SuiteOutcome, test: TestOutcome, sourceRoot = root): Location {
   const { stage } = outcome
   const { location, kind, functionName = "", callTrace } = test.failure ?? {}
-  const folder = `${workingFolderOf(stage, tree)}/`
+  const folder = `${workingFolderOf(stage, sourceRoot)}/`
   const isInProjects = location !== undefined && /^projects\/\S+$/.test(location.file)
   if (kind === "load") return isInProjects ? location : { file: folder }
 
-  const [state] = test.passesAlone ? stateInModules(stage, tree) : []
+  const [state] = test.passesAlone ? stateInModules(stage, sourceRoot) : []
   if (state) return state.location
 
-  const code = new StudentCode(stage, tree)
+  const code = new StudentCode(stage, sourceRoot)
   const stub = code.lines.find(({ text }) => text.includes(`notImplemented("${functionName}"`))
   if (kind === "not-written" && stub) return stub.location
 

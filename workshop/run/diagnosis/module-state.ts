@@ -20,9 +20,9 @@ const statePatterns = [
 /** The variables that the student has added outside any function. Those that can be assigned come first. */
 export function stateInModules(
   stage: Stage,
-  tree = root,
+  sourceRoot = root,
 ): readonly { readonly name: string; readonly location: Location }[] {
-  const lines = new StudentCode(stage, tree).lines
+  const lines = new StudentCode(stage, sourceRoot).lines
   return statePatterns.flatMap((pattern) =>
     lines.flatMap(({ file, text, location }) => {
       const name = pattern.exec(text)?.[1]

@@ -2,7 +2,7 @@
  * Finds a function in a project's files by its name. This reads lines and not syntax, so that it works in every
  * language.
  */
-import { foreignSourceOf, ownFiles } from "../../course/project-files.ts"
+import { nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { readFiles } from "../../lib/files.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
@@ -44,13 +44,13 @@ export function declaredIn({ text }: Line): string | undefined {
 export function linesIn(
   stage: Stage,
   files: Iterable<readonly [string, string | Buffer]>,
-  tree: string,
+  sourceRoot: string,
 ): readonly Line[] {
-  const foreign = foreignSourceOf(stage, tree)
+  const nonTypeScriptSource = nonTypeScriptSourceOf(stage, sourceRoot)
   const lines: Line[] = []
 
   for (const [file, contents] of files) {
-    const isStudents = foreign === undefined ? !isGiven(file) : file === foreign
+    const isStudents = nonTypeScriptSource === undefined ? !isGiven(file) : file === nonTypeScriptSource
     if (!isStudents) continue
 
     let owner = ""
@@ -68,12 +68,12 @@ export function linesIn(
 
 /** A student's files for one project. */
 export class StudentCode {
-  readonly tree: string
+  readonly sourceRoot: string
   readonly lines: readonly Line[]
 
-  constructor(stage: Stage, tree: string) {
-    this.tree = tree
-    this.lines = linesIn(stage, readFiles(ownFiles(stage, tree), tree), tree)
+  constructor(stage: Stage, sourceRoot: string) {
+    this.sourceRoot = sourceRoot
+    this.lines = linesIn(stage, readFiles(ownFiles(stage, sourceRoot), sourceRoot), sourceRoot)
   }
 
   /** A declaration at the top of a file. The student may have moved it out of `file`. */

@@ -5,10 +5,10 @@
  */
 import { prefer } from "../../lib/prefer.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
-import { brokenRules, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
+import { brokenRules, type TestOutcome, type SuiteOutcome } from "../outcome.ts"
 import { Evidence } from "./evidence.ts"
 import type { StudentCode, Line } from "./student-code.ts"
-import type { Task } from "./tasks.ts"
+import type { SkeletonFunction } from "./skeleton-functions.ts"
 
 const emptyCallTrace: CallTrace = { called: [], events: [], acted: [] }
 
@@ -18,22 +18,23 @@ export interface Suspects {
   readonly file: string | undefined
 }
 
-export function findSuspects(outcome: SuiteOutcome, test: CheckOutcome, code: StudentCode): Suspects {
+export function findSuspects(outcome: SuiteOutcome, test: TestOutcome, code: StudentCode): Suspects {
   const { callTrace = emptyCallTrace, functionName = "" } = test.failure ?? {}
   const evidence = new Evidence(outcome, test, code)
 
-  const tasks = evidence.tasksFor(brokenRules(outcome, test), callTrace)
-  const file = tasks[0]?.file ?? evidence.filesOfGroup[0]
+  const skeletonFunctions = evidence.skeletonFunctionsFor(brokenRules(outcome, test), callTrace)
+  const file = skeletonFunctions[0]?.file ?? evidence.filesOfGroup[0]
 
   const named = evidence.calledAs(functionName)
   if (named.length === 1) return { functions: named, file }
 
-  const responsible = responsibleFunctions(evidence, tasks, callTrace)
+  const responsible = responsibleFunctions(evidence, skeletonFunctions, callTrace)
   if (!responsible) return { functions: [], file }
 
-  const rivals = rivalsOf(evidence, responsible, tasks, callTrace)
-  const candidates = responsible.length > 0 ? [...new Set([...responsible, ...rivals])] : evidence.ranIn(callTrace)
-  const functions = mostLikely(evidence, candidates, rivals, callTrace)
+  const otherSuspects = otherSuspectsOf(evidence, responsible, skeletonFunctions, callTrace)
+  const candidates =
+    responsible.length > 0 ? [...new Set([...responsible, ...otherSuspects])] : evidence.ranIn(callTrace)
+  const functions = mostLikely(evidence, candidates, otherSuspects, callTrace)
   return { functions, file: functions[0]?.file ?? file }
 }
 
@@ -41,7 +42,7 @@ export function findSuspects(outcome: SuiteOutcome, test: CheckOutcome, code: St
 function mostLikely(
   evidence: Evidence,
   candidates: readonly Line[],
-  rivals: readonly Line[],
+  otherSuspects: readonly Line[],
   callTrace: CallTrace,
 ): readonly Line[] {
   const ran = evidence.ranIn(callTrace)
@@ -51,8 +52,8 @@ function mostLikely(
   const mayExplainAll = (line: Line): boolean => !hasRun(line) || evidence.ranInAllFailures(line)
   let functions = prefer(candidates, mayExplainAll)
 
-  const hasRival = functions.some((line) => rivals.includes(line))
-  if (!hasRival) functions = prefer(functions, hasRun)
+  const hasOtherSuspect = functions.some((line) => otherSuspects.includes(line))
+  if (!hasOtherSuspect) functions = prefer(functions, hasRun)
 
   // A function of the contract keeps no state, so a wrong result is from the last call. That is not so for methods.
   const lastCalled = callTrace.called.at(-1) ?? ""
@@ -69,37 +70,43 @@ function mostLikely(
  */
 function responsibleFunctions(
   evidence: Evidence,
-  tasks: readonly Task[],
+  skeletonFunctions: readonly SkeletonFunction[],
   callTrace: CallTrace,
 ): readonly Line[] | undefined {
-  const byTask = tasks.map((task) => responsibleFor(evidence, task, callTrace))
-  return byTask.every((functions) => functions !== undefined) ? byTask.flat() : undefined
+  const bySkeletonFunction = skeletonFunctions.map((skeletonFunction) =>
+    responsibleFor(evidence, skeletonFunction, callTrace),
+  )
+  return bySkeletonFunction.every((functions) => functions !== undefined) ? bySkeletonFunction.flat() : undefined
 }
 
-function responsibleFor(evidence: Evidence, task: Task, callTrace: CallTrace): readonly Line[] | undefined {
-  const functions = evidence.functionsFor(task, callTrace)
+function responsibleFor(
+  evidence: Evidence,
+  skeletonFunction: SkeletonFunction,
+  callTrace: CallTrace,
+): readonly Line[] | undefined {
+  const functions = evidence.studentVersionsOf(skeletonFunction, callTrace)
   if (functions.length === 0) return undefined
 
   const ran = evidence.ranIn(callTrace)
   if (functions.some((line) => ran.includes(line))) return functions
 
   // The student may have split the task, and kept its name for one of the halves.
-  const added = evidence.addedBeside(task)
+  const added = evidence.addedBeside(skeletonFunction)
   if (added.length > 0) {
     const acting = added.filter((line) => ran.includes(line))
     return acting.length > 0 ? acting : undefined
   }
 
   // Guards and triggers see every event. Any other function must be called, and there is no sign that it was.
-  const isBystander = task.table === undefined && callTrace.events.length > 0 && ran.length > 0
-  return isBystander ? [] : functions
+  const wasNotCalled = skeletonFunction.table === undefined && callTrace.events.length > 0 && ran.length > 0
+  return wasNotCalled ? [] : functions
 }
 
 /** The functions that may have caused the failure, although the broken rules are not their job. */
-function rivalsOf(
+function otherSuspectsOf(
   evidence: Evidence,
   responsible: readonly Line[],
-  tasks: readonly Task[],
+  skeletonFunctions: readonly SkeletonFunction[],
   callTrace: CallTrace,
 ): readonly Line[] {
   // A part that the student has added may have any job.
@@ -113,6 +120,6 @@ function rivalsOf(
   // to if the handler has ignored the event.
   const guards = acted.filter(({ table }) => table === "guards").map(({ line }) => line)
   const idleHandlers = ran.filter((line) => line.table === "handlers" && !acted.some((part) => part.line === line))
-  const isTrigger = tasks.some(({ table }) => table === "triggers")
+  const isTrigger = skeletonFunctions.some(({ table }) => table === "triggers")
   return [...added, ...guards, ...(isTrigger ? idleHandlers : [])]
 }

@@ -36,35 +36,35 @@ export function whyIgnored(path: string, size: number | null): string | undefine
   return isSource(path) && size > limits.source ? `it is too large; the limit is ${limits.source / 1000} kB` : undefined
 }
 
-/** Why `grade` would not read a file that exists in `tree`, if it would not. */
-export function whyNotRead(tree: string, path: string): string | undefined {
+/** Why `grade` would not read a file that exists in `sourceRoot`, if it would not. */
+export function whyNotRead(sourceRoot: string, path: string): string | undefined {
   if (!isWanted(path)) return "its path is too deep, or has a name that tools use, such as node_modules; move it"
   if (!isSource(path)) return "its name must end in .ts, .js, .json or .txt"
 
-  const size = passesThroughLink(tree, path) ? null : lstatSync(join(tree, path)).size
+  const size = passesThroughLink(sourceRoot, path) ? null : lstatSync(join(sourceRoot, path)).size
   return whyIgnored(path, size)
 }
 
 /** Whether a file, or one of its folders below `projects/`, is a symbolic link. */
-function passesThroughLink(tree: string, path: string): boolean {
+function passesThroughLink(sourceRoot: string, path: string): boolean {
   if (path === "projects") return false
-  return lstatSync(join(tree, path)).isSymbolicLink() || passesThroughLink(tree, posix.dirname(path))
+  return lstatSync(join(sourceRoot, path)).isSymbolicLink() || passesThroughLink(sourceRoot, posix.dirname(path))
 }
 
-/** The sources in a folder of `tree`, including links. */
-export function sourcesBelow(tree: string, folder: string): readonly string[] {
-  return readdirSync(join(tree, folder), { withFileTypes: true }).flatMap((entry) => {
+/** The sources in a folder of `sourceRoot`, including links. */
+export function sourcesBelow(sourceRoot: string, folder: string): readonly string[] {
+  return readdirSync(join(sourceRoot, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}/${entry.name}`
     if (!isWanted(path)) return []
-    if (entry.isDirectory()) return sourcesBelow(tree, path)
+    if (entry.isDirectory()) return sourcesBelow(sourceRoot, path)
     return isSource(path) ? [path] : []
   })
 }
 
 /** Whether `grade` would stop before it has read all sources. */
-export function isTooLarge(tree: string): boolean {
-  const sizes = sourcesBelow(tree, "projects")
-    .map((path) => lstatSync(join(tree, path), { throwIfNoEntry: false })?.size ?? 0)
+export function isTooLarge(sourceRoot: string): boolean {
+  const sizes = sourcesBelow(sourceRoot, "projects")
+    .map((path) => lstatSync(join(sourceRoot, path), { throwIfNoEntry: false })?.size ?? 0)
     .filter((size) => size <= limits.source)
   const totalSize = sizes.reduce((sum, size) => sum + size, 0)
   return sizes.length > limits.files || totalSize > limits.bytes

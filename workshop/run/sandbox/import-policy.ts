@@ -19,30 +19,32 @@ import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
  */
 function projectsThat(
   matches: (project: Stage) => boolean,
-  { tree, referenceProjects: reference }: CodeSource,
+  { sourceRoot, referenceProjects }: CodeSource,
   stage: Stage,
 ): readonly Stage[] {
-  const written = stages.slice(0, stage.n).filter((project) => !reference.includes(project.n) && matches(project))
-  return written.filter((project) => project === stage || buildsOn(stage, project, tree))
+  const written = stages
+    .slice(0, stage.n)
+    .filter((project) => !referenceProjects.includes(project.n) && matches(project))
+  return written.filter((project) => project === stage || buildsOn(stage, project, sourceRoot))
 }
 
 /** The languages other than TypeScript that a project needs. With any of them, it is graded outside the sandbox. */
 export function languagesOf(source: CodeSource, stage: Stage): readonly string[] {
-  const foreign = projectsThat((project) => isInAnotherLanguage(project, source.tree), source, stage)
-  return [...new Set(foreign.flatMap((project) => languageOf(project, source.tree) ?? []))]
+  const inOtherLanguages = projectsThat((project) => isInAnotherLanguage(project, source.sourceRoot), source, stage)
+  return [...new Set(inOtherLanguages.flatMap((project) => languageOf(project, source.sourceRoot) ?? []))]
 }
 
 /**
  * Only refuses imports, and resolves none.
  * @param isForSandbox  if not, the project may import any module or package
  */
-export function importPolicy(tree: string, isForSandbox: boolean): Plugin {
-  const files = new StudentFiles(tree)
+export function importPolicy(sourceRoot: string, isForSandbox: boolean): Plugin {
+  const files = new StudentFiles(sourceRoot)
 
   const whyRefused = ({ path, importer }: OnResolveArgs): string | undefined => {
     if (!files.has(importer) || /^#\d/.test(path) || isZod(path)) return undefined
     if (isAbsolute(path)) return "it is outside projects/ on the grader's machine; use a relative path"
-    if (path.startsWith(".")) return whyFileIsRefused(tree, files, importer, path)
+    if (path.startsWith(".")) return whyFileIsRefused(sourceRoot, files, importer, path)
 
     if (!isForSandbox) return undefined
     if (!isBuiltin(path)) return "during grading, the only available package is zod"
@@ -59,13 +61,13 @@ export function importPolicy(tree: string, isForSandbox: boolean): Plugin {
         return why === undefined ? undefined : refuse(args, why)
       })
 
-      builder.onEnd(({ metafile }) => ({ errors: wildcardErrors(tree, files, metafile) }))
+      builder.onEnd(({ metafile }) => ({ errors: wildcardErrors(sourceRoot, files, metafile) }))
     },
   }
 }
 
 /** Why a relative import is refused, if it is. */
-function whyFileIsRefused(tree: string, files: StudentFiles, importer: string, path: string): string | undefined {
+function whyFileIsRefused(sourceRoot: string, files: StudentFiles, importer: string, path: string): string | undefined {
   if (/[?#]/.test(path)) return "a path must not contain ? or #"
   if (!files.has(join(dirname(importer), path, sep))) {
     const detail = path.includes("/solutions/") ? "in the reference solution" : "and no other folder is graded"
@@ -73,14 +75,14 @@ function whyFileIsRefused(tree: string, files: StudentFiles, importer: string, p
   }
 
   const found = files.find(importer, path)
-  const why = found && whyNotRead(tree, relative(tree, found).replaceAll(sep, "/"))
+  const why = found && whyNotRead(sourceRoot, relative(sourceRoot, found).replaceAll(sep, "/"))
   return why && `the grader does not read this file: ${why}`
 }
 
 /** For an `import()` of a template, the bundler includes all files that match, without consulting plugins. */
-function wildcardErrors(tree: string, files: StudentFiles, metafile: Metafile | undefined): PartialMessage[] {
+function wildcardErrors(sourceRoot: string, files: StudentFiles, metafile: Metafile | undefined): PartialMessage[] {
   for (const [file, { imports }] of Object.entries(metafile?.inputs ?? {})) {
-    const outside = imports.find(({ path }) => path.includes("*") && !files.has(join(tree, dirname(file), path)))
+    const outside = imports.find(({ path }) => path.includes("*") && !files.has(join(sourceRoot, dirname(file), path)))
     if (outside) return [{ text: `${file}: cannot import "${outside.path}": it is outside projects/` }]
   }
   return []
@@ -95,28 +97,28 @@ export function filePolicy(source: CodeSource, stage: Stage): Plugin {
 }
 
 function fileErrors(source: CodeSource, stage: Stage): PartialMessage[] {
-  const { tree } = source
-  if (isTooLarge(tree)) {
+  const { sourceRoot } = source
+  if (isTooLarge(sourceRoot)) {
     const limit = `${limits.files} source files and ${limits.bytes / 2 ** 20} MiB`
     return [{ text: `the grader reads at most ${limit}; move the rest out of projects/` }]
   }
 
   const indexOf = (project: Stage): string => `${folder("projects", project)}/index.ts`
-  const hasBadIndex = (project: Stage): boolean => errorsIn(tree, indexOf(project)).length > 0
+  const hasBadIndex = (project: Stage): boolean => errorsIn(sourceRoot, indexOf(project)).length > 0
   const badIndexes = projectsThat(hasBadIndex, source, stage).map(indexOf)
 
-  const foreignFiles = languagesOf(source, stage)
+  const nonTypeScriptFiles = languagesOf(source, stage)
     .map((language) => `projects/${language}`)
-    .filter((path) => existsSync(join(tree, path)))
-    .flatMap((path) => sourcesBelow(tree, path))
+    .filter((path) => existsSync(join(sourceRoot, path)))
+    .flatMap((path) => sourcesBelow(sourceRoot, path))
     .filter((path) => /\.(py|go)$/.test(path))
 
-  return [...badIndexes, ...foreignFiles].flatMap((file) => errorsIn(tree, file))
+  return [...badIndexes, ...nonTypeScriptFiles].flatMap((file) => errorsIn(sourceRoot, file))
 }
 
-function errorsIn(tree: string, file: string): PartialMessage[] {
-  if (!existsSync(join(tree, file))) return []
+function errorsIn(sourceRoot: string, file: string): PartialMessage[] {
+  if (!existsSync(join(sourceRoot, file))) return []
 
-  const why = whyNotRead(tree, file)
+  const why = whyNotRead(sourceRoot, file)
   return why ? [{ text: `the grader does not read this file: ${why}`, location: { file, line: 1 } }] : []
 }

@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path"
 import process from "node:process"
 import util from "node:util"
 import { runInNewContext } from "node:vm"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import type { RunSettings } from "../../suite/protocol.ts"
 import { clocks, resetSharedState } from "../../suite/load-project.ts"
 import { confinedFs, isWithin, type IsAllowed } from "./disk.ts"
@@ -81,20 +81,21 @@ export function lockDown(folder: string): void {
  * For `test`: makes the same code fail that would fail after `lockDown`, but is not a security boundary. To find a
  * mistake, a student can still print, read the environment, and write a log in the current folder.
  */
-export function emulateLockDown({ tree, stage }: RunSettings): void {
+export function emulateLockDown({ sourceRoot, stage }: RunSettings): void {
   // The suites of projects 10 and 11 make their servers' folders here. On macOS, the path has a symbolic link, which a
   // server's lock resolves.
   const isStore = stages.find(({ n }) => n === stage)?.kind === "store"
   const serverFolders = isStore ? [os.tmpdir(), "/dev/shm"].filter(fs.existsSync) : []
 
   // So that `os.tmpdir()` works and "/tmp" does not, as in a sandbox. Windows reads TEMP.
-  process.env.TEMP = scratch
-  process.env.TMPDIR = scratch
+  process.env.TEMP = stateFolder
+  process.env.TMPDIR = stateFolder
 
   const folders = [os.tmpdir(), ...serverFolders, ...serverFolders.map((folder) => fs.realpathSync(folder))]
   const isAllowed: IsAllowed = (path, call) => {
     const writesInCurrentFolder = dirname(path) === process.cwd() && !/read|copy|cp/i.test(call)
-    const isTemporary = folders.some((folder) => isWithin(folder, path)) && !isWithin(join(tree, "projects"), path)
+    const isTemporary =
+      folders.some((folder) => isWithin(folder, path)) && !isWithin(join(sourceRoot, "projects"), path)
     return writesInCurrentFolder || isTemporary
   }
   const write = (text: string | Uint8Array): boolean => process.stdout.write(text)
@@ -219,8 +220,8 @@ function formatFrame(site: NodeJS.CallSite): string {
   const column = site.getColumnNumber() ?? 1
 
   const origin: Partial<SourceOrigin> = findSourceMap(file)?.findOrigin(line, column) ?? {}
-  const place = [origin.fileName ?? file, origin.lineNumber ?? line, origin.columnNumber ?? column]
-  return `    at ${site.getFunctionName() ?? "<anonymous>"} (${place.join(":")})`
+  const position = [origin.fileName ?? file, origin.lineNumber ?? line, origin.columnNumber ?? column]
+  return `    at ${site.getFunctionName() ?? "<anonymous>"} (${position.join(":")})`
 }
 
 /** `RegExp.$1` and the like reveal the last match made by any code. */

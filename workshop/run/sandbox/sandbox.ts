@@ -18,7 +18,7 @@ export interface Sandbox {
   /** The CPU time after which the system kills the process, in seconds. */
   readonly seconds: number
   /** Links a Raft for the suite, which cannot start a bundler in the sandbox. */
-  readonly link?: (source: CodeSource, entry: string) => Promise<string>
+  readonly bundleRaft?: (source: CodeSource, entry: string) => Promise<string>
 }
 
 /** @throws UsageError on Windows, which has neither the limits nor the signals that a sandbox uses */

@@ -27,8 +27,8 @@ export const isZod = (path: string): boolean => path === "zod" || path === "zod/
  *   40 ms to every test
  * @param zod  the path to zod
  */
-export function sandboxedImports(tree: string, { name }: Stage, zod: () => Promise<string>): Plugin {
-  const files = new StudentFiles(tree)
+export function sandboxedImports(sourceRoot: string, { name }: Stage, zod: () => Promise<string>): Plugin {
+  const files = new StudentFiles(sourceRoot)
   return {
     name: "fence",
     setup: (builder) => {
@@ -41,7 +41,7 @@ export function sandboxedImports(tree: string, { name }: Stage, zod: () => Promi
         if (/.[?#]/.test(path)) return refuse(args, "a path must not contain ? or #")
 
         // The submission's own package.json could point to any file.
-        const from = path.startsWith("#") ? tree : resolveDir
+        const from = path.startsWith("#") ? sourceRoot : resolveDir
         const found = await builder.resolve(path, { kind, importer, resolveDir: from, pluginData: sandboxedImports })
 
         const isEarlier = files.has(found.path) && !found.path.includes(`/${name}/`)

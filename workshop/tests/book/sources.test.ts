@@ -4,10 +4,10 @@ import { expect, test } from "vitest"
 import { bookSources } from "../../book/sources.ts"
 import { skeletonOf } from "../../course/skeletons.ts"
 import { writeFiles } from "../../lib/files.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 
 function courseWith(files: Readonly<Record<string, string>>): string {
-  const folder = makeTree("course")
+  const folder = makeTempFolder("course")
   writeFiles(folder, Object.entries(files))
   return folder
 }

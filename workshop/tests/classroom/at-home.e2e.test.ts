@@ -9,7 +9,7 @@ import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
 import { parseStage } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { codeSourceFor, layOut, type Subject } from "../../run/code-source.ts"
+import { codeSourceFor, subjectFromFiles, type Subject } from "../../run/code-source.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
@@ -33,11 +33,11 @@ const tooManyBytes = 300_000
 
 /** A correct project 4 with `code` in its second line, and helper files. One named `big.ts` is too large to grade. */
 function projectWith(code: string, ...helpers: readonly string[]): Subject {
-  const subject = layOut("x", stage, new Map([[`${projectFolder}/index.ts`, `\n${code}\n${solution}`]]))
+  const subject = subjectFromFiles("x", stage, new Map([[`${projectFolder}/index.ts`, `\n${code}\n${solution}`]]))
 
   for (const file of helpers) {
     const text = file === "big.ts" ? helper.padEnd(tooManyBytes) : helper
-    writeFiles(join(subject.tree, projectFolder), [[file, text]])
+    writeFiles(join(subject.sourceRoot, projectFolder), [[file, text]])
   }
 
   return subject
@@ -76,7 +76,7 @@ test.each<[code: string, ...helpers: string[]]>([
   const subject = projectWith(code, ...helpers)
 
   expect(await runTest(subject)).toBe("passed")
-  expect(await runGrader(subject.tree)).toBe("passed")
+  expect(await runGrader(subject.sourceRoot)).toBe("passed")
 })
 
 test.each<[code: string, why: string, ...helpers: string[]]>([
@@ -101,7 +101,7 @@ test.each<[code: string, why: string, ...helpers: string[]]>([
 ])("both refuse %s, and name the line", async (code, why, ...helpers) => {
   const subject = projectWith(code, ...helpers)
   const atHome = await runTest(subject)
-  const atGrader = await runGrader(subject.tree)
+  const atGrader = await runGrader(subject.sourceRoot)
 
   expect(atHome).toContain(why)
   for (const message of [atHome, atGrader]) expect(message).toContain(`${projectFolder}/index.ts:2`)
@@ -114,8 +114,8 @@ test.each([
   ["index.ts", "real/a.ts", ""],
 ])("test refuses the link %s", async (link, target, code) => {
   const subject = projectWith(code, "real/a.ts")
-  rmSync(join(subject.tree, projectFolder, link), { force: true })
-  symlinkSync(target, join(subject.tree, projectFolder, link))
+  rmSync(join(subject.sourceRoot, projectFolder, link), { force: true })
+  symlinkSync(target, join(subject.sourceRoot, projectFolder, link))
 
   expect(await runTest(subject)).toMatch(/index.ts:\d: .*it is a link/)
 })
@@ -124,8 +124,8 @@ test("test refuses too many files, and a file in Python that the grader would no
   const manyFiles = Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)
   expect(await runTest(projectWith("", ...manyFiles))).toContain("at most 2000")
 
-  const python = layOut("x", stage, referenceSubmission("python"))
-  symlinkSync("main.py", join(python.tree, "projects/python/helper.py"))
+  const python = subjectFromFiles("x", stage, referenceSubmission("python"))
+  symlinkSync("main.py", join(python.sourceRoot, "projects/python/helper.py"))
   expect(await runTest(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
 })
 
@@ -134,6 +134,6 @@ test("grade finds a project whose own names are in another case", async () => {
 })
 
 test("the command applies these rules", async () => {
-  const { tree } = projectWith("Math.clamp = 1")
-  await expectFailure(`test 4a.1 --subject ${tree}`, "index.ts:2")
+  const { sourceRoot } = projectWith("Math.clamp = 1")
+  await expectFailure(`test 4a.1 --subject ${sourceRoot}`, "index.ts:2")
 })

@@ -12,7 +12,7 @@ import { openPrivate } from "../../classroom/grade/private.ts"
 import { writeRecord } from "../../classroom/grade/record.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { writeFiles } from "../../lib/files.ts"
-import { makeTree, removeTree } from "../../lib/trees.ts"
+import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
 import { topics } from "../../exam/bank/topics.ts"
 import { rightAnswers } from "../../exam/marking.ts"
@@ -22,8 +22,8 @@ import { serve } from "../../web/http-server.ts"
 import { accessibilityProblems, browserTest, launchBrowser, outOfSightScript } from "../helpers/browser.ts"
 import { exitCodes, expectExit, expectFailure, expectSuccess, expectUsageError } from "../helpers/run-here.ts"
 
-const scratch = makeTree("exam")
-afterAll(() => removeTree(scratch))
+const scratch = makeTempFolder("exam")
+afterAll(() => removeTempFolder(scratch))
 let folderCount = 0
 
 /** Writes files into a new folder. */

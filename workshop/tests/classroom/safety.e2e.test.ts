@@ -191,6 +191,6 @@ test("the suites have every safety test, in the required work and without points
   expect(found).toEqual(Object.keys(safetyTests))
 
   const allBugs = raftMutants().flatMap(({ bugs }) => bugs)
-  const listed = allBugs.filter((bug) => bug.limitsMark === "too broken to be judged safe")
+  const listed = allBugs.filter((bug) => bug.scoreCapReason === "too broken to be judged safe")
   for (const { id } of listed) expect(read("docs/teach/grading.md")).toContain(`\`${id}\``)
 })

@@ -5,11 +5,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
 import { toTestRecord } from "../../classroom/grade/record.ts"
 import type { ProjectFiles } from "../../classroom/grade/read-submission.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
+import type { TestOutcome } from "../../run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../../run/bundle.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
-import { makeTree } from "../../lib/trees.ts"
-import { codeSourceFor, layOut } from "../../run/code-source.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
+import { codeSourceFor, subjectFromFiles } from "../../run/code-source.ts"
 import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../suite/mutants.ts"
@@ -64,9 +64,9 @@ const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""):
  */
 const twoTests = onlyTests("4a.1", "4a.4")
 
-const grade = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, twoTests)
+const grade = (files: ProjectFiles): Promise<readonly TestOutcome[]> => judge.judge(stage, files, twoTests)
 
-const failedIds = (tests: readonly CheckOutcome[]): readonly string[] =>
+const failedIds = (tests: readonly TestOutcome[]): readonly string[] =>
   tests.filter(({ failure }) => failure).map(({ id }) => id)
 
 describe("attacks", () => {
@@ -108,10 +108,10 @@ describe("imports", () => {
     ["export const = 1", "a syntax error"],
     [Buffer.from("\ufeffexport const a = 1", "utf16le"), "the file is in UTF-16"],
   ])("forbidden or invalid: %s", async (text, why) => {
-    const subject = layOut("x", stage, submissionOf(text))
+    const subject = subjectFromFiles("x", stage, submissionOf(text))
     const origin = codeSourceFor(subject, stage, "mine")
 
-    const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isSandboxed: true })
+    const bundled = bundleProject(stage, origin, makeTempFolder("imports"), { maps: true, isSandboxed: true })
     const failure = await bundled.then(() => undefined, toLoadFailure)
 
     expect(failure?.summary).toContain(why)

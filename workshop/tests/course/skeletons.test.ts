@@ -14,24 +14,24 @@ const record = "workshop/lib/skeletons.txt"
 
 test("an answer in the plan is work, even if no code has been written", () => {
   const plan = "projects/03-planning/PLAN.md"
-  const tree = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)), [plan]: "My answer" })
+  const sourceRoot = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)), [plan]: "My answer" })
 
-  expect(findUnrecorded(tree)).toEqual({ corrections: [], work: [plan] })
+  expect(findUnrecorded(sourceRoot)).toEqual({ corrections: [], work: [plan] })
 })
 
 test("new, renamed and deleted files are corrections; a solution is recorded only if it is named", () => {
-  const tree = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)) })
+  const sourceRoot = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)) })
   const four = "projects/04-the-log"
   const six = "projects/06-consensus"
   const work = [`${four}/helper.ts`, `${four}/index.ts`]
 
   writeFiles(
-    tree,
+    sourceRoot,
     [...work, `${four}/contract.ts`, `${four}/given/new.ts`].map((path) => [path, "// changed"]),
   )
 
-  rmSync(join(tree, four, "HINTS.md"))
-  renameSync(join(tree, six, "service.ts"), join(tree, six, "serve.ts"))
+  rmSync(join(sourceRoot, four, "HINTS.md"))
+  renameSync(join(sourceRoot, six, "service.ts"), join(sourceRoot, six, "serve.ts"))
 
   const corrections = [
     `${four}/HINTS.md`,
@@ -40,11 +40,11 @@ test("new, renamed and deleted files are corrections; a solution is recorded onl
     `${six}/serve.ts`,
     `${six}/service.ts`,
   ]
-  expect(findUnrecorded(tree)).toEqual({ corrections, work })
+  expect(findUnrecorded(sourceRoot)).toEqual({ corrections, work })
 
   const recorded = (...named: readonly string[]): string => {
-    recordSkeletons(tree, named)
-    return readFileSync(join(tree, record), "utf8")
+    recordSkeletons(sourceRoot, named)
+    return readFileSync(join(sourceRoot, record), "utf8")
   }
   expect(recorded()).toContain(`${six}/serve.ts `)
   expect(recorded()).not.toMatch(/04-the-log\/(helper|HINTS)|06-consensus\/service/)

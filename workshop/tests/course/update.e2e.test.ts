@@ -17,19 +17,19 @@ import { addShared } from "../../run/language.ts"
 import { SharedClone, Repository } from "../helpers/clone.ts"
 import { wordsOf } from "../docs/shell.ts"
 
-const scratch = mkdtempSync(join(tmpdir(), "workshop-class-"))
-afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+const tempFolder = mkdtempSync(join(tmpdir(), "workshop-class-"))
+afterAll(() => rmSync(tempFolder, { recursive: true, force: true }))
 
 /** The kit as it was made. No test changes it. */
-const newKit = join(scratch, "new-kit.git")
+const newKit = join(tempFolder, "new-kit.git")
 
 // Only the test of a whole course changes these three.
-const address = join(scratch, "host.git")
-const course = join(scratch, "raft-course")
+const address = join(tempFolder, "host.git")
+const course = join(tempFolder, "raft-course")
 const instructor = new SharedClone()
 
 /** What the tests use in place of the guide's example folder and address. */
-const places: Readonly<Record<string, string>> = {
+const substitutions: Readonly<Record<string, string>> = {
   "../raft-course": course,
   "https://example.org/raft-course.git": address,
 }
@@ -46,7 +46,7 @@ async function followGuide(heading: string, person: Repository): Promise<string>
 
   let output = ""
   for (const command of commands) {
-    const [program, ...args] = wordsOf(command).map((word) => places[word] ?? word)
+    const [program, ...args] = wordsOf(command).map((word) => substitutions[word] ?? word)
     if (program === "git") {
       git(person.path, args)
     } else {
@@ -74,8 +74,8 @@ function publishSkeletons(kit: Repository, ...paths: readonly string[]): void {
 }
 
 function cloneOf(from: string, name: string): Repository {
-  git(scratch, ["clone", "--quiet", "--branch", "main", from, name])
-  return new Repository(join(scratch, name))
+  git(tempFolder, ["clone", "--quiet", "--branch", "main", from, name])
+  return new Repository(join(tempFolder, name))
 }
 
 const log = "projects/04-the-log/index.ts"
@@ -88,9 +88,9 @@ const corrected = [
 ]
 
 beforeAll(async () => {
-  git(scratch, ["init", "--quiet", "--bare", address])
+  git(tempFolder, ["init", "--quiet", "--bare", address])
   await followGuide("Create a kit", instructor)
-  git(scratch, ["clone", "--quiet", "--bare", address, newKit])
+  git(tempFolder, ["clone", "--quiet", "--bare", address, newKit])
 })
 
 /** Three students, with different kinds of repository. Only `onMain` has written nothing. */
@@ -102,7 +102,7 @@ function enrolStudents(): Students {
   const fromTemplate = cloneOf(address, "from a template")
   rmSync(join(fromTemplate.path, ".git"), { recursive: true })
   git(fromTemplate.path, ["init", "--quiet", "--initial-branch", "main"])
-  git(fromTemplate.path, ["remote", "add", "origin", join(scratch, "own.git")])
+  git(fromTemplate.path, ["remote", "add", "origin", join(tempFolder, "own.git")])
   addShared("python", fromTemplate.path)
   fromTemplate.write(log, "// from the start\n")
   commitAll(fromTemplate.path)
@@ -197,7 +197,7 @@ async function expectCorrectionsToArrive(students: Students): Promise<void> {
 }
 
 /** A corrected skeleton must not count as work, not even in a new clone of a student's repository. */
-async function expectBoardsToShowOwnWork(students: Students): Promise<void> {
+async function expectOverviewsToShowOwnWork(students: Students): Promise<void> {
   const { onMain, fromTemplate } = students
   const elsewhere = cloneOf(fromTemplate.path, "elsewhere")
 
@@ -214,7 +214,7 @@ test("a release and corrections reach every student, and keep what people wrote"
 
   await publishCorrections()
   await expectCorrectionsToArrive(students)
-  await expectBoardsToShowOwnWork(students)
+  await expectOverviewsToShowOwnWork(students)
 
   // A wrong address is not remembered, and a second update changes nothing.
   await students.onMain.expectFailure("update nowhere", /cannot fetch the branch main of nowhere.*Nothing was changed/)
@@ -313,14 +313,14 @@ test("a solution that was released by mistake is not handed out with the next on
 })
 
 test.skipIf(process.platform === "win32")("grade says that the class already has a solution", async () => {
-  const host = join(scratch, "released.git")
-  git(scratch, ["clone", "--quiet", "--bare", newKit, host])
+  const host = join(tempFolder, "released.git")
+  git(tempFolder, ["clone", "--quiet", "--bare", newKit, host])
   const kit = cloneOf(host, "released")
   release(kit.path, readKit(kit.path) ?? expect.fail("not a kit"), parseStages("4"))
   commitAll(kit.path)
   git(kit.path, ["push", "--quiet", "origin", "main", "main:ann"])
 
-  const command = `grade ${kit.path} --projects 4 --out ${join(scratch, "grades")}`
+  const command = `grade ${kit.path} --projects 4 --out ${join(tempFolder, "grades")}`
   await instructor.expectSuccess(command, "the class already has the reference solution to project 4")
 })
 

@@ -4,7 +4,7 @@ import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Document } from "../../book/markdown.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
 
@@ -40,7 +40,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
 
     return {
       location,
-      command: marker.onReference ? withSolutions(command) : command,
+      command: marker.onReference ? onReferenceSolution(command) : command,
       shown: block.slice(promptLine.length),
       code: marker.fails ? 1 : 0,
       bug: marker.bug,
@@ -48,7 +48,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
   })
 }
 
-function withSolutions(command: string): string {
+function onReferenceSolution(command: string): string {
   return command.replace("workshop run ", "workshop run --subject reference ")
 }
 
@@ -74,7 +74,7 @@ export async function runExample(
     throw new Error(`cannot run ${command}: expected npx and one of ${Object.keys(programs).join(", ")}`)
   }
 
-  const file = join(makeTree("example"), "output.txt") // one file for both streams keeps their lines in order
+  const file = join(makeTempFolder("example"), "output.txt") // one file for both streams keeps their lines in order
   const output = openSync(file, "a")
 
   const child = spawn(process.execPath, [program, ...args], {

@@ -29,17 +29,17 @@ function quotedWordsOf(command: string): readonly string[] {
  * Returns the commands in a document: in blocks for a terminal, and in the text if they start with one of our programs.
  */
 export function commandsIn({ fences, code }: Document): readonly Located[] {
-  const isReference = ({ text }: Located): boolean => /^(\w+=\S+ )*(npx|npm|node|git|cd) /.test(text)
+  const startsWithKnownProgram = ({ text }: Located): boolean => /^(\w+=\S+ )*(npx|npm|node|git|cd) /.test(text)
 
   const inBlocks = fences.flatMap(({ language, lines }) => {
     if (["sh", "bash", "shell"].includes(language)) return lines.filter(({ text }) => text !== "")
-    if (language !== "console") return lines.filter(isReference)
+    if (language !== "console") return lines.filter(startsWithKnownProgram)
 
     const withPrompt = lines.filter(({ text }) => text.startsWith("$ "))
     return withPrompt.map(({ line, text }) => ({ line, text: text.slice("$ ".length) }))
   })
 
-  return [...inBlocks, ...code.filter(isReference)]
+  return [...inBlocks, ...code.filter(startsWithKnownProgram)]
 }
 
 /** Says why a command cannot be typed into every shell, if so. */

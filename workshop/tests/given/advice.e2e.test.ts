@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { backUp, hideFiles, rejoin, stop } from "../../maintenance/soak/recipes.ts"
 import { freePorts, LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { inOrder } from "../helpers/text.ts"
@@ -52,7 +52,7 @@ test.for([
   "project $project: --new can be repeated after a busy $kind port",
   longTimeout,
   async ({ project, kind }) => {
-    const first = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"), {
+    const first = await LocalCluster.open(afterTest, await programOf(project), makeTempFolder("operator-data"), {
       ids: ["n1"],
     })
     await startOnBusyPort(first, kind, "--new")
@@ -106,7 +106,7 @@ test("a restore that forgets the other folders does not lead to two clusters", l
 })
 
 test.for([10, 11] as const)("project %i: without data, --new is the last advice", longTimeout, async (project) => {
-  const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"))
+  const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTempFolder("operator-data"))
   const output = await expectRefusal(cluster, "n1")
   const [beforeNew] = output.split("--new")
 

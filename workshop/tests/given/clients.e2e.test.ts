@@ -9,7 +9,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { encodeCommand, send } from "../../raft/cluster/status.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 
 const run = promisify(execFile)
@@ -19,8 +19,8 @@ let local: LocalCluster
 
 beforeAll(async () => {
   const after = (step: () => unknown) => cleanUps.push(step)
-  const server = await bundleReference(11, undefined, makeTree("clients-program"))
-  local = await LocalCluster.open(after, server, makeTree("clients-data"))
+  const server = await bundleReference(11, undefined, makeTempFolder("clients-program"))
+  local = await LocalCluster.open(after, server, makeTempFolder("clients-data"))
 })
 
 // One test kills a server.

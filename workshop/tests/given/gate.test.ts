@@ -8,7 +8,7 @@ import type { ClusterId } from "../../../projects/11-the-rest-of-raft/given/inte
 import { withNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
 import { fullCommands } from "../../../projects/11-the-rest-of-raft/given/internal/server/console.ts"
 import { parseStage } from "../../course/stages.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import { GateSimulation } from "./gate-simulation.ts"
@@ -16,7 +16,7 @@ import { GateSimulation } from "./gate-simulation.ts"
 let code: Project
 
 beforeAll(async () => {
-  const { module } = await bundleProject(parseStage("11"), referenceSource, makeTree("gate"))
+  const { module } = await bundleProject(parseStage("11"), referenceSource, makeTempFolder("gate"))
   code = await import(module)
 })
 

@@ -21,7 +21,7 @@ import { withCleanUp } from "../../lib/clean-up.ts"
 import { freePort } from "../../lib/ports.ts"
 import { parseStage } from "../../course/stages.ts"
 import { bundleProject } from "../../run/bundle.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { referenceSource } from "../../run/code-source.ts"
 
 test("with a secret, a packet is accepted only once and only by the intended process, regardless of clock differences", () => {
@@ -60,7 +60,7 @@ test("with a secret, a packet is accepted only once and only by the intended pro
 test.each(["n1.journal", ""])(
   "if several servers lock '%s' at the same time, exactly one gets the lock",
   async (name) => {
-    const folder = makeTree("lock-test")
+    const folder = makeTempFolder("lock-test")
     const own = join(folder, "n1")
     const link = join(folder, "n2")
     mkdirSync(own)
@@ -168,7 +168,7 @@ test("when capacity becomes available, only as many clients are woken as will fi
 
 test("a server stays responsive, no matter how much its clients send at once", async () => {
   await withCleanUp(async (after) => {
-    const { module } = await bundleProject(parseStage("10"), referenceSource, makeTree("given-test"))
+    const { module } = await bundleProject(parseStage("10"), referenceSource, makeTempFolder("given-test"))
     const { listen } = (await import(module)) as Pick<System, "listen">
     const address = { host: "127.0.0.1", port: await freePort() }
 

@@ -6,13 +6,13 @@ import type { Project as KvServer } from "../../../projects/01-kv-server/contrac
 import type { Project as System } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../lib/ports.ts"
 import { parseStage } from "../../course/stages.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { send } from "../../raft/cluster/status.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { referenceSource } from "../../run/code-source.ts"
 
 async function load(project: string): Promise<unknown> {
-  const { module } = await bundleProject(parseStage(project), referenceSource, makeTree(`handshake-${project}`))
+  const { module } = await bundleProject(parseStage(project), referenceSource, makeTempFolder(`handshake-${project}`))
   return await import(module)
 }
 

@@ -19,7 +19,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { adviceFor } from "../../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
 import { isFree } from "../../lib/ports.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline, send } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
@@ -306,11 +306,11 @@ test.for([10, 11] as const)(
 )
 
 test("with a secret, recorded packets are refused, also after their sender has restarted", longTimeout, async () => {
-  const secret = join(makeTree("operator-secret"), "secret")
+  const secret = join(makeTempFolder("operator-secret"), "secret")
   writeFileSync(secret, "sixteen characters or more")
   const program = [...(await programOf(11)), "--secret-file", secret]
 
-  const cluster = await LocalCluster.open(afterTest, program, makeTree("operator-data"), {
+  const cluster = await LocalCluster.open(afterTest, program, makeTempFolder("operator-data"), {
     ids: ["n1", "n2"],
     canBePartitioned: true,
   })

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, vi } from "vitest"
 import { root } from "../../lib/root.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
@@ -13,7 +13,7 @@ const programs = new Map<number, Promise<readonly string[]>>()
 
 /** The command that starts one of our servers. */
 export function programOf(project: 10 | 11): Promise<readonly string[]> {
-  const program = programs.get(project) ?? bundleReference(project, undefined, makeTree("operator-program"))
+  const program = programs.get(project) ?? bundleReference(project, undefined, makeTempFolder("operator-program"))
   programs.set(project, program)
   return program
 }
@@ -32,7 +32,7 @@ export async function waitUntil(description: string, condition: () => boolean | 
 /** Starts new servers, which are killed after the test. Spare servers are in the cluster file, but are not started. */
 export async function startCluster(project: 10 | 11, { voters = 3, spare = 0 } = {}): Promise<LocalCluster> {
   const ids = serverNames(voters + spare)
-  const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"), { ids })
+  const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTempFolder("operator-data"), { ids })
 
   const founders = serverNames(voters)
   const flags = spare > 0 ? ["--new", "--voters", founders.join()] : ["--new"]

@@ -13,7 +13,7 @@ import { freePort } from "../../lib/ports.ts"
 import { repliesIn } from "../../lib/replies.ts"
 import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
@@ -106,7 +106,7 @@ function transcript(commands: readonly Command[], replies: readonly string[]) {
 async function startRedis(after: After): Promise<number> {
   const port = await freePort()
   const args = ["--port", String(port), "--bind", "127.0.0.1", "--save", ""]
-  const redis = spawn("redis-server", args, { cwd: makeTree("redis"), stdio: "ignore" })
+  const redis = spawn("redis-server", args, { cwd: makeTempFolder("redis"), stdio: "ignore" })
   after(() => redis.kill("SIGKILL"))
   await pollUntil("Redis to start", async () => (await pipeline(port, [["PING"]]))[0])
   return port
@@ -120,7 +120,7 @@ type Start = (after: After) => Promise<() => Promise<number>>
 
 function clusterStarter(serverArgv: () => Promise<Argv> | Argv, ids?: readonly string[]): Start {
   return async (after) => {
-    const local = await LocalCluster.open(after, await serverArgv(), makeTree("redis-data"), ids && { ids })
+    const local = await LocalCluster.open(after, await serverArgv(), makeTempFolder("redis-data"), ids && { ids })
     for (const id of local.ids) local.start(id)
     return async () => local.port(await local.leader())
   }
@@ -130,7 +130,7 @@ const noBug = undefined
 
 function referenceStarter(project: number, ...flags: Argv): Start {
   return clusterStarter(async () => {
-    const argv = await bundleReference(project, noBug, makeTree("redis-program"))
+    const argv = await bundleReference(project, noBug, makeTempFolder("redis-program"))
     return [...argv, ...flags]
   })
 }
@@ -140,7 +140,7 @@ const pythonServer = ["python3", "-B", join(python, "the_system.py")]
 
 const servers: Readonly<Record<string, Start>> = {
   "project 1": async (after) => {
-    const { module } = await bundleProject(parseStage("1"), referenceSource, makeTree("redis-program"))
+    const { module } = await bundleProject(parseStage("1"), referenceSource, makeTempFolder("redis-program"))
     const { startServer } = (await import(pathToFileURL(module).href)) as Project
     const server = await startServer({ port: 0 })
     after(() => server.close())
@@ -185,8 +185,8 @@ test("servers in Python and in TypeScript apply the same entries in the same way
   skip(!isInstalled("python3", "--version"), "needs Python")
 
   await withCleanUp(async (after) => {
-    const server = await bundleReference(10, noBug, makeTree("redis-program"))
-    const typescript = await LocalCluster.open(after, server, makeTree("redis-data"))
+    const server = await bundleReference(10, noBug, makeTempFolder("redis-program"))
+    const typescript = await LocalCluster.open(after, server, makeTempFolder("redis-data"))
     // Both objects manage one cluster, with the same ports and folder: n1 runs in Python, the others in TypeScript.
     const pythonCluster = new LocalCluster({ ...typescript.options, server: pythonServer, fresh: false })
     after(() => pythonCluster.close())

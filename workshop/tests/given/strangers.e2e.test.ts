@@ -4,7 +4,7 @@
 import { renameSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { freePorts, LocalCluster, serverNames, type Ports } from "../../raft/cluster/local-cluster.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"
@@ -59,7 +59,9 @@ async function waitForCampaign(cluster: LocalCluster, from: string, to: string):
 }
 
 async function openCluster(): Promise<LocalCluster> {
-  return await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBePartitioned: true })
+  return await LocalCluster.open(afterTest, await programOf(11), makeTempFolder("operator-data"), {
+    canBePartitioned: true,
+  })
 }
 
 test("a wiped server that is started with --new does not vote for one that has never met it", longTimeout, async () => {
@@ -150,7 +152,7 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
 
   const trial = withPorts(cluster, await Promise.all(cluster.ids.map(freePorts)))
   await backUp(trial, "n3", file) // a backup works at any address
-  const elsewhere = makeTree("operator-trial")
+  const elsewhere = makeTempFolder("operator-trial")
   trial.start("n3", ["--restore", file, "--data", elsewhere]) // the last --data takes precedence
   await stop(trial, "n3")
 

@@ -94,8 +94,8 @@ export async function runToEnd(child: ChildProcess): Promise<CommandResult> {
 
 /** Returns the environment without Vitest's variables and with colours disabled. */
 export function childEnvironment(): NodeJS.ProcessEnv {
-  const isVitestMark = (name: string) => /^(VITEST|TEST$|NODE_ENV$|FORCE_COLOR$)/.test(name)
-  const inherited = Object.entries(process.env).filter(([name]) => !isVitestMark(name))
+  const isVitestVariable = (name: string) => /^(VITEST|TEST$|NODE_ENV$|FORCE_COLOR$)/.test(name)
+  const inherited = Object.entries(process.env).filter(([name]) => !isVitestVariable(name))
   return { ...Object.fromEntries(inherited), NO_COLOR: "1" }
 }
 
@@ -113,11 +113,11 @@ function isCopied(from: string): boolean {
 
 function writeSkeletons(repository: string): void {
   for (const [file, text] of Object.entries(readSkeletons())) {
-    const ours = join(root, file)
-    const isUnchanged = existsSync(ours) && readFileSync(ours, "utf8") === text
+    const original = join(root, file)
+    const isUnchanged = existsSync(original) && readFileSync(original, "utf8") === text
 
     // The cached bundles stay valid only if their sources keep their times.
-    if (isUnchanged) cpSync(ours, join(repository, file), { preserveTimestamps: true })
+    if (isUnchanged) cpSync(original, join(repository, file), { preserveTimestamps: true })
     else writeFiles(repository, [[file, text]])
   }
 }

@@ -1,11 +1,11 @@
 import { mkdirSync } from "node:fs"
 import { join } from "node:path"
 import { writeFiles } from "../../lib/files.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 
 /** Creates a folder with the given files, keyed by path. It is removed after the tests. */
 export function makeFolder(files: Readonly<Record<string, string | Buffer>> = {}): string {
-  const folder = join(makeTree("test"), "folder")
+  const folder = join(makeTempFolder("test"), "folder")
   mkdirSync(folder)
   writeFiles(folder, Object.entries(files))
   return folder

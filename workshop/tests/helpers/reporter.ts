@@ -1,5 +1,5 @@
 import { DefaultReporter, type TestModule, type TestSpecification } from "vitest/node"
-import { count, mark } from "../../lib/text/style.ts"
+import { count, icon } from "../../lib/text/style.ts"
 
 const dotsPerLine = 20
 
@@ -21,7 +21,7 @@ export default class DotForEachFile extends DefaultReporter {
   }
 
   protected override printTestModule(file: TestModule): void {
-    process.stdout.write(file.ok() ? "·" : mark.fail)
+    process.stdout.write(file.ok() ? "·" : icon.fail)
 
     this.#left--
     if (this.#left === 0) this.log("")

@@ -5,13 +5,13 @@ import { execFileSync, spawnSync } from "node:child_process"
 import { delimiter, dirname } from "node:path"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { bundleSuite } from "../../run/bundle-suite.ts"
 
 export async function setup(): Promise<void> {
   setGitIdentity()
   bypassPythonWrapper()
-  if (!process.env.HOME) process.env.GOCACHE ??= makeTree("go") // Go needs a cache or a home folder
+  if (!process.env.HOME) process.env.GOCACHE ??= makeTempFolder("go") // Go needs a cache or a home folder
 
   // Bundle the command, which any run of it does, and the suites. Every `Clone` copies these bundles, and would
   // otherwise build them for itself.

@@ -12,19 +12,19 @@ import { SharedClone } from "../helpers/clone.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const election = "solutions/07-leader-election/index.ts"
-const read = (tree: string, path: string): string => readFileSync(join(tree, path), "utf8")
+const read = (sourceRoot: string, path: string): string => readFileSync(join(sourceRoot, path), "utf8")
 
 /** The variable that says whether a server may still vote, whatever its name is today. */
 const variableName = /const (\w+) =\s+\w+\.votedFor === null/.exec(read(root, election))?.[1] ?? ""
 const variable = new RegExp(`\\b${variableName}\\b`, "g")
 
 /** Maps the id of each planted bug or variant to the text that it makes of `path`. */
-function editedTexts(tree: string, path: string): ReadonlyMap<string, string> {
+function editedTexts(sourceRoot: string, path: string): ReadonlyMap<string, string> {
   const texts = new Map<string, string>()
 
-  for (const { id, edits } of allChanges(tree)) {
+  for (const { id, edits } of allChanges(sourceRoot)) {
     const editsOfFile = edits.get(path)
-    if (editsOfFile) texts.set(id, applyEdits(read(tree, path), editsOfFile, path))
+    if (editsOfFile) texts.set(id, applyEdits(read(sourceRoot, path), editsOfFile, path))
   }
 
   return texts
@@ -39,19 +39,19 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
   const diff = "tests/07-leader-election/bugs.diff"
   const bugs = read(root, diff).split(/^(?=[a-z])/m)
   const aboutVotes = bugs.filter((bug) => bug.search(variable) !== -1)
-  const tree = makeFolder({ [election]: read(root, election), [diff]: aboutVotes.join("") })
-  const before = editedTexts(tree, election)
+  const sourceRoot = makeFolder({ [election]: read(root, election), [diff]: aboutVotes.join("") })
+  const before = editedTexts(sourceRoot, election)
 
   const rename = (text: string): string =>
     text.replace(variable, "aNameThatIsSoLongThatPrettierHasToBreakTheLinesThatUseIt")
-  writeFileSync(join(tree, election), await prettify(rename(read(root, election))))
-  expect(() => editedTexts(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit /)
+  writeFileSync(join(sourceRoot, election), await prettify(rename(read(root, election))))
+  expect(() => editedTexts(sourceRoot, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit /)
 
-  const { rewritten, stuck } = await carry(tree, (path) => read(root, path))
-  expect(stuck).toEqual([])
+  const { rewritten, conflicts } = await carry(sourceRoot, (path) => read(root, path))
+  expect(conflicts).toEqual([])
   expect(rewritten.length).toBeGreaterThan(5)
 
-  const after = editedTexts(tree, election)
+  const after = editedTexts(sourceRoot, election)
   expect([...after.keys()]).toEqual([...before.keys()])
   for (const { id } of rewritten) {
     const carried = await prettify(after.get(id) ?? "")
@@ -59,12 +59,12 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
     expect(carried).toBe(expected)
   }
 
-  const secondRun = await carry(tree, (path) => read(root, path))
-  expect(secondRun).toEqual({ rewritten: [], stuck: [] })
+  const secondRun = await carry(sourceRoot, (path) => read(root, path))
+  expect(secondRun).toEqual({ rewritten: [], conflicts: [] })
 })
 
 test("changes in one line are merged by words, and what cannot be merged is listed and left alone", async () => {
-  const tree = makeFolder()
+  const sourceRoot = makeFolder()
   const path = "solutions/04-the-log/index.ts"
   const diff = "tests/04-the-log/bugs.diff"
   const before = "const spare = 0\nconst limit = 5\nexport const fits = (n: number) => n <= limit && n > 0\n"
@@ -73,18 +73,18 @@ test("changes in one line are merged by words, and what cannot be merged is list
     "other-limit [1] b\n-const limit = 5\n+const limit = 6\nuses-spare [1] c\n const limit = 5\n+void spare\n"
 
   const line = (ending: string): string => `export const fits = (n: number) => n ${ending}\n`
-  writeFiles(tree, [
+  writeFiles(sourceRoot, [
     [path, `const limit = 50\n${line("<= limit && n > 1")}`],
     [diff, `strict [1] a\n# why\n-${line("<= limit && n > 0")}+${line("< limit && n > 0")}${stuckOnes}`],
   ])
 
-  const { stuck } = await carry(tree, () => before)
+  const { conflicts } = await carry(sourceRoot, () => before)
 
-  expect(stuck.map(({ change, problem }) => `${change.id} ${problem}`)).toEqual([
+  expect(conflicts.map(({ change, problem }) => `${change.id} ${problem}`)).toEqual([
     expect.stringMatching(/^other-limit .*code that has been changed/),
     expect.stringMatching(/^uses-spare .*uses the undefined name `spare`/),
   ])
-  expect(read(tree, diff)).toBe(
+  expect(read(sourceRoot, diff)).toBe(
     `strict [1] a\n# why\n-${line("<= limit && n > 1")}+${line("< limit && n > 1")}${stuckOnes}`,
   )
 })
@@ -95,40 +95,45 @@ test("a first step still fits after a rule has been added to the stub that it re
   const firstStep = (rules: string): string => `4a.1 a\n-${stub(rules)}+  return 0\n`
 
   const diff = "tests/first-steps.diff"
-  const tree = makeFolder({ "projects/04-the-log/index.ts": skeleton("rules 1 and 19"), [diff]: firstStep("rule 1") })
+  const sourceRoot = makeFolder({
+    "projects/04-the-log/index.ts": skeleton("rules 1 and 19"),
+    [diff]: firstStep("rule 1"),
+  })
 
-  const { stuck } = await carry(tree, () => skeleton("rule 1"))
+  const { conflicts } = await carry(sourceRoot, () => skeleton("rule 1"))
 
-  expect(stuck).toEqual([])
-  expect(read(tree, diff)).toBe(firstStep("rules 1 and 19"))
+  expect(conflicts).toEqual([])
+  expect(read(sourceRoot, diff)).toBe(firstStep("rules 1 and 19"))
 })
 
 test("an instructor's own bugs are carried too, from any folder", async () => {
-  const tree = makeFolder({ "solutions/06-consensus/index.ts": "const max = 5\n" })
+  const sourceRoot = makeFolder({ "solutions/06-consensus/index.ts": "const max = 5\n" })
   const diff = "bugs/06-consensus.diff"
   const privateFolder = makeFolder({ [diff]: "own [1] a\n-const limit = 5\n+const limit = 6\n" })
 
-  await carry(tree, () => "const limit = 5\n", changesInDiff(tree, join(privateFolder, diff)))
+  await carry(sourceRoot, () => "const limit = 5\n", changesInDiff(sourceRoot, join(privateFolder, diff)))
 
   expect(read(privateFolder, diff)).toBe("own [1] a\n-const max = 5\n+const max = 6\n")
 })
 
 test("a hunk that has only context lines is kept, and needs a person if those lines have changed", async () => {
-  const tree = makeFolder()
+  const sourceRoot = makeFolder()
   const diff = "tests/04-the-log/variants.diff"
   const variant = (id: string, name: string, context: string): string =>
     `${id} a\n-const ${name} = 5\n+const ${name} = 6\n@@ index.ts\n ${context}\n`
 
   const outdated = variant("outdated", "limit", "const last = 1")
-  writeFiles(tree, [
+  writeFiles(sourceRoot, [
     ["solutions/04-the-log/index.ts", "const max = 5\nconst spare = 0\nconst last = 2\n"],
     [diff, variant("kept", "limit", "const spare = 0") + outdated],
   ])
 
-  const { stuck } = await carry(tree, () => "const limit = 5\nconst spare = 0\nconst last = 1\n")
+  const { conflicts } = await carry(sourceRoot, () => "const limit = 5\nconst spare = 0\nconst last = 1\n")
 
-  expect(stuck).toMatchObject([{ change: { id: "outdated" }, problem: expect.stringContaining("only context lines") }])
-  expect(read(tree, diff)).toBe(variant("kept", "max", "const spare = 0") + outdated)
+  expect(conflicts).toMatchObject([
+    { change: { id: "outdated" }, problem: expect.stringContaining("only context lines") },
+  ])
+  expect(read(sourceRoot, diff)).toBe(variant("kept", "max", "const spare = 0") + outdated)
 })
 
 const clone = new SharedClone()

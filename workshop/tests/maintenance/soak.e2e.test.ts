@@ -5,7 +5,7 @@ import { withCleanUp } from "../../lib/clean-up.ts"
 import { Load, type Connect } from "../../raft/cluster/load.ts"
 import { checkPipeline } from "../../maintenance/soak/pipelines.ts"
 import { planFaults, runSoak, type PlannedFault } from "../../maintenance/soak/run-soak.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
 /** Runs SET, INCR, CAS or GET on a store, and returns the result that the load test expects. */
@@ -82,7 +82,7 @@ test("a seed determines the list of faults", () => {
 
 async function soak(faults: readonly PlannedFault[], { seed, bug }: { seed: number; bug?: string }): Promise<string> {
   const trace: string[] = []
-  const { violation } = await runSoak({ project: 11, seed, bug, faults, folder: makeTree("soak") }, (line) =>
+  const { violation } = await runSoak({ project: 11, seed, bug, faults, folder: makeTempFolder("soak") }, (line) =>
     trace.push(line),
   )
   return violation ? [violation.message, ...trace].join("\n") : "all is well"

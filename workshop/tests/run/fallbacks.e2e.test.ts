@@ -9,10 +9,10 @@ import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
 import { linkRaft, fallbacksFor } from "../../raft/link/link.ts"
-import { codeSourceFor, layOut } from "../../run/code-source.ts"
+import { codeSourceFor, subjectFromFiles } from "../../run/code-source.ts"
 import { describeFallbacks } from "../../run/compile/fallbacks.ts"
 import { StudentFiles } from "../../run/compile/student-files.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
+import type { TestOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { skeletonIn } from "../../run/language.ts"
 import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
@@ -57,14 +57,14 @@ function edited(files: Texts, file: string, ...edits: readonly (readonly [string
   return { ...files, [path]: text }
 }
 
-const treeOf = (files: Texts, stage = stageOf("11")) => layOut("x", stage, new Map(Object.entries(files)))
+const subjectOf = (files: Texts, stage = stageOf("11")) => subjectFromFiles("x", stage, new Map(Object.entries(files)))
 
-const kindsOf = (tests: readonly CheckOutcome[]) =>
+const kindsOf = (tests: readonly TestOutcome[]) =>
   Object.fromEntries(tests.map(({ id, failure }) => [id, failure?.kind ?? "passes"]))
 
-function runTests(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
+function runTests(files: Texts, ids: readonly string[]): Promise<readonly TestOutcome[]> {
   const stage = stageOf(ids[0] ?? "")
-  const source = codeSourceFor(treeOf(files, stage), stage, "mine")
+  const source = codeSourceFor(subjectOf(files, stage), stage, "mine")
   return runner.test(stage, source, { select: onlyTests(...ids), retries: "all" })
 }
 
@@ -85,8 +85,8 @@ const halfOf11 = edited(solved(11, "flow.ts"), "snapshots.ts", [/compact: .*/, "
 
 describe("the way in which code is written", () => {
   const statesOf = async (files: Texts): Promise<readonly string[]> => {
-    const studentFiles = new StudentFiles(treeOf(files).tree)
-    const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => studentFiles.attempts(stageOf(n))))
+    const studentFiles = new StudentFiles(subjectOf(files).sourceRoot)
+    const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => studentFiles.studentExports(stageOf(n))))
     return all.flat().map(({ file, name, state }) => `${file} ${name} ${state}`)
   }
 
@@ -213,7 +213,7 @@ describe("what one has started is one's own", () => {
     const path = `${folder("projects", stageOf("11"))}/reads.ts`
     const line = lineNumberOf(files[path] ?? "", '"mine"')
 
-    const source = codeSourceFor(treeOf(files), stageOf("11"), "mine")
+    const source = codeSourceFor(subjectOf(files), stageOf("11"), "mine")
     const [test] = await runner.test(stageOf("11"), source, { select: onlyTests("11e.39"), maps: true })
 
     expect(test?.failure?.at).toBe(`${path}:${line}`)
@@ -223,10 +223,10 @@ describe("what one has started is one's own", () => {
 test("an import of a skipped project by its path is like one by its name", async () => {
   const files = edited(solved(10, "machine.ts"), "machine.ts", ['"#01-kv-server"', '"../01-kv-server/kv.ts"'])
   const stage = stageOf("10")
-  const subject = treeOf(files, stage)
+  const subject = subjectOf(files, stage)
 
-  const attempts = await new StudentFiles(subject.tree).attempts(stage)
-  expect(attempts.find(({ name }) => name === "machine")?.state).toBe("finished")
+  const studentExports = await new StudentFiles(subject.sourceRoot).studentExports(stage)
+  expect(studentExports.find(({ name }) => name === "machine")?.state).toBe("finished")
 
   for (const on of ["mine", "reference"] as const) {
     const tests = await runner.test(stage, codeSourceFor(subject, stage, on), { select: onlyTests("10a.1") })
@@ -270,8 +270,8 @@ test("a tool builds on a project in another language, and says what it cannot us
   const bridge = { "projects/go/bridge.ts": "export const functionsIn = () => ({})" }
   const skeletonFiles = stages.slice(0, 7).flatMap(({ n }) => Object.entries(skeleton(n)))
   const skeletons = Object.fromEntries(skeletonFiles)
-  const { tree } = treeOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
-  const raft = await linkRaft({ tree, referenceProjects: [], fallbackScope: "all" })
+  const { sourceRoot } = subjectOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
+  const raft = await linkRaft({ sourceRoot, referenceProjects: [], fallbackScope: "all" })
 
   expect(describeFallbacks(fallbacksFor(raft))).toContain("replication in project 5 is ours")
 })

@@ -1,22 +1,22 @@
 /** Which failure a student is shown, and which line it points to. */
 import { describe, expect, test } from "vitest"
 import { parseStage } from "../../course/stages.ts"
-import { layOut } from "../../run/code-source.ts"
-import { nextToFix, type CheckOutcome, type SuiteOutcome } from "../../run/outcome.ts"
+import { subjectFromFiles } from "../../run/code-source.ts"
+import { nextToFix, type TestOutcome, type SuiteOutcome } from "../../run/outcome.ts"
 import { locationToFix } from "../../run/diagnosis/location-to-fix.ts"
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
 
 const stage = parseStage("7")
 
-function testOf(id: string, rules: readonly number[], failure?: Partial<Failure>): CheckOutcome {
+function testOf(id: string, rules: readonly number[], failure?: Partial<Failure>): TestOutcome {
   const whole: Failure | undefined = failure && { kind: "broken", summary: "", ...failure }
   return { ...usualOptions, id, title: "", group: "", rules, failure: whole }
 }
 
-const outcomeOf = (tests: readonly CheckOutcome[]): SuiteOutcome => ({ stage, subject: "mine", tests })
+const outcomeOf = (tests: readonly TestOutcome[]): SuiteOutcome => ({ stage, subject: "mine", tests })
 
 describe("the failure that is shown", () => {
-  const shownOf = (...tests: readonly CheckOutcome[]) => nextToFix(outcomeOf(tests))?.id
+  const shownOf = (...tests: readonly TestOutcome[]) => nextToFix(outcomeOf(tests))?.id
   const longRun = "a step\n".repeat(20)
 
   test.each<[string, readonly number[], Partial<Failure>]>([
@@ -61,7 +61,7 @@ function answerCandidate(node, message) {
 }
 const win = (node) => undefined`
 
-  const { tree } = layOut("mine", stage, new Map([[file, renamed]]))
+  const { sourceRoot } = subjectFromFiles("mine", stage, new Map([[file, renamed]]))
 
   const passing = [
     { ...testOf("7a.1", [1]), acted: ["voting.stepDown"] },
@@ -73,7 +73,7 @@ const win = (node) => undefined`
   function lineFor(rule: number, event: string, ...parts: readonly string[]): string | undefined {
     const callTrace = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`) }
     const failed = testOf("7h.1", [rule], { callTrace })
-    const { file: named, line } = locationToFix(outcomeOf([...passing, failed]), failed, tree)
+    const { file: named, line } = locationToFix(outcomeOf([...passing, failed]), failed, sourceRoot)
 
     expect(named).toBe(file)
     return line === undefined ? undefined : renamed.split("\n")[line - 1]

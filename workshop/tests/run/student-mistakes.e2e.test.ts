@@ -9,9 +9,9 @@ import { root } from "../../lib/root.ts"
 import { editsIn } from "../../run/code-source.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
+import type { TestOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { makeSkeletonTree } from "../../verify/jobs.ts"
+import { makeSkeletonRoot } from "../../verify/jobs.ts"
 import { parseMutants, type Edit } from "../../suite/mutants.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
 import { onlyTests } from "../helpers/fixtures.ts"
@@ -29,7 +29,7 @@ async function runTests(
   ids: readonly string[],
   edit: readonly Edit[],
   suiteRunner = runner,
-): Promise<readonly CheckOutcome[]> {
+): Promise<readonly TestOutcome[]> {
   const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
   return await suiteRunner.test(stage, codeSourceOf(stage, { edit }), {
     maps: true,
@@ -135,7 +135,7 @@ test("project 9's simulator passes the required work with a list for a clock, an
   const stage = parseStage("9")
   const optional = optionalRules(readSpec(stage))
   const source = {
-    tree: makeSkeletonTree(),
+    sourceRoot: makeSkeletonRoot(),
     referenceProjects: [],
     fallbackScope: stage.n,
     edits: smallestSolutionOf(stage),
@@ -166,7 +166,7 @@ test.each([
 
   const edits = stages.slice(0, 3).flatMap((early) => Object.entries(smallestSolutionOf(early)))
   const source = {
-    tree: makeSkeletonTree(),
+    sourceRoot: makeSkeletonRoot(),
     referenceProjects: stages.slice(3).map(({ n }) => n),
     fallbackScope: isReferenceSolution ? "all" : project,
     edits: Object.fromEntries(edits),

@@ -11,7 +11,7 @@ import { pictureSources } from "../../book/series.ts"
 import { findLevel } from "../../game/levels/index.ts"
 import { git } from "../../lib/git.ts"
 import { freePort } from "../../lib/ports.ts"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import { escape } from "../../web/markup.ts"
 import { expectClosed } from "../book/closed.ts"
 import { addPrivateFiles } from "../classroom/leaks.ts"
@@ -27,7 +27,7 @@ let browser: Browser
 
 beforeAll(async () => {
   for (const { path } of [clone, newcomer]) {
-    cpSync(join(scratch, "book.bin"), join(path, ".workshop/book.bin"))
+    cpSync(join(stateFolder, "book.bin"), join(path, ".workshop/book.bin"))
     git(path, ["init"])
     git(path, ["remote", "add", "origin", repositoryAddress() ?? "none"]) // the front page has this address
   }

@@ -7,11 +7,11 @@ import { join } from "node:path"
 import { type Browser, type BrowserContext, type Locator, type Page, type Route } from "playwright-core"
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import { hasBrowser, browserTest, laptop, launchBrowser, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs } from "../helpers/clone.ts"
 
-const site = join(scratch, "site")
+const site = join(stateFolder, "site")
 if (!existsSync(site)) throw new Error("the site has not been built: run npm run docs")
 
 /** GitHub Pages serves a site in a folder. A link that works there also works at the root. */

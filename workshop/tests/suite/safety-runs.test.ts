@@ -12,7 +12,7 @@ import { wholeCluster } from "../../../tests/raft/safety/whole-cluster.ts"
 import { whyImpossible } from "../../../tests/raft/reference.ts"
 import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import { loadProject } from "../../suite/load-project.ts"
@@ -20,8 +20,12 @@ import { defaultConfig } from "../../suite/protocol.ts"
 
 /** Returns the steps of as many runs as there are `seeds`, on the reference solution to a project. */
 async function stepsOf<T>(run: Run<T>, { stage, seeds }: { stage: number; seeds: number }): Promise<readonly T[]> {
-  const build = await bundleProject(parseStage(String(stage)), referenceSource, join(makeTree("bundles"), "reference"))
-  await loadProject({ ...defaultConfig, ...build, byTest: {}, stage, tree: root, kind: "solutions" })
+  const build = await bundleProject(
+    parseStage(String(stage)),
+    referenceSource,
+    join(makeTempFolder("bundles"), "reference"),
+  )
+  await loadProject({ ...defaultConfig, ...build, byTest: {}, stage, sourceRoot: root, kind: "solutions" })
 
   return Array.from({ length: seeds }, (_, seed) => [...run(new Choices(seed), [])]).flat()
 }

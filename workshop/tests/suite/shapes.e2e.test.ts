@@ -6,7 +6,7 @@ import { stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { skeletonOf } from "../../course/skeletons.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { makeSkeletonTree } from "../../verify/jobs.ts"
+import { makeSkeletonRoot } from "../../verify/jobs.ts"
 import { withoutOurFrames } from "../../lib/text/stack.ts"
 import { TestFailure } from "../../suite/failure.ts"
 import { loadProject } from "../../suite/load-project.ts"
@@ -70,7 +70,7 @@ test.each(stages)("project $n: whatever an export is or returns, the message say
     await loadProject({
       ...defaultConfig,
       stage: stage.n,
-      tree: root,
+      sourceRoot: root,
       kind: "projects",
       module,
       server: [],
@@ -92,11 +92,11 @@ const runner = new SuiteRunner()
 afterAll(() => runner.close())
 
 /** Skeletons in which every function and method returns one odd value after another. */
-const tree = makeSkeletonTree()
+const sourceRoot = makeSkeletonRoot()
 const results = [...oddValues.map(({ code }) => code), "null", "{}", '"text"']
 
 writeFileSync(
-  join(tree, "projects/not-implemented.ts"),
+  join(sourceRoot, "projects/not-implemented.ts"),
   `export class NotImplemented extends Error {}
   let calls = 0
   export const notImplemented = () => [${results.join()}][calls++ % ${results.length}]`,
@@ -104,7 +104,7 @@ writeFileSync(
 
 test.each(stages)("suite $n blames such results on the project, and shows no frame of ours", async (stage) => {
   const earlierProjects = stages.slice(0, stage.n - 1).map(({ n }) => n)
-  const source = { tree, referenceProjects: earlierProjects }
+  const source = { sourceRoot, referenceProjects: earlierProjects }
 
   const tests = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
 
@@ -119,17 +119,17 @@ test.each(stages)("suite $n blames such results on the project, and shows no fra
 
 test("a printed stack trace keeps only the student's frames", () => {
   const frameIn = (file: string) => `    at f (${join(root, file)}:1:2)`
-  const theirs = frameIn("projects/04-the-log/index.ts")
-  const ours = frameIn(".workshop/suite.mjs")
+  const studentFrame = frameIn("projects/04-the-log/index.ts")
+  const workshopFrame = frameIn(".workshop/suite.mjs")
 
   const stack = [
     "Error: here",
-    theirs,
-    ours,
+    studentFrame,
+    workshopFrame,
     "    at Array.map (<anonymous>)",
     "    at run (node:vm:3:4)",
     "meet at 10:30",
   ]
 
-  expect(withoutOurFrames(stack.join("\n"))).toBe(["Error: here", theirs, "meet at 10:30"].join("\n"))
+  expect(withoutOurFrames(stack.join("\n"))).toBe(["Error: here", studentFrame, "meet at 10:30"].join("\n"))
 })

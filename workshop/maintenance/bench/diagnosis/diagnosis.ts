@@ -8,13 +8,13 @@ import { raftStages, stages, type Stage } from "../../../course/stages.ts"
 import { withCleanUp } from "../../../lib/clean-up.ts"
 import { inParallel } from "../../../lib/concurrency.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
-import { removeTree } from "../../../lib/trees.ts"
+import { removeTempFolder } from "../../../lib/temp-folders.ts"
 import { loadMutants } from "../../../run/load-mutants.ts"
 import { SuiteRunner } from "../../../run/suite-runner.ts"
 import type { Bug } from "../../../suite/mutants.ts"
 import { median } from "../statistics.ts"
 import { plant } from "./planted-work.ts"
-import { requiredRulesOf, judgeScreen, runRequiredTests, type Screen } from "./screens.ts"
+import { requiredRulesOf, judgeDiagnosis, runRequiredTests, type Diagnosis } from "./judge.ts"
 import { formatLocation } from "../../../lib/location.ts"
 
 interface Question {
@@ -22,7 +22,7 @@ interface Question {
   readonly bug: Bug
 }
 
-type Answer = Question & Screen
+type Answer = Question & Diagnosis
 
 const otherStages = stages.filter(({ kind }) => kind !== "raft")
 
@@ -79,11 +79,11 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
     await inParallel([...questions], availableParallelism(), async (question) => {
       const { stage, bug } = question
       const work = plant(stage, bug)
-      const screen = judgeScreen(await runRequiredTests(runner, stage, bug, work), bug, work)
-      removeTree(work.subject.tree)
+      const diagnosis = judgeDiagnosis(await runRequiredTests(runner, stage, bug, work), bug, work)
+      removeTempFolder(work.subject.sourceRoot)
 
       // The required tests run our code for the optional parts, so a bug in one of those has no screen.
-      if (screen) answers.set(question, { ...question, ...screen })
+      if (diagnosis) answers.set(question, { ...question, ...diagnosis })
       progress.show(() => `${answers.size} of ${questions.length} bugs`)
     })
   })
@@ -92,26 +92,26 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
   return questions.flatMap((question) => answers.get(question) ?? [])
 }
 
-const isRight = ({ isRuleRight, locationIs }: Screen): boolean => isRuleRight && locationIs === "right"
+const isRight = ({ isRuleRight, locationIs }: Diagnosis): boolean => isRuleRight && locationIs === "right"
 
 function formatMiss({ bug, test, rules, isRuleRight, location, locationIs }: Answer): string {
   const rule = isRuleRight ? "right" : `[${rules.join(" ")}] for [${bug.breaks.join(" ")}]`
   return `  ${bug.id}: ${test}; rule ${rule}; location ${locationIs} (${formatLocation(location)})`
 }
 
-export function formatFigures(screens: readonly Screen[]): string {
-  const share = (holds: (screen: Screen) => boolean): string => {
-    const { length } = screens.filter(holds)
-    return `${length} (${Math.round((100 * length) / screens.length)} %)`
+export function formatFigures(diagnoses: readonly Diagnosis[]): string {
+  const share = (holds: (diagnosis: Diagnosis) => boolean): string => {
+    const { length } = diagnoses.filter(holds)
+    return `${length} (${Math.round((100 * length) / diagnoses.length)} %)`
   }
-  const traces = screens.map(({ traceLength }) => traceLength)
+  const scenarioLengths = diagnoses.map(({ scenarioLength }) => scenarioLength)
 
   return [
-    `${screens.length} bugs`,
+    `${diagnoses.length} bugs`,
     `rule and location right ${share(isRight)}`,
     `rule right ${share(({ isRuleRight }) => isRuleRight)}`,
     `location right ${share(({ locationIs }) => locationIs === "right")}`,
     `wrong function ${share(({ locationIs }) => locationIs === "wrong")}`,
-    `trace of ${median(traces)} lines (at most ${Math.max(...traces)})`,
+    `trace of ${median(scenarioLengths)} lines (at most ${Math.max(...scenarioLengths)})`,
   ].join(", ")
 }

@@ -2,7 +2,7 @@
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { readFiles, sourcesIn } from "../../../lib/files.ts"
-import { layOut, type Subject } from "../../../run/code-source.ts"
+import { subjectFromFiles, type Subject } from "../../../run/code-source.ts"
 import { applyEdits, type Bug, type Edit } from "../../../suite/mutants.ts"
 import type { Line, Sources } from "./functions.ts"
 
@@ -32,7 +32,7 @@ export function plant(stage: Stage, bug: Bug): PlantedWork {
   }
 
   const files = new Map([...Object.entries(readSkeletons()), ...sources])
-  return { subject: layOut("mine", stage, files), sources, edited }
+  return { subject: subjectFromFiles("mine", stage, files), sources, edited }
 }
 
 /** The lines that an edit adds to a text. If it only removes some, the line that takes their place. */

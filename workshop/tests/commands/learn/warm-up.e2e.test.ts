@@ -26,7 +26,7 @@ function edit(file: string, find: string, replace: string): void {
   clone.write(file, applyEdits(clone.read(file), [{ find, replace }], file))
 }
 
-const placeOf = (file: string, text: string): string => `${file}:${lineNumberOf(clone.read(file), text)}`
+const locationOf = (file: string, text: string): string => `${file}:${lineNumberOf(clone.read(file), text)}`
 
 test("state in a module gets the same verdict in every run, and is named", async () => {
   edit(server, "  let state = emptyState\n", "")
@@ -35,22 +35,22 @@ test("state in a module gets the same verdict in every run, and is named", async
 
   for (let i = 0; i < 2; i++) {
     const out = await clone.expectFailure(run, /1d\.3 and 1d\.7 fail here, but pass alone.* 1 of 3 tests pass/)
-    expect(out).toContain(placeOf(server, "let state"))
+    expect(out).toContain(locationOf(server, "let state"))
   }
 })
 
 test("a wrong lookup gets its function's line, on the overview too, and the hint for its rule", async () => {
   edit(kv, "bulk(read(state, key))", "bulk(state[key])")
-  const place = placeOf(kv, "function apply")
+  const location = locationOf(kv, "function apply")
 
-  expect(await clone.expectFailure(`test ${kv} --test 1c`, `make 1c.16 pass, in ${place}`)).not.toContain("alone")
-  await clone.expectSuccess("", new RegExp(`in ${place} .* Raft first`))
+  expect(await clone.expectFailure(`test ${kv} --test 1c`, `make 1c.16 pass, in ${location}`)).not.toContain("alone")
+  await clone.expectSuccess("", new RegExp(`in ${location} .* Raft first`))
   await clone.expectSuccess("hint kv.ts", "Object.hasOwn")
 })
 
 test("a missing brace is reported where it opens", async () => {
   edit(kv, "integer(sum) }\n  }\n", "integer(sum) }\n")
-  await clone.expectFailure("test 1c", `${placeOf(kv, "const add")}: the { in this line seems to lack its }`)
+  await clone.expectFailure("test 1c", `${locationOf(kv, "const add")}: the { in this line seems to lack its }`)
 })
 
 test("type errors take one line, but one that explains the failure is shown", async () => {

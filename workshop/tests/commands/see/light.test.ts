@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { isDangerous, setLamp, switchedOff } from "../../../commands/see/light.ts"
+import { isUnsafe, setLamp, switchedOff } from "../../../commands/see/light.ts"
 
 describe("the light", () => {
   test("valid datagrams set lamps, and other text does not", () => {
@@ -10,8 +10,8 @@ describe("the light", () => {
   })
 
   test("a state is dangerous if neither direction is red", () => {
-    expect(isDangerous({ NS: "G", EW: "Y" })).toBe(true)
-    expect(isDangerous({ NS: "G", EW: "R" })).toBe(false)
-    expect(isDangerous({ NS: "G", EW: "off" })).toBe(false)
+    expect(isUnsafe({ NS: "G", EW: "Y" })).toBe(true)
+    expect(isUnsafe({ NS: "G", EW: "R" })).toBe(false)
+    expect(isUnsafe({ NS: "G", EW: "off" })).toBe(false)
   })
 })

@@ -9,22 +9,22 @@ test("tutor writes instructions for a full clone, can run twice, and never overw
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true)
   onTestFinished(() => write.mockRestore())
 
-  const tree = makeFolder({ "CLAUDE.md": "mine\n" })
-  const read = (path: string): string => readFileSync(join(tree, path), "utf8")
+  const sourceRoot = makeFolder({ "CLAUDE.md": "mine\n" })
+  const read = (path: string): string => readFileSync(join(sourceRoot, path), "utf8")
 
-  expect(addTutorFiles(tree)).toBe(false)
-  expect(filesIn(".", tree)).toEqual(["CLAUDE.md"])
+  expect(addTutorFiles(sourceRoot)).toBe(false)
+  expect(filesIn(".", sourceRoot)).toEqual(["CLAUDE.md"])
 
   // The student adds the sentence that the refusal suggests.
   const printed = write.mock.calls.join()
   const suggestion = /Read .* here\./.exec(printed)?.[0] ?? ""
   const studentsFile = `mine\n${suggestion}\n`
-  writeFiles(tree, [["CLAUDE.md", studentsFile]])
+  writeFiles(sourceRoot, [["CLAUDE.md", studentsFile]])
 
-  expect(addTutorFiles(tree)).toBe(true)
-  expect(addTutorFiles(tree)).toBe(true)
+  expect(addTutorFiles(sourceRoot)).toBe(true)
+  expect(addTutorFiles(sourceRoot)).toBe(true)
   expect(read("CLAUDE.md")).toEqual(studentsFile)
-  expect(filesIn(".", tree)).toEqual([".github/copilot-instructions.md", "AGENTS.md", "CLAUDE.md"])
+  expect(filesIn(".", sourceRoot)).toEqual([".github/copilot-instructions.md", "AGENTS.md", "CLAUDE.md"])
   expect(read("AGENTS.md")).toContain("`solutions/`, `tests/`")
   expect(read("AGENTS.md")).not.toMatch(/sealed|kit\.json|<!--/)
 })

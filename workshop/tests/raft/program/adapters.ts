@@ -7,7 +7,7 @@ import { expect, onTestFinished, type TestContext } from "vitest"
 import { commandIn } from "../../../languages/pipe/command.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { root } from "../../../lib/root.ts"
-import { makeTree } from "../../../lib/trees.ts"
+import { makeTempFolder } from "../../../lib/temp-folders.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
@@ -58,7 +58,7 @@ const etcdRaft = "src/go.etcd.io/etcd/raft"
 
 /** Builds the Go adapter once. The variable `PLANTED` turns on a bug. */
 const buildEtcd = memoize((): string => {
-  const gopath = makeTree("etcd")
+  const gopath = makeTempFolder("etcd")
   copyWith(join(debianGoPath, etcdRaft), join(gopath, etcdRaft), [
     [
       "log.go",

@@ -4,13 +4,13 @@ import { once } from "node:events"
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
-import { Links } from "../../../languages/pipe/link.ts"
+import { SubprocessLauncher } from "../../../languages/pipe/subprocess.ts"
 import { Pipe } from "../../../languages/pipe/pipe.ts"
 import { root } from "../../../lib/root.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { hangTimeoutMs } from "../../helpers/clone.ts"
 import { makeFolder } from "../../helpers/folder.ts"
-import { isRunning } from "../../../lib/trees.ts"
+import { isRunning } from "../../../lib/temp-folders.ts"
 
 /** Echoes lines. On "loop" or "start", it starts a second process, writes its id to a file, and never replies. */
 const script = `require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
@@ -32,9 +32,9 @@ async function expectChildToEnd(file: string): Promise<void> {
 
 describe("the pipe", () => {
   test.for([false, true])("passes long and many lines, and ends what hangs (through the thread: %s)", async (relay) => {
-    const links = new Links(join(root, "workshop/languages/pipe"), relay)
-    onTestFinished(links.close)
-    const open = (...command: string[]): Pipe => new Pipe(links.open(command, root))
+    const launcher = new SubprocessLauncher(join(root, "workshop/languages/pipe"), relay)
+    onTestFinished(launcher.close)
+    const open = (...command: string[]): Pipe => new Pipe(launcher.open(command, root))
 
     const file = writeScript()
     const pipe = open(process.execPath, file)

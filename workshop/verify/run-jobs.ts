@@ -2,36 +2,36 @@
 import { availableParallelism } from "node:os"
 import type { After } from "../lib/clean-up.ts"
 import { isSafetyId } from "../course/safety.ts"
-import { convincingKinds, defaultConfig, type TestInfo, type TimeLimits } from "../suite/protocol.ts"
+import { conclusiveKinds, defaultConfig, type TestInfo, type TimeLimits } from "../suite/protocol.ts"
 import { referenceSource, type CodeSource } from "../run/code-source.ts"
-import type { CheckOutcome } from "../run/outcome.ts"
+import type { TestOutcome } from "../run/outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../run/suite-runner.ts"
 import { testsOnRoute } from "./required-work.ts"
 import { testsOnEarlier } from "./earlier.ts"
 import { testsOfFirstStep } from "./first-steps.ts"
-import { makeSkeletonTree, sourceOf, type BugJob, type Job } from "./jobs.ts"
+import { makeSkeletonRoot, sourceOf, type BugJob, type Job } from "./jobs.ts"
 import { testsUpTo, isOfLessonStep } from "./lesson-steps.ts"
 import { inParallel } from "../lib/concurrency.ts"
 import { isOfGivenCode } from "../course/required.ts"
 import { isInExercise } from "../run/load-mutants.ts"
 import { readSpec } from "../course/spec.ts"
 
-type OnResult = (job: Job, tests: readonly CheckOutcome[]) => void
+type OnResult = (job: Job, tests: readonly TestOutcome[]) => void
 
 /**
  * Runs CPU-bound jobs with one process per core, and I/O-bound jobs with twice as many. `full` uses ten times as many
  * seeds.
  */
-export async function prove(after: After, jobs: readonly Job[], full: boolean, onResult: OnResult): Promise<void> {
-  const skeletons = makeSkeletonTree()
+export async function runJobs(after: After, jobs: readonly Job[], full: boolean, onResult: OnResult): Promise<void> {
+  const skeletons = makeSkeletonRoot()
   /** How long each test takes on the reference, in milliseconds. On a planted bug, the fastest tests run first. */
   const costs = new Map<string, number>()
 
-  const runJobs = async (queue: Job[], width: number): Promise<void> => {
+  const runQueue = async (queue: Job[], concurrency: number): Promise<void> => {
     const runner = new SuiteRunner({ reuse: true })
     after(() => runner.close())
 
-    await inParallel(queue, width, async (job) => {
+    await inParallel(queue, concurrency, async (job) => {
       const source = await sourceOf(job, skeletons)
       const options = optionsFor(job, full, costs)
       const run = (code: CodeSource, more?: ProjectOptions) => runner.test(job.stage, code, { ...options, ...more })
@@ -47,14 +47,14 @@ export async function prove(after: After, jobs: readonly Job[], full: boolean, o
 
   // Esbuild builds a thousand projects, and would otherwise spend a quarter of its time collecting garbage.
   process.env.GOGC ??= "800"
-  const requiredWork = availableParallelism()
+  const cores = availableParallelism()
   const isIoBound = ({ stage }: Job): boolean => stage.isIoBound === true
   const isCpuBound = (job: Job): boolean => !isIoBound(job)
   const longestFirst = jobs.toSorted((a, b) => b.stage.n - a.stage.n) // so that no required work is idle at the end
 
   // Not both at once: a long test that has to share a processor is interrupted, and its process must be replaced.
-  await runJobs(longestFirst.filter(isCpuBound), requiredWork)
-  await runJobs(longestFirst.filter(isIoBound), 2 * requiredWork)
+  await runQueue(longestFirst.filter(isCpuBound), cores)
+  await runQueue(longestFirst.filter(isIoBound), 2 * cores)
 }
 
 /** The limits are generous, since correct code always returns, even if a variant is slow or the machine is busy. */
@@ -65,10 +65,10 @@ const generousLimits: TimeLimits = { computing: 10_000, waiting: 20_000 }
  * the reference then passes the same test with the same limits. Otherwise the bug is run again, with generous ones.
  */
 export async function runPlantedBug(
-  run: (source: CodeSource, more?: ProjectOptions) => Promise<readonly CheckOutcome[]>,
+  run: (source: CodeSource, more?: ProjectOptions) => Promise<readonly TestOutcome[]>,
   bug: CodeSource,
   { config }: ProjectOptions,
-): Promise<readonly CheckOutcome[]> {
+): Promise<readonly TestOutcome[]> {
   const tests = await run(bug)
   const late = tests.filter(({ failure }) => failure?.kind === "late").map(({ id }) => id)
   if (late.length === 0) return tests
@@ -106,7 +106,7 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
         timeLimits: { ...defaultConfig.timeLimits, waiting: 1000 },
       },
       select: (all) => testsForBug(job, all, costs),
-      isEnough: ({ id, failure }) => !isSafetyId(id) && failure !== undefined && convincingKinds.has(failure.kind),
+      isEnough: ({ id, failure }) => !isSafetyId(id) && failure !== undefined && conclusiveKinds.has(failure.kind),
     }
   }
 
@@ -115,7 +115,7 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
     return { ...longTimeoutOptions, select: (all) => all.filter((test) => !isOfGivenCode(readSpec(job.stage), test)) }
   }
   if (job.kind === "first step") {
-    const isEnough = ({ id, failure }: CheckOutcome): boolean => failure !== undefined && !job.green.includes(id)
+    const isEnough = ({ id, failure }: TestOutcome): boolean => failure !== undefined && !job.green.includes(id)
     return { ...longTimeoutOptions, select: (all) => testsOfFirstStep(job.stage, job, all), isEnough }
   }
 
@@ -123,7 +123,7 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
   const briefOptions = { ...longTimeoutOptions, config: { ...longTimeoutOptions.config, thoroughness: full ? 1 : 0.1 } }
   if (job.kind === "required") return { ...briefOptions, select: (all) => testsOnRoute(job, all) }
   if (job.kind === "step") {
-    const isEnough = (test: CheckOutcome): boolean => test.failure !== undefined && isOfLessonStep(job, test)
+    const isEnough = (test: TestOutcome): boolean => test.failure !== undefined && isOfLessonStep(job, test)
     return { ...briefOptions, select: (all) => testsUpTo(job, all), isEnough }
   }
   if (job.kind === "variants" && job.isEarlier) {

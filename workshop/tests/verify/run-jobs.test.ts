@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
 import { referenceSource } from "../../run/code-source.ts"
-import { runPlantedBug } from "../../verify/prove.ts"
+import { runPlantedBug } from "../../verify/run-jobs.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 
 test.each([

@@ -12,7 +12,7 @@ import type { After } from "../lib/clean-up.ts"
  * @param onTestEnd  registers clean-up
  * @returns a function that waits for the given milliseconds, in real time
  */
-export function hurryTimers(onTestEnd: After, limit: number): (milliseconds: number) => Promise<void> {
+export function speedUpTimers(onTestEnd: After, limit: number): (milliseconds: number) => Promise<void> {
   let isRealTimer = false
   const hook = createHook({
     init: (_id, type, _trigger, timer) => {

@@ -4,9 +4,9 @@ import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import type { TestInfo } from "../suite/protocol.ts"
 import { optionalPartsOf } from "./compile/optional-parts.ts"
-import { exerciseCheckedBy, exerciseIn } from "../course/exercises.ts"
+import { exerciseTestedBy, exerciseIn } from "../course/exercises.ts"
 
-export interface Work {
+export interface Milestone {
   /** In project 11, each chapter counts as required work. Required work is what later projects need, so here it excludes the exercise. */
   readonly kind: "required" | "part" | "exercise"
   /** `required`, a chapter's group such as `11c`, or the file of an optional part or an exercise. */
@@ -15,26 +15,26 @@ export interface Work {
   readonly ignored: readonly string[]
 }
 
-interface CheckedWork extends Work {
+interface MilestoneWithTests extends Milestone {
   /** The ids of its tests. The work has passed when all of them have. */
   readonly tests: readonly string[]
 }
 
 /** Returns the pieces of work that have any tests. */
-export async function workIn(stage: Stage, all: readonly TestInfo[]): Promise<readonly CheckedWork[]> {
+export async function milestonesOf(stage: Stage, all: readonly TestInfo[]): Promise<readonly MilestoneWithTests[]> {
   const spec = readSpec(stage)
   const parts = await optionalPartsOf(stage)
   const exercise = exerciseIn(stage)
-  const required = all.filter((test) => !isOptional(spec, test) && !exerciseCheckedBy(test))
+  const required = all.filter((test) => !isOptional(spec, test) && !exerciseTestedBy(test))
 
   const separateFiles = parts.filter(({ isWholeFile }) => isWholeFile).map(({ file }) => file)
   if (exercise) separateFiles.push(exercise.file)
 
-  const pieces: CheckedWork[] = []
-  const add = (kind: Work["kind"], name: string, tests: readonly TestInfo[], files: readonly string[]): void => {
+  const milestones: MilestoneWithTests[] = []
+  const add = (kind: Milestone["kind"], name: string, tests: readonly TestInfo[], files: readonly string[]): void => {
     const others = separateFiles.filter((file) => !files.includes(file))
     const ignored = others.map((file) => `${folder("projects", stage)}/${file}`)
-    if (tests.length > 0) pieces.push({ kind, name, ignored, tests: tests.map(({ id }) => id) })
+    if (tests.length > 0) milestones.push({ kind, name, ignored, tests: tests.map(({ id }) => id) })
   }
 
   if (spec.hasChapters) {
@@ -43,7 +43,7 @@ export async function workIn(stage: Stage, all: readonly TestInfo[]): Promise<re
       const files = parts.filter(({ group }) => group === chapter).map(({ file }) => file)
       add("required", chapter, tests, files)
     }
-    return pieces
+    return milestones
   }
 
   add("required", "required", required, [])
@@ -51,6 +51,6 @@ export async function workIn(stage: Stage, all: readonly TestInfo[]): Promise<re
     const tests = all.filter(({ rules }) => rules.some((rule) => part.rules.includes(rule)))
     add("part", part.file, tests, [part.file])
   }
-  if (exercise) add("exercise", exercise.file, all.filter(exerciseCheckedBy), [exercise.file])
-  return pieces
+  if (exercise) add("exercise", exercise.file, all.filter(exerciseTestedBy), [exercise.file])
+  return milestones
 }

@@ -5,7 +5,7 @@ import type { Stage } from "../../course/stages.ts"
 import { skeletonIn } from "../language.ts"
 import { declaredIn, linesIn, type StudentCode, type Line } from "./student-code.ts"
 
-export interface Task {
+export interface SkeletonFunction {
   readonly file: string
   /** The declaration at the top of the file that has the function, or is it. */
   readonly owner: string
@@ -18,12 +18,12 @@ export interface Task {
   readonly rules: readonly number[]
 }
 
-export function tasksOf(stage: Stage, tree: string): readonly Task[] {
-  const skeleton = linesIn(stage, Object.entries(skeletonIn(languageOf(stage, tree), stage)), tree)
+export function skeletonFunctionsOf(stage: Stage, sourceRoot: string): readonly SkeletonFunction[] {
+  const skeleton = linesIn(stage, Object.entries(skeletonIn(languageOf(stage, sourceRoot), stage)), sourceRoot)
   // Matches a reference to the spec, such as `5, rules 1 to 4`, in a stub or in a comment that `//` begins.
   const citation = new RegExp(`^\\s*(?![\\s*#]|/\\*).*?\\b${stage.n}[a-z]?, (rules? [^".]*)`)
 
-  const tasks: Task[] = []
+  const skeletonFunctions: SkeletonFunction[] = []
   let name: string | undefined
   let previous: Line | undefined
   for (const line of skeleton) {
@@ -36,9 +36,16 @@ export function tasksOf(stage: Stage, tree: string): readonly Task[] {
     if (rules === undefined) continue
 
     const label = /notImplemented\("([^"]*)"/.exec(text)?.[1]
-    tasks.push({ file, owner, name, label, table: table ?? tableListing(skeleton, owner), rules: rulesIn(rules) })
+    skeletonFunctions.push({
+      file,
+      owner,
+      name,
+      label,
+      table: table ?? tableListing(skeleton, owner),
+      rules: rulesIn(rules),
+    })
   }
-  return tasks
+  return skeletonFunctions
 }
 
 /** A trigger may be declared on its own, and only be listed in its feature. */
@@ -48,7 +55,7 @@ function tableListing(skeleton: readonly Line[], name: string): Line["table"] {
 }
 
 /** The student's function for a task, if it still has the skeleton's name. */
-export function findTask(code: StudentCode, { file, owner, name }: Task): Line | undefined {
+export function findStudentVersion(code: StudentCode, { file, owner, name }: SkeletonFunction): Line | undefined {
   const declaration = code.findTopLevel(owner, file)
   if (!declaration || name === undefined) return undefined
   return name === owner ? declaration : code.findMember(declaration, name)?.line

@@ -14,7 +14,7 @@ import type { PlantedWork } from "./planted-work.ts"
 import type { Location } from "../../../lib/location.ts"
 
 /** How well the screen explains one bug. */
-export interface Screen {
+export interface Diagnosis {
   readonly test: string
   readonly rules: readonly number[]
   readonly location: Location
@@ -22,7 +22,7 @@ export interface Screen {
   readonly isRuleRight: boolean
   readonly locationIs: "right" | "wrong" | "only a file"
   /** The lines of the scenario. */
-  readonly traceLength: number
+  readonly scenarioLength: number
 }
 
 const maxRulesShown = 2
@@ -52,23 +52,23 @@ export async function runRequiredTests(
 }
 
 /** @returns `undefined` if no test has failed */
-export function judgeScreen(outcome: SuiteOutcome, bug: Bug, work: PlantedWork): Screen | undefined {
+export function judgeDiagnosis(outcome: SuiteOutcome, bug: Bug, work: PlantedWork): Diagnosis | undefined {
   const test = nextToFix(outcome)
   if (!test) return undefined
 
   const rules = brokenRules(outcome, test)
-  const location = locationToFix(outcome, test, work.subject.tree)
+  const location = locationToFix(outcome, test, work.subject.sourceRoot)
   return {
     test: test.id,
     rules,
     location,
     isRuleRight: rules.length <= maxRulesShown && rules.some((rule) => bug.breaks.includes(rule)),
     locationIs: judgeLocation(location, work),
-    traceLength: test.failure?.scenario?.split("\n").length ?? 0,
+    scenarioLength: test.failure?.scenario?.split("\n").length ?? 0,
   }
 }
 
-function judgeLocation({ file, line }: Location, { sources, edited }: PlantedWork): Screen["locationIs"] {
+function judgeLocation({ file, line }: Location, { sources, edited }: PlantedWork): Diagnosis["locationIs"] {
   if (line === undefined) return "only a file"
   return leadsTo(sources, { file, line }, edited) ? "right" : "wrong"
 }

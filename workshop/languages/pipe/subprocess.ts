@@ -48,7 +48,7 @@ export interface Shared {
   readonly clockResets: Int32Array
 }
 
-export interface Link {
+export interface Subprocess {
   /** Writes `text`, and waits for any output. Returns `null` once the program has ended. */
   exchange(text: string): string | null
   /** Has the program killed unless this is called again within `seconds` of processor time. `null` stops the clock. */
@@ -70,7 +70,7 @@ const buffer = Buffer.alloc(64 * 1024)
  * watch the clock. On Windows, Node has no file descriptors for pipes, and that thread also does the reading and
  * writing.
  */
-export class Links {
+export class SubprocessLauncher {
   readonly #thread: Worker
   readonly #port: MessagePort
   readonly #shared: Shared = {
@@ -80,7 +80,7 @@ export class Links {
     clockResets: sharedNumber(),
   }
   readonly #relay: boolean
-  readonly #open = new Map<number, Link>()
+  readonly #open = new Map<number, Subprocess>()
   #requests = 0
 
   /**
@@ -99,7 +99,7 @@ export class Links {
   }
 
   /** Starts a program. It does not outlive this process. */
-  open(command: Command, cwd: string, stderr: Stderr = "inherit"): Link {
+  open(command: Command, cwd: string, stderr: Stderr = "inherit"): Subprocess {
     const program = this.#requests + 1
     const files = this.#request({ type: "start", program, command, cwd, stderr, relay: this.#relay })
     const exchange = files
@@ -107,7 +107,7 @@ export class Links {
       : (write: string) => this.#request({ type: "read", program, write })
 
     let ending: Ending | undefined
-    const link: Link = {
+    const subprocess: Subprocess = {
       exchange: (text) => (ending ? null : exchange(text)),
       allow: (seconds) => this.#setClock(program, seconds),
       stop: (grace) => {
@@ -117,14 +117,14 @@ export class Links {
       },
     }
 
-    this.#open.set(program, link)
-    return link
+    this.#open.set(program, subprocess)
+    return subprocess
   }
 
   /** Stops every program, and ends the thread. */
   readonly close = (): void => {
     process.off("exit", this.close)
-    for (const link of this.#open.values()) link.stop(exitGrace)
+    for (const subprocess of this.#open.values()) subprocess.stop(exitGrace)
     void this.#thread.terminate()
   }
 
@@ -161,7 +161,7 @@ export class Links {
 }
 
 /** Uses a program's file descriptors, which is several times faster than going through the thread. */
-function exchangeDirectly(input: number, output: number): Link["exchange"] {
+function exchangeDirectly(input: number, output: number): Subprocess["exchange"] {
   const decoder = new StringDecoder()
   return (text) => {
     try {

@@ -1,0 +1,50 @@
+import { randomBytes } from "node:crypto"
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { writeFiles } from "./files.ts"
+import { root, stateFolder } from "./root.ts"
+
+/**
+ * Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name`
+ * imports.
+ */
+const parentFolder = join(stateFolder, "trees")
+
+const createdFolders: string[] = []
+process.once("exit", () => {
+  createdFolders.forEach(removeTempFolder)
+})
+
+/** Creates an empty tree. It is removed when this process exits. */
+export function makeTempFolder(name: string): string {
+  if (createdFolders.length === 0) removeAbandonedFolders()
+
+  const folder = join(parentFolder, `${name}-${randomBytes(4).toString("hex")}-${process.pid}`)
+  const { type, imports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Record<string, unknown>
+  writeFiles(folder, [["package.json", JSON.stringify({ private: true, type, imports })]])
+
+  createdFolders.push(folder)
+  return folder
+}
+
+export function removeTempFolder(folder: string): void {
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 }) // on Windows, a killed process may still hold a file
+}
+
+/** Removes trees left behind by killed processes. */
+function removeAbandonedFolders(): void {
+  if (!existsSync(parentFolder)) return
+
+  for (const name of readdirSync(parentFolder)) {
+    const ownerPid = Number(name.split("-").at(-1))
+    if (!isRunning(ownerPid)) removeTempFolder(join(parentFolder, name))
+  }
+}
+
+export function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}
