@@ -1,5 +1,5 @@
 name: How long it took
-description: Tell us how long a project or its required work took you. Until we hear from students, the hours in the specs are only estimates.
+description: Tell us how long a project took you. Until we hear from students, the hours in the specs are only estimates.
 body:
   - type: dropdown
     id: project
@@ -20,10 +20,10 @@ body:
     validations:
       required: true
   - type: input
-    id: required work
+    id: required
     attributes:
       label: Hours for the required work
-      description: From opening the spec to "the required work is done", excluding breaks.
+      description: From opening the spec until the required tests pass, excluding breaks.
       placeholder: "2.5"
     validations:
       required: true

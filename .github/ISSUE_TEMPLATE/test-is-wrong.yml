@@ -21,14 +21,14 @@ body:
     id: code
     attributes:
       label: Your code
-      description: The code that the test tests, or a description of what it does. Other students can read what you write here.
+      description: The code under test, or a description of what it does. Other students can read what you write here.
     validations:
       required: true
   - type: textarea
     id: reason
     attributes:
       label: Why is the test wrong?
-      description: The rule in the project's README, or the section or figure in the paper, and how you interpret it.
+      description: The rule in the project's README, or the section or figure in the Raft paper, and how you interpret it.
     validations:
       required: true
   - type: input

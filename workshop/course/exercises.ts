@@ -1,6 +1,7 @@
 /**
  * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its
- * tests load it on its own. So a mistake in it fails no other test, and our version never stands in for it (ADR 57).
+ * tests load it on its own. So a mistake in it fails no other test, and it never falls back to the reference solution
+ * (ADR 57).
  */
 import { folder, planningStage, electionStage, type Stage } from "./stages.ts"
 
@@ -12,7 +13,7 @@ export interface Exercise {
   readonly file: string
   /** The page with its rules, in the same folder. */
   readonly page: string
-  /** Whether it is part of the project's required work. If not, it earns no marks, and `grade` does not run it. */
+  /** Whether the student must do it to finish the project. If not, it earns no points, and `grade` does not run it. */
   readonly isRequired: boolean
 }
 

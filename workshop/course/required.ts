@@ -1,4 +1,4 @@
-/** Divides a project's tests into the required work and the optional ("optional") ones, and counts those that pass. */
+/** Divides a project's tests into the required and the optional ones, and counts those that pass. */
 import { ownServer } from "./exercises.ts"
 import type { Spec } from "./spec.ts"
 
@@ -8,7 +8,7 @@ interface TestResult {
   readonly passed: boolean
 }
 
-/** A project's tests: the required work, which must pass for the project to be done, and optional ones. */
+/** A project's tests: the required ones, which must pass for the project to be done, and optional ones. */
 export interface RequiredAndOptional<T> {
   readonly required: readonly T[]
   readonly optional: readonly T[]
@@ -24,8 +24,8 @@ export function isOptional(spec: Pick<Spec, "rules">, { rules }: Pick<TestResult
 }
 
 /**
- * Names the piece of work that a test is for: the required work, the optional parts, or in project 11 those of one chapter. A
- * fault in one piece must not affect the tests of another.
+ * Returns a test's category: `required` or `optional`, with the chapter in front in project 11. A timeout or an
+ * infinite loop in one category must not affect the tests of another.
  */
 export function categoryOf(spec: Pick<Spec, "rules" | "hasChapters">, test: Pick<TestResult, "id" | "rules">): string {
   const kind = isOptional(spec, test) ? "optional" : "required"
@@ -50,8 +50,8 @@ export function isOfGivenCode(
 }
 
 /**
- * A test is in the required work if all of its rules are. If students choose one chapter, the one with the highest pass rate is
- * the required work.
+ * A test is required if all of its rules are. If students choose one chapter, only the tests of the chapter with the
+ * highest pass rate are required.
  */
 export function splitRequired<T extends TestResult>(
   spec: Pick<Spec, "rules" | "hasChapters">,

@@ -7,14 +7,14 @@ import { root } from "../lib/root.ts"
 
 /**
  * The orders in which a student can take the projects. "Raft first" has elections second, so that the student's own
- * code elects a leader early. Our code stands in for what comes later: see `run/project-fallbacks.ts`.
+ * code elects a leader early. What comes later falls back to the reference solution: see `run/project-fallbacks.ts`.
  */
 const orders = {
   whole: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11],
   "raft-first": [4, 7, 5, 6, 8, 9, 10, 11, 1, 2, 3],
 } as const
 
-/** In another language, project 7 is one program with 5 and 6, so ours cannot stand in for them. */
+/** In another language, project 7 is one program with 5 and 6, so those cannot fall back to the reference. */
 const raftFirstInAnotherLanguage = [4, 5, 6, 7, 8, 9, 10, 11, 1, 2, 3]
 
 export type Route = keyof typeof orders

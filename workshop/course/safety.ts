@@ -1,7 +1,7 @@
 /**
- * The rules on which safety rests, and the tests that decide whether work keeps them: see ADR 38. Group `i` of each
- * suite has the bodies. These tests earn no points, but a project must pass all of them to get more than a part of its
- * points.
+ * The rules on which safety rests, and the tests that decide whether a student's code keeps them: see ADR 38. The
+ * tests' code is in group `i` of each suite. These tests earn no points, but a project must pass all of them to get
+ * more than a capped score.
  */
 
 export interface SafetyTest {
@@ -139,7 +139,7 @@ export const safetyTests = {
   "6i.7": {
     rules: [14],
     title: "the machine never misses a command, or gets one twice",
-    consequence: "If the machine misses a command or gets one twice, a saved write is missing or counted twice.",
+    consequence: "If the state machine misses a command or gets one twice, a saved write is missing or counted twice.",
   },
   "6i.8": {
     rules: [15],
@@ -156,7 +156,7 @@ export const safetyTests = {
     rules: [3, 4],
     title: "a message from an older term never counts",
     consequence:
-      "If old messages count, a deposed leader can overwrite committed entries, and an old reply passes for a vote or a copy that was never given.",
+      "If stale messages count, a deposed leader can overwrite committed entries, and a stale reply passes for a vote or a copy that was never given.",
   },
   "7i.3": {
     rules: [5],

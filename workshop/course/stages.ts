@@ -23,7 +23,7 @@ export interface Stage {
   readonly isIoBound?: boolean
   /** If only its server can be written in another language, these are the groups that test it as a black box. */
   readonly blackBoxGroups?: readonly string[]
-  /** Whether its suite has no seeds to spare, so that it runs all of them even on a slower language. */
+  /** Whether its suite needs all its random seeds to catch bugs, so that none is left out for a slower language. */
   readonly needsAllSeeds?: boolean
 }
 
@@ -118,7 +118,10 @@ export const systemStage: Stage = {
   blackBoxGroups: ["10f"],
 }
 
-/** The stage that extends Raft. Only the lab links its bugs into a Raft; the searches do not know its messages. */
+/**
+ * The stage that extends Raft. Only the lab can run its planted bugs: the fuzzer and the model checker do not know its
+ * messages.
+ */
 export const fullStage: Stage = {
   n: 11,
   name: "11-the-rest-of-raft",
@@ -143,10 +146,13 @@ export const stages: readonly Stage[] = [
   fullStage,
 ]
 
-/** The stages that make up Raft. Their mutants are linked into complete Raft implementations. */
+/** The stages that make up Raft. Their planted bugs and variants are bundled into complete Raft implementations. */
 export const raftStages: readonly Stage[] = stages.filter(({ kind }) => kind === "raft")
 
-/** The stages whose code a running Raft needs. These are `raftStages`, and the kernel and the node of project 3. */
+/**
+ * The stages whose code a running Raft needs. These are `raftStages`, and project 3, which has `compose` and a node's
+ * state.
+ */
 export const stagesOfWholeRaft: readonly Stage[] = [planningStage, ...raftStages]
 
 /** Parses `4` or `04-the-log`. */

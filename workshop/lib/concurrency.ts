@@ -1,6 +1,6 @@
 /**
- * Drains `list`, running `concurrency` calls to `work` at a time. `work` may add items. Errors are rethrown once all workers
- * finish.
+ * Drains `list`, running `concurrency` calls to `work` at a time. `work` may add items. Errors are rethrown once all
+ * workers finish.
  */
 export async function inParallel<T>(list: T[], concurrency: number, work: (item: T) => Promise<void>): Promise<void> {
   const worker = async (): Promise<void> => {

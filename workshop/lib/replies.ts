@@ -1,4 +1,7 @@
-/** Finds the replies in a server's output without parsing them, so that tests need no RESP decoder of a student's. */
+/**
+ * Finds the replies in a server's output without parsing them, so that tests do not depend on a student's decoder for
+ * RESP, Redis's protocol.
+ */
 
 const crlf = "\r\n"
 

@@ -5,8 +5,8 @@ import { writeFiles } from "./files.ts"
 import { root, stateFolder } from "./root.ts"
 
 /**
- * Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name`
- * imports.
+ * These temporary directory trees are inside the repository, so that code in them can import our packages. Each has a
+ * package.json of its own, which makes `#NN-name` imports resolve within that folder.
  */
 const parentFolder = join(stateFolder, "trees")
 
@@ -15,7 +15,7 @@ process.once("exit", () => {
   createdFolders.forEach(removeTempFolder)
 })
 
-/** Creates an empty tree. It is removed when this process exits. */
+/** Creates a temporary folder. It is removed when this process exits. */
 export function makeTempFolder(name: string): string {
   if (createdFolders.length === 0) removeAbandonedFolders()
 
@@ -31,7 +31,7 @@ export function removeTempFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 }) // on Windows, a killed process may still hold a file
 }
 
-/** Removes trees left behind by killed processes. */
+/** Removes the folders left behind by killed processes. */
 function removeAbandonedFolders(): void {
   if (!existsSync(parentFolder)) return
 

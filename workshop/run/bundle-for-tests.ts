@@ -1,10 +1,10 @@
 /**
- * Chooses the code that each test runs. A "part" is the optional exports of one file.
+ * Chooses the code that each test runs. An "optional part" is the optional exports of one file.
  *
  * - A part's own tests always run the student's version of it.
- * - While a part is unfinished, all other tests use our version: see ADR 27.
- * - The required tests, and those of other chapters, use ours even after that, so that optional work cannot make them
- *   fail: see ADR 34.
+ * - While a part is unfinished, all other tests use the reference solution's: see ADR 27.
+ * - The required tests, and those of other chapters, use the reference even after that, so that optional work cannot
+ *   make them fail: see ADR 34.
  * - An exercise's tests run a bundle of its file, which no other test loads: see ADR 57.
  */
 import { join } from "node:path"
@@ -67,9 +67,9 @@ export async function bundleForTests(
       const noFallbackIn = [...new Set(unfinishedTested.map(({ file }) => file))]
       const build = await bundle(noFallbackIn, filesFromReference)
 
-      // Chapters are independent by their spec. But a student's required work may rely on details of their own optional parts.
-      // So if the mix with ours does not compile, the test keeps the usual build, and otherwise it may fall back to
-      // it.
+      // Chapters are independent by their spec. But a student's required code may rely on details of their own optional
+      // parts. So if it does not compile with the reference parts, the test keeps the usual build. Otherwise, the test
+      // is retried with the usual build if it fails.
       if (filesFromReference.length === 0 || readSpec(stage).hasChapters) byTest[id] = build
       else if ("module" in build) byTest[id] = { ...build, mayBeIncompatible: true }
     }
@@ -78,7 +78,9 @@ export async function bundleForTests(
   return { ...usualBuild, byTest }
 }
 
-/** Bundles an exercise on the project's required work. Like the required work's own tests, it gets our optional parts. */
+/**
+ * Bundles an exercise with the rest of its project. Like the required tests, it gets the reference's optional parts.
+ */
 async function bundleExercise(
   exercise: Exercise,
   source: CodeSource,
@@ -98,7 +100,7 @@ async function bundleExercise(
 
 /**
  * Returns a function that bundles the project with a choice of parts, once for each choice. It takes the files in which
- * nothing is filled in, and the files whose parts are replaced with ours.
+ * nothing falls back to the reference solution, and the files whose optional parts always do.
  */
 function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: BundleOptions) {
   const builds = new Map<string, Build | Failure>()
@@ -122,7 +124,7 @@ function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: stri
   }
 }
 
-/** The files with an optional export that is finished, and that we could replace. */
+/** The files with an optional export that is finished, and that the reference solution could replace. */
 async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly string[]> {
   if (isInAnotherLanguage(stage, source.sourceRoot)) return []
   const studentExports = await new StudentFiles(source.sourceRoot, source.edits).studentExports(stage)
@@ -133,7 +135,7 @@ async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly
   return replaceable.map(({ file }) => file)
 }
 
-/** The files whose parts must have no effect on a test: other chapters, or for a test of the required work, all of them. */
+/** The files whose parts must have no effect on a test: other chapters, or for a required test, all of them. */
 function partsKeptOut(
   stage: Stage,
   parts: readonly OptionalPart[],

@@ -9,7 +9,7 @@ import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
 import { isStarted } from "./progress.ts"
 
-/** Contains `bridge.ts`, the pipe that it uses, and a folder of skeletons for each language. */
+/** Contains `bridge.ts`, the folder `pipe/` that it uses, and a folder of skeletons for each language. */
 const templates = "workshop/languages"
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Loads mutants: the planted bugs and correct variants of the reference solutions. A kit has no `bugs.diff` or `variants.diff`.
- * Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name.
+ * Loads the mutants for mutation testing: the planted bugs and correct variants of the reference solutions. A kit has
+ * no `bugs.diff` or `variants.diff`. Instead, it has Rafts that are already bundled, and mutant descriptions, keyed by
+ * stage name.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
@@ -14,14 +15,14 @@ import { parseMutants, type Bug, type ReplaceWholeFile, type Variant } from "../
 import { editsIn, referenceSource, type Edits, type CodeSource } from "./code-source.ts"
 import { isExerciseFile } from "../course/exercises.ts"
 
-/** The name of the linked Raft with this mutant. */
+/** The name of the bundled Raft with this mutant. */
 export function mutantName(stage: Stage, { id }: Bug | Variant): string {
   return `${stage.n}/${id}`
 }
 
 let unsealed: Texts | undefined
 
-/** Returns the linked code stored under `name`, or `undefined` in a kit without linked Rafts. */
+/** Returns the bundle that a kit stores under `name`, or `undefined` if the kit has no such bundle. */
 export function sealedBundle(name: string): string | undefined {
   if (!unsealed) {
     const file = join(root, sealedPath.rafts)
@@ -101,7 +102,8 @@ export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] 
 }
 
 /**
- * A correct Raft implementation with one variant per project. It differs from ours only where the spec leaves a choice.
+ * A correct Raft implementation with one variant per project. It differs from the reference only where the spec leaves
+ * a choice.
  */
 export interface Mixture {
   readonly name: string

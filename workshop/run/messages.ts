@@ -10,7 +10,9 @@ import type { CodeSource } from "./code-source.ts"
 /** What a suite's process is asked to do: load a project, or run a test. */
 export type WorkerTask = { readonly load: RunSettings } | { readonly run: string }
 
-/** To the suite's process: a task, the linked text that it requested, or the time that it has used, in milliseconds. */
+/**
+ * To the suite's process: a task, the bundled Raft that it requested, or the time that it has used, in milliseconds.
+ */
 export type SuiteRequest = WorkerTask | { readonly bundled: number; readonly text: string } | { readonly used: number }
 
 /** To the parent: first the list of tests, then a reply to each request, preceded by the test's output. */
@@ -22,8 +24,9 @@ export type SuiteReport =
   | { readonly inspector: string }
   /** A heartbeat, with the time limit of the call that is running, if it has one. */
   | { readonly callLimit: number | null }
-  /** Our own code failed before any project was loaded. */
+  /** The workshop's own code failed before any project was loaded. */
   | { readonly fault: string }
+  /** Asks the parent to bundle a Raft. The reply has the same number. */
   | { readonly bundleRequest: number; readonly source: CodeSource; readonly entry: string }
   | {
       readonly ran: string
@@ -128,7 +131,7 @@ export function reportReader(
   }
 }
 
-/** The callbacks that wait for linked texts. A request's number is its position here. */
+/** The callbacks that wait for bundled Rafts. A request's number is its position here. */
 const bundleCallbacks: ((text: string) => void)[] = []
 let handle: (task: WorkerTask) => void = () => undefined
 let input: Interface | undefined
@@ -155,7 +158,7 @@ export function listen(onTask: typeof handle): void {
   readRequests()
 }
 
-/** Asks the parent to call `linkedText` and send back the result (see `raft/link/link.ts`). */
+/** Asks the parent to bundle a Raft and send back the code, since a process in the sandbox cannot start a bundler. */
 export async function bundledByParent(source: CodeSource, entry: string): Promise<string> {
   readRequests()
   const busy = setInterval(() => undefined, 60_000) // for `isIdle`: a reply is pending

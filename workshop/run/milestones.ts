@@ -1,4 +1,4 @@
-/** Divides a project into the pieces of work that a student can finish one by one. */
+/** Divides a project into milestones: the sets of tests that a student can make pass one set at a time. */
 import { groupOf, isOptional } from "../course/required.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
@@ -7,20 +7,20 @@ import { optionalPartsOf } from "./compile/optional-parts.ts"
 import { exerciseTestedBy, exerciseIn } from "../course/exercises.ts"
 
 export interface Milestone {
-  /** In project 11, each chapter counts as required work. Required work is what later projects need, so here it excludes the exercise. */
+  /** `required` is what later projects need, so it excludes the exercise. In project 11, each chapter has this kind. */
   readonly kind: "required" | "part" | "exercise"
   /** `required`, a chapter's group such as `11c`, or the file of an optional part or an exercise. */
   readonly name: string
-  /** The files of other work, relative to the root. Changing them does not undo this work. */
+  /** The files of other milestones, relative to the root. Changing them does not undo this one. */
   readonly ignored: readonly string[]
 }
 
 interface MilestoneWithTests extends Milestone {
-  /** The ids of its tests. The work has passed when all of them have. */
+  /** The ids of its tests. The milestone is reached when all of them have. */
   readonly tests: readonly string[]
 }
 
-/** Returns the pieces of work that have any tests. */
+/** Returns the milestones that have any tests. */
 export async function milestonesOf(stage: Stage, all: readonly TestInfo[]): Promise<readonly MilestoneWithTests[]> {
   const spec = readSpec(stage)
   const parts = await optionalPartsOf(stage)

@@ -67,8 +67,8 @@ export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: TestO
 }
 
 /**
- * The failure to fix next. The required work comes first. Optional parts can be written in any order, so of those, one that has
- * been begun comes first.
+ * The failure to fix next. The required tests come first. Optional parts can be written in any order, so of those, one
+ * that has been begun comes first.
  */
 export function nextToFix(outcome: SuiteOutcome): TestOutcome | undefined {
   const { required, optional } = splitOutcome(outcome)
@@ -85,7 +85,7 @@ export function nextToFix(outcome: SuiteOutcome): TestOutcome | undefined {
 
 /**
  * Of these tests, the failure that best explains a mistake. Code that is right so far also fails the tests of later
- * steps of the page, so it is about the first step that has a failure.
+ * steps of the page, so the failure is taken from the first lesson step that has one.
  */
 function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutcome[]): TestOutcome | undefined {
   const decided = tests.filter(({ failure }) => failure && !isUndecided(failure))
@@ -170,7 +170,7 @@ export type NextAction =
   | { readonly kind: "fix"; readonly test: TestOutcome }
   /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
   | { readonly kind: "later"; readonly test: TestOutcome; readonly first: TestInfo }
-  /** The required work passes, and the optional tests that fail are not due. */
+  /** The required tests pass, and only optional ones that can wait are failing. */
   | { readonly kind: "optional"; readonly test: TestOutcome }
   | { readonly kind: "nothing" }
 

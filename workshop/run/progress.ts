@@ -11,8 +11,8 @@ import { UsageError } from "../lib/usage-error.ts"
 import { exerciseTestedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
 
 /**
- * Whether the required work has passed with the project's files as they are. Work on other projects and optional parts does not
- * change that.
+ * Whether the required tests have passed with the project's files as they are. Work on other projects and optional
+ * parts does not change that.
  */
 export function isDone(stage: Stage): boolean {
   const exercise = exerciseIn(stage)
@@ -29,7 +29,10 @@ export function isExerciseDone({ stage }: Exercise): boolean {
   return passingMilestones(stage).some(({ kind }) => kind === "exercise")
 }
 
-/** Whether the required work, apart from an exercise, passed in the last run: on the current files, or on an earlier version. */
+/**
+ * Whether the required tests, apart from an exercise's, passed in the last run: on the current files, or on an earlier
+ * version.
+ */
 export function wasDone(stage: Stage): "as it is" | "before" | false {
   if (canBuildOn(stage)) return "as it is"
 
@@ -48,8 +51,8 @@ export function isStarted(stage: Stage, sourceRoot?: string): boolean {
 export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
 
 /**
- * Thrown if the student has not started the given stages, so only our code would run. Exits with 1, since the usage was
- * correct.
+ * Thrown if the student has not started the given stages, so only the reference solution would run. Exits with 1, since
+ * the usage was correct.
  */
 export class NothingWritten extends UsageError {
   override readonly exitCode = 1
@@ -57,14 +60,14 @@ export class NothingWritten extends UsageError {
   constructor(unwritten: readonly Stage[]) {
     const first = String(unwritten[0]?.n ?? 1)
     super(
-      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject reference. To get started, run npx workshop start ${first}`,
+      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only the reference solution would run. To run that, use --subject reference. To get started, run npx workshop start ${first}`,
     )
   }
 }
 
 /**
- * Whether there is something to do in a project that has been started: its required work, or an optional part that has been
- * begun.
+ * Whether there is something to do in a project that has been started: its required work, or an optional part that has
+ * been begun.
  */
 function isInProgress(stage: Stage): boolean {
   if (!isStarted(stage)) return false

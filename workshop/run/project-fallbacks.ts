@@ -1,7 +1,7 @@
 /**
- * What is done stays done. A project that a student has finished must not fail because they begin one that comes later
- * on their route, or an optional part of an earlier one. So our code stands in for such work until it passes its own
- * tests: see ADR 34.
+ * A project that a student has finished must not fail because they begin one that comes later
+ * on their route, or an optional part of an earlier one. So such work falls back to the reference solution until it
+ * passes its own tests: see ADR 34.
  */
 import { importedStages, isInAnotherLanguage } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"
@@ -23,7 +23,7 @@ export interface StudentProgress {
 
 const currentProgress = (): StudentProgress => ({ route: stagesOnRoute(), passing: passingMilestones })
 
-/** The projects that `stage` imports, that come after it on the route, and whose required work do not pass yet. */
+/** The projects that `stage` imports, that come after it on the route, and whose required tests do not pass yet. */
 export function laterProjects(
   stage: Stage,
   { route, passing } = currentProgress(),
@@ -40,7 +40,7 @@ export function projectsInUse(stage: Stage): readonly Stage[] {
   return importedStages(stage).filter((project) => !later.includes(project))
 }
 
-/** Adds our fallbacks to the code for a project's tests. Those that a kit does not have are left out. */
+/** Adds these fallbacks to the code for a project's tests. Those that a kit does not have are left out. */
 export async function withProjectFallbacks(
   source: CodeSource,
   stage: Stage,

@@ -5,7 +5,7 @@
 import { fieldOf } from "./field-of.ts"
 import type { CallTrace } from "./protocol.ts"
 
-/** The guards, handlers and triggers that have acted in this test. */
+/** The guards, handlers and triggers that have acted in this test, which means that a step listed them in `because`. */
 const actedInTest = new Set<string>()
 
 /** What has run since the test began, or since `resetCallTrace`. */
@@ -35,7 +35,7 @@ export function recordCall(name: string, [, second]: readonly unknown[] = []): v
   if (event !== undefined) recent.events.add(event)
 }
 
-/** Records the parts that have acted, if this is the result of a step. */
+/** Records the guards, handlers and triggers that have acted, if this is the result of a step. */
 export function recordResult(result: unknown): void {
   const because = fieldOf(result, "because")
   if (!last || !Array.isArray(because)) return

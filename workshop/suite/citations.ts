@@ -8,7 +8,7 @@
 import { rulesIn } from "../course/spec.ts"
 import type { Failure } from "./protocol.ts"
 
-/** Fills in the fields that a failure does not have yet. Rules of other projects than `stage` are ignored. */
+/** Adds the fields that a failure does not have yet. Rules of other projects than `stage` are ignored. */
 export function withCitations(failure: Failure, stage: number): Failure {
   const { summary, expected = "", scenario = "" } = failure
   const cited: { functionName?: string; rules?: readonly number[] } = {}

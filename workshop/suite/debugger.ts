@@ -25,8 +25,9 @@ export async function waitForDebugger(announce: (url: string) => void): Promise<
 }
 
 /**
- * Stops at the next line that runs in the files that the student writes. The export that a test calls may be ours, as
- * `step = compose(…)` is, so every one of their lines gets a breakpoint. All of these go when the first is reached.
+ * Stops at the next line that runs in the files that the student writes. The export that a test calls may be provided
+ * code, as `step = compose(…)` is, so every one of their lines gets a breakpoint. All of these are removed when the
+ * first is reached.
  */
 export async function stopInOwnCode(): Promise<void> {
   const inspector = await import("node:inspector")

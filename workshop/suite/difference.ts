@@ -56,7 +56,7 @@ const describePart = (part: unknown): string => (part === missing ? "missing" : 
 
 const isShort = (part: unknown): boolean => describePart(part).length <= room.part
 
-/** Cuts long strings, bytes, maps and the like shortly before their first difference. */
+/** Returns the part of each long string, buffer, map or the like that begins shortly before their first difference. */
 function excerpts(parts: readonly unknown[]): readonly string[] {
   const texts = parts.map(formatInFull)
   const [one = "", other = ""] = texts

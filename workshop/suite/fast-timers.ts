@@ -5,7 +5,7 @@ import type { After } from "../lib/clean-up.ts"
 /**
  * Until the test ends, a new timer of less than `limit` milliseconds fires after one millisecond. A test can then see
  * what happens after a second without waiting for one. Code in another process, or code that reads the clock, is not
- * hurried.
+ * affected.
  *
  * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s sandbox. A hook sees every
  * timer before it starts.

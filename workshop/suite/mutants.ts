@@ -1,4 +1,7 @@
-/** Parses and applies mutants: small changes to the reference solutions, which are either planted bugs or correct variants. */
+/**
+ * Parses and applies the mutants for mutation testing: small changes to the reference solutions, which are either
+ * planted bugs or correct variants.
+ */
 
 import { UsageError } from "../lib/usage-error.ts"
 
@@ -31,7 +34,8 @@ export interface Bug extends Variant {
   /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
   readonly unsafe?: number
   /**
-   * Its label in `bugs.diff`, if it is not `unsafe` but must still fail a safety test, which caps a student's grade.
+   * Its label in `bugs.diff`, if it is not `unsafe` but must still fail a safety test. Such a failure caps a student's
+   * score for the project.
    */
   readonly scoreCapReason?: (typeof scoreCapReasons)[number]
 }
@@ -75,8 +79,8 @@ interface Draft extends Variant {
 }
 
 /**
- * Parses `bugs.diff` and `variants.diff`; see docs/contributing/projects.md. `replaceWholeFile` handles `<< FILE` lines, which
- * replace a whole file.
+ * Parses `bugs.diff` and `variants.diff`; see docs/contributing/projects.md. `replaceWholeFile` handles `<< FILE`
+ * lines, which replace a whole file.
  */
 export function parseMutants(text: string, where: string, replaceWholeFile?: ReplaceWholeFile): readonly Bug[] {
   const mutants: Draft[] = []
@@ -135,7 +139,7 @@ function addBodyLine(
   }
 }
 
-/** A comment is either a mark that tools read, or a part of the explanation. */
+/** A comment is either a label that tools read, or a part of the explanation. */
 function addComment(mutant: Draft, comment: string): void {
   const servers = /^unsafe with (\d+) servers$/.exec(comment)?.[1]
   const reason = scoreCapReasons.find((known) => known === comment)

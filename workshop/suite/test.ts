@@ -55,12 +55,12 @@ export function group(
 
 /**
  * Defines one test in a suite.
- * @param id     `4a.1`: stage, group, number; never changes, since grades are stored under it
+ * @param id     `4a.1`: project, group, number; never changes, since results are stored under it
  * @param rules  numbers of the spec's rules that it checks
  * @param title  the required behaviour, as a sentence
  * @param options  before the body, as in Vitest:
  * - `timeFactor`: a multiplier for the time limits, for tests that run many random schedules or start real processes
- * - `weight`: how many ordinary tests take as long, if that is far from the guess in `run/suite-run.ts`
+ * - `weight`: how many ordinary tests take as long, if that is far from the guess in `run/batches.ts`
  * - `expensive`: whether it is so slow that `verify` runs it on correct variants only with --full
  * - `afterPrevious`: whether it runs in the same process as the previous test and uses its results
  * - `startsPrograms`: whether it starts the project's programs. If so, only trusted submissions are graded with it

@@ -26,12 +26,12 @@ interface Timeouts {
 
 const noTimeouts = (): Timeouts => ({ waits: 0, loops: 0, looping: new Set() })
 
-/** Optional work must not shorten the limits of the required tests, so the two are counted apart. */
+/** A timeout in an optional test must not shorten the limits of the required tests, so the two are counted apart. */
 const allTimeouts = perProject(() => ({ required: noTimeouts(), optional: noTimeouts() }))
 
 /**
  * What has timed out so far. One endless loop may be reached by forty tests, so later limits are shorter. A test that
- * reaches such a limit is undecided. Grading never shortens a limit.
+ * reaches such a limit is undecided: it has neither passed nor failed. Grading never shortens a limit.
  */
 export function timeouts(): Timeouts {
   const { optionalRules = [] } = settings()

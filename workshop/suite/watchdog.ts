@@ -61,8 +61,8 @@ export function setUsedTime(milliseconds: number): void {
 }
 
 /**
- * Runs our own slow work, which must not count as the project's. On Windows, loading a large package can block for many
- * seconds.
+ * Runs slow work of the suite's own, which must not count against the project's time limit. On Windows, loading a large
+ * package can block for many seconds.
  */
 export async function outsideTimeLimit<T>(work: () => Promise<T>): Promise<T> {
   setCallLimit(suiteWorkLimit)

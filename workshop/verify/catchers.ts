@@ -1,7 +1,7 @@
 /**
  * Decides which tests must catch a planted bug.
  *
- * A spec's rules are either required (the "required") or optional ("optional"). A student whose required tests pass is told
+ * A spec's rules are either required or optional. A student whose required tests pass is told
  * "done", so it is not enough that an optional test catches a bug in a required rule.
  */
 import { optionalRules, isOptional, groupOf } from "../course/required.ts"
@@ -25,7 +25,7 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
   if (brokenRequiredRules.length === 0) {
     const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
       !isSafetyId(id) && rules.some((rule) => bug.breaks.includes(rule))
-    return { ...bug, isCatcher, catcherDescription: `check for rule ${bug.breaks.join(" or ")}` }
+    return { ...bug, isCatcher, catcherDescription: `test for rule ${bug.breaks.join(" or ")}` }
   }
 
   // A bug must cost points, and safety tests have none, so an ordinary test must catch it. The exception is a bug

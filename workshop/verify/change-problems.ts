@@ -1,4 +1,7 @@
-/** Finds the planted bugs, variants and steps that cannot be used, and says what is wrong with each. No test is run. */
+/**
+ * Finds the planted bugs, variants and lesson steps that cannot be used, and says what is wrong with each. No test is
+ * run.
+ */
 
 import { existsSync, readFileSync } from "node:fs"
 import { join, posix } from "node:path"

@@ -1,4 +1,7 @@
-/** Every change that a `.diff` file under `tests/` describes: planted bugs, variants, steps and students' mistakes. */
+/**
+ * Every change that a `.diff` file under `tests/` describes: planted bugs, variants, lesson steps and students'
+ * mistakes.
+ */
 
 import { readFileSync } from "node:fs"
 import { posix, resolve } from "node:path"
@@ -24,7 +27,7 @@ export interface DiffChange {
   readonly isCumulative: boolean
 }
 
-/** The diffs that change the skeletons. All others change the reference solutions, or a given file. */
+/** The diffs that change the skeletons. All others change the reference solutions, or a provided file. */
 const onSkeletons = /(first-steps|smallest-solution)\.diff$/
 
 /** In an edit, this stands for the whole text of a file, so that the file need not be read. */

@@ -1,5 +1,5 @@
 /**
- * Proves that each "First step" in a spec turns green the tests that it names, and that the failure it announces comes
+ * Checks that each "First step" in a spec turns green the tests that it names, and that the failure it announces comes
  * next. `tests/first-steps.diff` has the code.
  */
 import { readFileSync } from "node:fs"
@@ -75,7 +75,7 @@ export function testsOfFirstStep(stage: Stage, step: FirstStep, all: readonly Te
   return [...all.filter(({ id }) => green.includes(id)), ...rest]
 }
 
-/** @param checks  the results up to the first failure that is not one of the green tests */
+/** @param tests  the results up to the first failure that is not one of the green tests */
 export function firstStepProblems(
   { page, green, next, edits }: FirstStep,
   tests: readonly TestOutcome[],

@@ -73,7 +73,7 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   return jobs
 }
 
-/** @param skeletons  a tree from `makeSkeletonRoot` */
+/** @param skeletons  a folder from `makeSkeletonRoot` */
 export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource> {
   const student = { sourceRoot: skeletons, referenceProjects: [], fallbackScope: job.stage.n }
   switch (job.kind) {
@@ -125,8 +125,8 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
 }
 
 /**
- * Creates a tree with the skeletons. Each gets a comment, since the tests of an untouched optional part would not run
- * at all.
+ * Creates a temporary folder with the skeletons. Each gets a comment, since the tests of an untouched optional part
+ * would not run at all.
  */
 export function makeSkeletonRoot(): string {
   const sourceRoot = makeTempFolder("skeletons")

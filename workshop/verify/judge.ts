@@ -21,11 +21,13 @@ export interface StageVerdict {
   readonly stage: number
   /** The tests on the reference solution, which must all pass. */
   readonly reference: Tally
-  /** The tests on the starter code, which must all fail. */
+  /** The tests on the skeleton, which must all fail. */
   readonly skeleton: Tally
   readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
-  /** The runs that show that the required tests pass even if optional and later work is broken: see `required-work.ts`. */
+  /**
+   * The runs that show that the required tests pass even if optional and later work is broken: see `required-work.ts`.
+   */
   readonly requiredWork: Tally
   /** The runs that show that a spec's "First step" section has the effect that it promises: see `first-steps.ts`. */
   readonly firstSteps: Tally
@@ -138,7 +140,7 @@ function requiredWorkProblems(
   { chapter, route }: Job & { readonly kind: "required" },
   tests: Tests,
 ): readonly string[] {
-  const name = `${chapter ?? "the required work"} beside broken other work, on the route ${route}`
+  const name = `${chapter ?? "the required tests"} with all other work broken, on the route ${route}`
   if (tests.length === 0) return [`${name}: it has no tests`]
   return [...failuresIn(name, tests), ...harnessProblems(name, tests)]
 }

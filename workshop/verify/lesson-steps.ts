@@ -1,7 +1,8 @@
 /**
- * Proves that a page and its suite agree on the order. For each step of required work, the reference solution is cut back to what the
- * page has asked for before that step. All earlier tests must pass, and the step itself must have one that fails. So
- * the first failure that a student sees needs nothing from further down the page.
+ * Checks that a page and its suite agree on the order. A lesson step is a section of the page that has rules. For each
+ * required step, the reference solution is reduced to what the page has asked for before that step. All earlier tests
+ * must pass, and the step itself must have one that fails. So the first failure that a student sees needs nothing from
+ * further down the page.
  *
  * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
  * `tests/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
@@ -36,14 +37,14 @@ const hasDiffLines = ({ find }: Edit): boolean => find !== ""
 export interface LessonStepStart extends RequiredWork {
   /** The step's first rule. */
   readonly first: Rule
-  /** Removes this step and the later ones from our files. `undefined` if nobody has written that down. */
+  /** Removes this step and the later ones from the reference solution. `undefined` if nobody has written that down. */
   readonly edits: readonly Edit[] | undefined
 }
 
 /** A step is named after its project and its first rule. */
 const nameOf = ({ stage, first }: Omit<LessonStepStart, "edits">): string => `${stage.n}/${first.number}`
 
-/** The steps of required work that ask for code, except its first. */
+/** The required lesson steps that ask for code, except the first. */
 export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
   const rules = rulesOfRequiredWork(work)
@@ -76,7 +77,7 @@ export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const projectFolder = folder("projects", start.stage)
   const editsByPath = editsIn(() => projectFolder, edits)
 
-  // As for a student, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
+  // As for a student, no whole project comes from `solutions/`, but unfinished exports may fall back to it.
   return { sourceRoot, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Proves what a spec promises: that its required rules (the "required") can be finished without anything else, and that
- * later work cannot make their tests fail. In project 11, each chapter is required work of its own.
+ * Checks what a spec promises: that its required rules can be finished without anything else, and that later work
+ * cannot make their tests fail. "Required work" is the code for those rules. In project 11, it is any one chapter.
  */
 import { join } from "node:path"
 import { groupOf, splitRequired } from "../course/required.ts"
@@ -35,7 +35,7 @@ export function rulesOfRequiredWork({ stage, chapter }: RequiredWork): readonly 
   return chapter === undefined ? required : required.filter(({ group }) => group === chapter)
 }
 
-/** The tests that the board counts as the required work of a student who has chosen this one. */
+/** The tests that count as required for a student who has chosen this project and chapter. */
 export function testsOfRequiredWork(
   { stage, chapter = "" }: RequiredWork,
   all: readonly TestInfo[],
@@ -47,7 +47,7 @@ export function testsOfRequiredWork(
 
 /**
  * The required tests to run for a route (an order of the projects). The default route gets all of them. Another route
- * changes only which projects are ours, and one test of each group is enough to test that.
+ * changes only which projects fall back to the reference, and one test of each group is enough to check that.
  */
 export function testsOnRoute(
   work: RequiredWork & { readonly route: Route },
@@ -61,9 +61,9 @@ export function testsOnRoute(
 }
 
 /**
- * The code of a student who has written this required work exactly as we did, and has then spoiled everything that they may go
- * on to: the other chapters, every optional part, and the projects that come later on the route. So one run covers
- * every combination of the required work with other work.
+ * The code of a student who has written this required work exactly as in the reference solution, and has then broken
+ * everything that they may go on to: the other chapters, every optional part, and the projects that come later on the
+ * route. So one run covers every combination of the required work with other work.
  */
 export async function requiredAmongBrokenWork(work: RequiredWork & { readonly route: Route }): Promise<CodeSource> {
   const route = stagesOnRoute(work.route)
@@ -75,7 +75,7 @@ export async function requiredAmongBrokenWork(work: RequiredWork & { readonly ro
     return declaredExport.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
 
-  // None of the other work has passed its tests, so our code should stand in for all of it.
+  // None of the other work has passed its tests, so all of it should fall back to the reference.
   return await withProjectFallbacks({ sourceRoot, referenceProjects: [], fallbackScope: work.stage.n }, work.stage, {
     route,
     passing: () => [],
@@ -85,7 +85,7 @@ export async function requiredAmongBrokenWork(work: RequiredWork & { readonly ro
 /** Where a student's export comes from. A broken one has no stub left, so it looks finished. */
 type Version = "reference" | "skeleton" | "broken"
 
-/** The name that one of our files has in a tree from `makeStudentRoot`. */
+/** The name that a file of the reference solution has in a folder from `makeStudentRoot`. */
 export const nameOfReferenceCopy = (file: string): string => `reference-${file}`
 
 /** Code that declares `broken`, a value that throws however it is used. */
@@ -93,7 +93,8 @@ const brokenDeclaration = `const fail = () => { throw new Error("other work, whi
 const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fail })\n`
 
 /**
- * Creates a tree in which each file re-exports what `choose` says from a copy of ours and from a copy of the skeleton.
+ * Creates a temporary folder in which each file re-exports what `choose` says from a copy of the reference solution and
+ * from a copy of the skeleton.
  */
 export async function makeStudentRoot(
   choose: (stage: Stage, declaredExport: DeclaredExport) => Version,
@@ -108,7 +109,7 @@ export async function makeStudentRoot(
 
     const projectFolder = join(sourceRoot, folder("projects", stage))
     if (versions.some(({ version }) => version === "reference")) {
-      // Copy all our files, since some are helpers that the skeleton lacks.
+      // Copy all files of the reference solution, since some are helpers that the skeleton lacks.
       const referenceFiles = sourcesIn(".", join(root, folder("solutions", stage)))
       const texts = new Map(referenceFiles.map((file) => [file, solutionFile(stage, file) ?? ""]))
       writeFiles(projectFolder, texts)
@@ -126,7 +127,10 @@ export async function makeStudentRoot(
   return sourceRoot
 }
 
-/** `tests/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore begins with this line. */
+/**
+ * `tests/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore begins with this
+ * line.
+ */
 export const stubImport = 'import { notImplemented } from "../not-implemented.ts"\n'
 
 /** A file that takes each export from its chosen version, and the two copies that it imports, by name. */

@@ -50,7 +50,7 @@ export async function runJobs(after: After, jobs: readonly Job[], full: boolean,
   const cores = availableParallelism()
   const isIoBound = ({ stage }: Job): boolean => stage.isIoBound === true
   const isCpuBound = (job: Job): boolean => !isIoBound(job)
-  const longestFirst = jobs.toSorted((a, b) => b.stage.n - a.stage.n) // so that no required work is idle at the end
+  const longestFirst = jobs.toSorted((a, b) => b.stage.n - a.stage.n) // so that no core is idle at the end
 
   // Not both at once: a long test that has to share a processor is interrupted, and its process must be replaced.
   await runQueue(longestFirst.filter(isCpuBound), cores)
@@ -79,8 +79,9 @@ export async function runPlantedBug(
 }
 
 /**
- * The tests to try on a planted bug, in order. It takes all safety tests, unless it is in an exercise, which they do
- * not load. Of the others, one failure is enough, so the test that caught it before comes first, and then the fastest.
+ * The tests to try on a planted bug, in order. The bug gets all safety tests, unless it is in an exercise, which they
+ * do not load. Of the others, one failure is enough, so the test that caught it before comes first, and then the
+ * fastest.
  */
 function testsForBug(
   { stage, bug, caughtBy }: Job & BugJob,

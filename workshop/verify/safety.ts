@@ -1,6 +1,6 @@
 /**
- * Proves that the safety tests limit the marks of the right planted bugs, and of no others. A project's mark is
- * limited if any of its safety tests fails: see `classroom/grade/safety.ts`.
+ * Checks that the safety tests cap the scores of the right planted bugs, and of no others. A project's score is capped
+ * if any of its safety tests fails: see `classroom/grade/safety.ts`.
  */
 import { isSafetyId, showsSafetyViolation } from "../course/safety.ts"
 import type { Bug } from "../suite/mutants.ts"
@@ -30,5 +30,5 @@ export function safetyProblem({ unsafe, scoreCapReason }: Bug, tests: readonly T
 
   const label = violation ? "endangers data" : "too broken to be judged safe"
   const condition = violation ? "can lose or change data, or mislead a client" : "keeps a whole part from ever working"
-  return `fails the safety test ${failed.id}: ${failed.failure?.summary ?? ""}. If this bug ${condition}, add the line "# ${label}" below its heading. If not, correct the safety test, since failing it limits a student's score`
+  return `fails the safety test ${failed.id}: ${failed.failure?.summary ?? ""}. If this bug ${condition}, add the line "# ${label}" below its heading. If not, correct the safety test, since failing it caps a student's score`
 }

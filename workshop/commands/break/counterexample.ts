@@ -58,9 +58,7 @@ function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   return !["not-written", "hung", "load"].includes(next.failure.kind)
 }
 
-/**
- * A search runs all of the student's Raft, so it would also find the faults of projects that the tests did not use.
- */
+/** A search runs all of the student's Raft, so it would also find the faults of projects that the tests did not use. */
 function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>
     stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))

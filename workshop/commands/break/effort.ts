@@ -30,8 +30,9 @@ export function effortFor(
 }
 
 /**
- * Announces that more seeds will be tried in unusual clusters, after a search that found nothing. These seeds come last
- * because their counterexamples are harder to read.
+ * Announces that more seeds will be tried in unusual clusters, after a search that found nothing. Such a cluster starts
+ * with large terms, long logs, other names or a membership change. These seeds come last because their counterexamples
+ * are harder to read.
  * @returns the first of these seeds and their number, or `undefined` if there are none to try
  */
 export function announceUnusual({ canVary }: Chosen, seed: number, count: number) {
@@ -46,8 +47,8 @@ export function printWarning(text: string): void {
 }
 
 /**
- * The fewest tries that earn a green mark. With three servers, half of the searches for Figure 8 need more than 56
- * schedules (ADR 8), so about one in ten still misses it after 200.
+ * The fewest tries after which finding nothing counts as a pass. With three servers, half of the searches for Figure 8
+ * need more than 56 schedules (ADR 8), so about one in ten still misses it after 200.
  */
 const enoughTries = { schedules: 200, runs: 50 }
 
@@ -57,7 +58,7 @@ export interface Tried {
   readonly count: number
 }
 
-/** Prints that nothing was found, with a green mark only if enough was tried. */
+/** Prints that nothing was found, with a ✔ only if enough was tried. */
 export function printNothingFound(text: string, { unit, count }: Tried): void {
   if (count >= enoughTries[unit]) {
     print(`${icon.pass} ${wrap(text, 2)}`)
@@ -75,9 +76,9 @@ export function printStoppedEarly(command: string): void {
   print(`${dim("Stopped after a minute. To go on:")} ${cyan(command)}`)
 }
 
-/** Reports a broken invariant while the search for its consequences goes on. */
+/** Reports a violated invariant while the search for its consequences goes on. */
 export function printBrokenInvariant({ property, what }: Violation, seed: number, program: Program | undefined): void {
-  printWarning(`Seed ${seed} breaks a rule. ${property}: ${what}.`)
+  printWarning(`Seed ${seed} violates an invariant. ${property}: ${what}.`)
   program?.adviceFor(property, []).forEach(printWarning)
 }
 

@@ -16,7 +16,9 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
 
 const loadTool = (source: CodeSource) => linkTesting(source)
 
-/** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
+/**
+ * `workshop exhaust`: the model checker. It tries every schedule within the bounds. True if no property is violated.
+ */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`
   return withRaft(heading, testingStage, options, loadTool, (chosen, testing) => {
@@ -55,7 +57,7 @@ function tryAll(options: ExhaustOptions, { raft }: Chosen, testing: TestingWithI
 
   function onBrokenInvariant({ property, what }: Violation): void {
     line.clear()
-    printWarning(`A step breaks a rule. ${property}: ${what}.`)
+    printWarning(`A step violates an invariant. ${property}: ${what}.`)
   }
 
   const result = testing.searchSafetyThenInvariants(

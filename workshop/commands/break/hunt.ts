@@ -1,6 +1,7 @@
 /**
- * `workshop hunt` runs a student's nemesis (a function that attacks a simulated cluster) against a ticket (a Raft with
- * a hidden bug). The ticket is won if enough runs break that Raft.
+ * `workshop hunt` runs a student's nemesis (a function that attacks a simulated cluster) against the Raft of a ticket.
+ * A ticket is one of project 9's bug reports, and its Raft has that bug. The ticket is won if enough runs break that
+ * Raft.
  */
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { hasReference, requireSuites } from "../../course/sealed/kit-info.ts"
@@ -84,7 +85,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   }
 }
 
-/** Loads the student's nemesis. Whatever it throws becomes a `Foul` that says where. */
+/** Loads the student's nemesis. Whatever it throws becomes a `Foul` (a mistake in the nemesis) that says where. */
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
   const create = (await linkNemeses(studentsCode))[`nemesis${name}`]
   if (typeof create !== "function") {
@@ -170,7 +171,7 @@ function reportSingleRun(run: TicketRun, { ticket }: Contest, options: HuntOptio
 }
 
 async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOptions): Promise<void> {
-  // A misspelled field or message type makes a nemesis miss its moment without a word.
+  // A misspelled field or message type makes a nemesis silently miss the right time to attack.
   const typeProblems = await checkTypes(stage, studentsCode)
   if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
 
@@ -185,7 +186,7 @@ async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOpti
 function hintFor({ counts }: Trial): string {
   const missing = counts.find(({ isRare }) => isRare)
   const fallback =
-    "Everything happens that has to, but the harm seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
+    "Everything happens that has to, but a violation seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
   return missing?.lead.hint ?? fallback
 }
 

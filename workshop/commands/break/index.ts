@@ -27,7 +27,10 @@ const serversOption = (help = "the number of servers"): Option =>
   new Option("--servers <n>", help).argParser(integer(1, 9))
 
 function withToolOptions(command: Command, servers: Option): Command {
-  const tools = whoseOption("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their tests)")
+  const tools = whoseOption(
+    "tools",
+    "whose fuzzer, model checker or simulator (projects 8 and 9) to use (default: mine, once they pass their tests)",
+  )
   return withRaftOptions(command.addOption(servers)).addOption(tools)
 }
 
@@ -44,8 +47,10 @@ export function addBreakCommands(program: Command): void {
 
 function addSearches(program: Command): void {
   programOptions(withToolOptions(program.command("search"), serversOption().default(3)), "tools")
-    .summary("try random orders of events on a Raft")
-    .description("try random orders of events (schedules) on a Raft, and show a short one that makes it unsafe")
+    .summary("fuzz a Raft with random orders of events")
+    .description(
+      "a fuzzer: try random orders of events (schedules) on a Raft, and show a short one that violates safety",
+    )
     .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
     .option(
       "--schedules <n>",
@@ -59,8 +64,8 @@ function addSearches(program: Command): void {
     .action(lazyAction(async () => (await import("./search.ts")).search))
 
   withToolOptions(program.command("exhaust"), serversOption().default(3))
-    .summary("try every order of events, within bounds")
-    .description("search a Raft implementation for violations using every possible schedule within the given bounds")
+    .summary("model-check a Raft: try every order of events, within bounds")
+    .description("a model checker: try every order of events (schedule) on a Raft, within the given bounds")
     .option("--terms <n>", "the highest term", integer(0, 100), 2)
     .option("--entries <n>", "the maximum number of entries in a log", integer(0, 100), 1)
     .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
@@ -73,9 +78,9 @@ function addSimulations(program: Command): void {
   const servers = serversOption("the number of servers (default: 5; with --until-failure, hunts have 3 to 7)")
 
   programOptions(withToolOptions(program.command("simulate"), servers), "tools")
-    .summary("run a cluster and its clients under faults, in simulated time")
+    .summary("run a deterministic simulation with fault injection")
     .description(
-      "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
+      "deterministic simulation with fault injection: run a cluster and its clients, show a timeline, and check safety, liveness and linearizability",
     )
     .option("--seed <seed>", "the seed for all random choices", integer(0), 1)
     .option(
@@ -86,7 +91,7 @@ function addSimulations(program: Command): void {
     .addOption(
       new Option(
         "--faults <which>",
-        "how many faults to inject at random, or a hunt, in which our nemesis picks the moments (default: some; with --until-failure, mostly nemesis)",
+        "how many faults to inject at random, or nemesis: a short run (a hunt) in which an adversary times the faults (default: some; with --until-failure, mostly nemesis)",
       ).choices(["none", "some", "many", "nemesis"]),
     )
     .option("--trace <file>", "write every event as a line of JSON")
@@ -101,7 +106,7 @@ function addSimulations(program: Command): void {
   programOptions(withRaftOptions(program.command("hunt"), "the ticket's"))
     .summary("attack the Raft of one of project 9's tickets")
     .description(
-      "run your nemesis for one of project 9's tickets, and show what happens; with --subject, turn it on another Raft",
+      "run your nemesis (fault injector) for one of project 9's tickets (bug reports), and show what happens; with --subject, turn it on another Raft",
     )
     .argument("<ticket>", "A, B or C")
     .option("--seed <seed>", "make only the run with this seed, and show all of its timeline", integer(0))

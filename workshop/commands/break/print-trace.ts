@@ -18,7 +18,7 @@ type Subject = Pick<Chosen, "program" | "unusual"> & { readonly raft: Raft }
 /**
  * Prints the trace and the command that opens it in the lab.
  * @param schedule   one that always breaks a property
- * @param earlierCount  how many traces about that property this command has told already. Their scenes are not
+ * @param earlierCount  how many traces about that property this command has printed already. Their scenes are not
  *   replaced
  * @returns the violation as the trace has it
  */

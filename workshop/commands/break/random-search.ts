@@ -12,7 +12,7 @@ const batchMs = 200
 /** A rate that is measured over less time is mostly noise. */
 const minMsForRate = 50
 
-/** Tries one seed after another, and shows its progress. */
+/** Runs the fuzzer with one seed after another, and shows its progress. */
 export class RandomSearch {
   readonly effort: Effort
   readonly line = progressLine()

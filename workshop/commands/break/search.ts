@@ -34,8 +34,8 @@ const schedulesPerUnusual = 10
 const loadTool = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.invariants)
 
 /**
- * `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if
- * none is found.
+ * `workshop search`: the fuzzer. It looks for a violation using random schedules and explains the shortest
+ * counterexample. True if none is found.
  */
 export async function search(options: RandomOptions): Promise<boolean> {
   return withRaft(`Search · ${options.servers} servers`, testingStage, options, loadTool, (chosen, testing) =>
@@ -88,7 +88,9 @@ function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, {
   return command + repeatOptions
 }
 
-/** Returns the first violation of a safety property, or else the worst broken invariant (a rule about a single step). */
+/**
+ * Returns the first violation of a safety property, or else the worst violation of an invariant about a single step.
+ */
 function findFirst(
   searcher: RandomSearch,
   { servers, seed }: RandomOptions,
@@ -100,7 +102,7 @@ function findFirst(
   function onBrokenInvariant(violation: Violation): void {
     searcher.line.clear()
     printBrokenInvariant(violation, searcher.currentSeed, chosen.program)
-    if (!worstViolation) print(`  ${dim("The search goes on, to see whether that does harm…")}`)
+    if (!worstViolation) print(`  ${dim("The search goes on, to see whether that leads to a safety violation…")}`)
 
     const isWorst = !worstViolation || rankOf(violation, testing) < rankOf(worstViolation.violation, testing)
     if (isWorst) worstViolation = { violation, seed: searcher.currentSeed }
@@ -138,7 +140,7 @@ function reportFirst(
 
   const isInvariant = testing.invariants.some(({ name }) => name === found.violation.property)
   const where = isInvariant
-    ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
+    ? `the violated invariant with seed ${found.seed}, but no safety violation in ${summary}`
     : `in ${summary}, with seed ${found.seed}`
   print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
   // The schedule may break a lesser invariant first, which must not take over the trace.

@@ -44,7 +44,10 @@ export interface SimulateOptions extends Omit<ToolChoice, "servers">, Simulation
 
 const defaultSeeds = 1_000
 
-/** After hunts that find nothing, one more runs in an unusual cluster for every so many. */
+/**
+ * A hunt is a short run in which a nemesis chooses the faults. After hunts that find nothing, one more runs in an
+ * unusual cluster for every so many.
+ */
 const huntsPerUnusual = 3
 
 const loadTool = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
@@ -54,7 +57,10 @@ interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
   readonly areReference: boolean
 }
 
-/** `workshop simulate`: runs one simulation, or several until one fails. True if none fails. */
+/**
+ * `workshop simulate`: runs one deterministic simulation with fault injection, or several until one fails. True if none
+ * fails.
+ */
 export async function simulate(given: SimulateOptions): Promise<boolean> {
   const options = resolveOptions(given)
   const choice = { ...options, servers: options.servers ?? usualServers }
@@ -123,7 +129,7 @@ function reportLastRun(
   if (chosen.program) printWarning("This was a single run. `search` finds many bugs that it misses.")
 }
 
-/** The properties that a run tests. */
+/** The properties that a run checks. */
 type Wanted = Pick<SearchOptions, "properties">
 
 function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): SeedSearchResult {
@@ -133,7 +139,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
   const line = progressLine()
 
   let current = seed
-  /** The seed that first broke an invariant (a rule about a single step). It is run again if nothing worse is found. */
+  /** The seed that first broke an invariant about a single step. It is run again if nothing worse is found. */
   let invariantSeed: number | undefined
   const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
 
@@ -210,7 +216,7 @@ function formatHeading(options: SimulateOptions): string {
 
 function describeHunts({ faults }: SimulateOptions): string {
   const hunt =
-    "In a hunt, our nemesis watches and attacks for 3 s, on our simulator. Then the servers that are up must recover."
+    "In a hunt, the built-in nemesis watches and attacks for 3 s, on the reference simulator. Then the servers that are up must recover."
   return faults === undefined
     ? `${hunt} One seed in ${longRunEvery} is instead a long run with faults at random.`
     : hunt

@@ -38,7 +38,7 @@ export function printFound(
   return found.violation
 }
 
-/** Without a leader nothing is committed, so finding no violation proves nothing. */
+/** Without a leader nothing is committed, so finding no violation means nothing. */
 const leaderElected = "a leader is elected"
 
 /**

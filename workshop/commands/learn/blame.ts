@@ -15,8 +15,8 @@ import { namedStage } from "../../run/progress.ts"
 import { fullEffort } from "../../run/effort.ts"
 
 /**
- * `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if
- * the suite passes.
+ * `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with the reference
+ * solutions. True if the suite passes.
  */
 export async function blame(stageText: string): Promise<boolean> {
   const stage = namedStage(stageText)
@@ -31,12 +31,13 @@ export async function blame(stageText: string): Promise<boolean> {
   const failed = failuresOf(own)
   if (failed.length === 0) {
     print(green(`\nNo bug found: project ${stage.n} passes with your own earlier projects.`))
-    print("As in `test`, ours is used for what you have not written.")
+    print("As in `test`, the reference solution is used for what you have not written.")
     return true
   }
 
   if (language !== undefined) {
-    // A project in another language is a single program that contains the earlier projects, so we cannot swap in ours.
+    // A project in another language is a single program that contains the earlier projects, so we cannot swap in the
+    // reference.
     const before = stages.filter((project) => project.n < stage.n && languageOf(project) === language)
     const earlierMistake = await findEarlierMistake(stage, before, "")
     print(earlierMistake ?? describeOwnMistake(stage, own))
@@ -44,7 +45,7 @@ export async function blame(stageText: string): Promise<boolean> {
   }
 
   const mayBeEarlier = failed.some(isWrong) && earlier.length > 0
-  const onReference = mayBeEarlier ? await runSuite(stage, "reference", "with our earlier projects") : own
+  const onReference = mayBeEarlier ? await runSuite(stage, "reference", "built on the reference") : own
   const stillFailing = new Set(failuresOf(onReference).map(({ id }) => id))
   const fixed = failed.filter(({ id }) => !stillFailing.has(id))
   if (fixed.length === 0) {
@@ -90,12 +91,12 @@ function describeOwnMistake(stage: Stage, outcome: SuiteOutcome): string {
 
 function describeFixedTests(fixed: readonly TestOutcome[]): string {
   const ids = formatSome(fixed.map(({ id }) => id))
-  return `With our earlier projects, ${ids} ${fixed.length === 1 ? "passes" : "pass"}.`
+  return `Built on the reference solutions, ${ids} ${fixed.length === 1 ? "passes" : "pass"}.`
 }
 
 /**
- * Runs the suites of the earlier projects until one fails. `fixedByReference` describes which tests pass with our earlier
- * projects, if known.
+ * Runs the suites of the earlier projects until one fails. `fixedByReference` describes which tests pass on the
+ * reference solutions, if known.
  */
 async function findEarlierMistake(
   stage: Stage,
@@ -104,7 +105,7 @@ async function findEarlierMistake(
 ): Promise<string | undefined> {
   for (const project of earlier) {
     const outcome = await runSuite(project, "mine", "itself")
-    // Unwritten functions were filled in with ours.
+    // Unwritten functions fell back to the reference solution.
     const wrong = { ...outcome, tests: failuresOf(outcome).filter(isWrong) }
     const first = nextToFix(wrong)
     if (!first) continue
@@ -130,9 +131,11 @@ function describeSuiteGap(stage: Stage, earlier: readonly Stage[], fixedByRefere
   return [wrap(explanation, 0), formatNextStep(stage, stage)].join("\n\n")
 }
 
-/** @param failing  the project whose suite failed. It can be tested with our earlier projects for now */
+/** @param failing  the project whose suite failed. It can be tested on the reference solutions for now */
 function formatNextStep(stage: Stage, failing?: Stage): string {
   const test = (project: Stage, on = ""): string => cyan(`npx workshop test ${project.n}${on}`)
-  const onReference = failing ? `, or continue with ours:\n      ${test(failing, " --on reference")}` : ""
+  const onReference = failing
+    ? `, or continue on the reference solutions:\n      ${test(failing, " --on reference")}`
+    : ""
   return `Next: ${test(stage)}${onReference}`
 }

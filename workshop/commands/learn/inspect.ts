@@ -5,9 +5,7 @@ import { bold, cyan } from "../../lib/text/style.ts"
 import { savedResult } from "../../run/saved-results.ts"
 import type { TestSession } from "../../run/test-session.ts"
 
-/**
- * The one test that was asked for. By default, and within a group, it is the first one that failed in the last run.
- */
+/** The one test that was asked for. By default, and within a group, it is the first one that failed in the last run. */
 export async function testToInspect(session: TestSession, only: readonly string[]): Promise<string> {
   const { stage, subject } = session
   const language = subject.kind === "projects" ? languageOf(stage, subject.sourceRoot) : undefined

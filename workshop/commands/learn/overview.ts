@@ -76,7 +76,7 @@ function formatState(stage: Stage, started: boolean): string {
   if (!started && (!result || result.stale)) return ""
   if (!result) return yellow("started, not tested yet")
 
-  const on = result.on !== "mine" ? dim(" with our earlier projects") : ""
+  const on = result.on !== "mine" ? dim(", built on the reference") : ""
   const progress = splitRequired(readSpec(stage), result.tests)
   if (isDone(stage) && !isComplete(progress.required)) return green("done") // its files are again those that passed
   if (isDone(stage)) {
@@ -88,7 +88,7 @@ function formatState(stage: Stage, started: boolean): string {
   const whyStale = isPartialRun ? " (some tests not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
   if (isComplete(progress.required)) return green(formatProgress(progress)) + on + stale
-  if (!started) return "" // only tests of given code can have passed
+  if (!started) return "" // only tests of provided code can have passed
   return `${formatProgress(progress)}${on}${stale}`
 }
 

@@ -35,7 +35,7 @@ export async function diff(n: string, { yes }: Consent): Promise<boolean> {
 
   const { mine, reference } = pathsToCompare(stage)
 
-  const isConfirmed = await confirm(`Compare your project ${n} with ours? This reveals the solution.`, yes)
+  const isConfirmed = await confirm(`Compare your project ${n} with the reference solution? This reveals it.`, yes)
   if (!isConfirmed) return false
 
   const filter = "--diff-filter=d" // omits files that only the student has, such as the spec
@@ -63,7 +63,7 @@ function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
 
   const n = String(stage.n)
-  const alternatives = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on reference`
+  const alternatives = `A hint may be enough: npx workshop hint ${n}. Later projects can build on it: --on reference`
   throw new UsageError(
     `the reference solution to project ${n} is not released yet (npx workshop update gets new releases). ${alternatives}`,
   )

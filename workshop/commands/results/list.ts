@@ -21,7 +21,8 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
   const groups = inGroups(tests)
   const complete = leadingCompleteGroups(groups, decided)
 
-  // Dozens of optional tests would hide the required work's, and red ones would make a finished required work look broken.
+  // Dozens of optional tests would hide the required ones, and their failures would make a finished project look
+  // broken.
   const isLeftForLater = (test: TestOutcome): boolean => {
     if (selection.only.length > 0 || !test.failure || !showsOptional(test)) return false
     return !isWrong(test) || !countsIfWrong(outcome, test)
@@ -34,7 +35,7 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
 
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
       const fallback = group.some(exerciseTestedBy)
-        ? "for when the required work is done"
+        ? "for when the required tests pass"
         : describeFallback(session.stage)
       const what = isOptional ? `optional: ${fallback}` : "not written yet"
       return `${heading}\n  ${icon.todo} ${count(group.length, "test")}: ${what}`
@@ -48,7 +49,7 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
     const lines = group
       .filter((test) => !isLeftForLater(test) && !given.includes(test))
       .map((test) => formatLine(test, !isOptional && showsOptional(test) ? " (optional)" : "", wrong))
-    if (given.length > 0) lines.push(`  ${icon.pass} ${count(given.length, "test")} of given code`)
+    if (given.length > 0) lines.push(`  ${icon.pass} ${count(given.length, "test")} of provided code`)
 
     return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
   })
@@ -70,7 +71,7 @@ function formatLeftForLater(tests: readonly TestOutcome[]): readonly string[] {
   const [first] = tests
   if (!first) return []
   return [
-    `  ${icon.todo} ${count(tests.length, "optional test")}: optional. To list them: npx workshop test ${groupOf(first)}`,
+    `  ${icon.todo} ${count(tests.length, "optional test")} left. To list them: npx workshop test ${groupOf(first)}`,
   ]
 }
 
@@ -101,7 +102,7 @@ function formatLine({ id, title, failure }: TestOutcome, note: string, wrong: re
   return `${line(icon.fail)}\n${dim(" ".repeat(titleIndent) + reason)}`
 }
 
-/** The end of the line may be cut off, so the summary comes first. */
+/** The end of the line may be truncated, so the summary comes first. */
 function formatOneLine({ scenario, summary }: Failure): string {
   return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
 }

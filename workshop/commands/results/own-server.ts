@@ -28,7 +28,7 @@ export function formatOwnServerOffer(next: Stage): string {
 
 /** The last line of a "Next" that is about the server. */
 export const formatHowToSkip = ({ n }: Stage): string =>
-  `      It is optional. To pass it by: ${cyan(`npx workshop start ${n}`)}`
+  `      It is optional. To skip it: ${cyan(`npx workshop start ${n}`)}`
 
 export function formatOwnServerDone(): string {
   const command = cyan(`npx workshop run ${ownServer.group} --id n1`)

@@ -1,4 +1,6 @@
-/** Tells a student whose code a project's tests use besides the project itself. `run/project-fallbacks.ts` decides that. */
+/**
+ * Tells a student whose code a project's tests use besides the project itself. `run/project-fallbacks.ts` decides that.
+ */
 import { isExerciseFile } from "../../course/exercises.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
@@ -43,7 +45,7 @@ async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise
 
   const names = formatList(stubbed.map(({ name }) => `\`${name}\``))
   return [
-    `These tests run your ${names}. Other commands run ours in its place, because yours still calls notImplemented.`,
+    `These tests run your ${names}. Other commands run the reference solution in its place, because yours still calls notImplemented.`,
   ]
 }
 
@@ -53,7 +55,7 @@ function describeMissing(stage: Stage): readonly string[] {
 
   const them = missing.length === 1 ? "it" : "them"
   return [
-    `This project needs ${formatProjects(missing)}, and this kit does not have our code for ${them}. Finish ${them} first, or ask your instructor to release ours.`,
+    `This project needs ${formatProjects(missing)}, and this kit does not have the reference solution for ${them}. Finish ${them} first, or ask your instructor to release the solution.`,
   ]
 }
 
@@ -75,7 +77,7 @@ function describeUnfinished(stage: Stage): readonly string[] {
 
   const command = cyan(`npx workshop test ${stage.n} --on reference`)
   return [
-    `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from the reference solution.\nTo use only our versions: ${command}`,
+    `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from the reference solution.\nTo use only the reference solutions: ${command}`,
   ]
 }
 
@@ -86,15 +88,18 @@ function describeLater(stage: Stage): readonly string[] {
 }
 
 export const describeReferenceInUse = (referenceProjects: readonly Stage[]): string =>
-  `This project uses our ${formatProjects(referenceProjects)} until ${referenceProjects.length === 1 ? "yours is" : "yours are"} done.`
+  `This project uses the reference solution to ${formatProjects(referenceProjects)} until ${referenceProjects.length === 1 ? "yours is" : "yours are"} done.`
 
 /** What takes the place of an optional part that is not written. */
 export const describeFallback = (stage: Stage): string =>
-  hasReference(stage) ? "until you write it, our code is used" : "unless a test of the required work asks for it"
+  hasReference(stage) ? "until you write it, the reference is used" : "unless a required test asks for it"
 
 type Replaced = StudentExport & { readonly project: number }
 
-/** The functions that the student has begun in the projects that `stage` uses, but that are still replaced by ours. */
+/**
+ * The functions that the student has begun in the projects that `stage` uses, but that are still replaced by the
+ * reference.
+ */
 async function begunButReplaced(source: CodeSource, stage: Stage, files: StudentFiles): Promise<readonly Replaced[]> {
   const started = projectsInUse(stage).filter((project) => isStarted(project))
   const replaced: Replaced[] = []
@@ -113,7 +118,9 @@ async function begunButReplaced(source: CodeSource, stage: Stage, files: Student
 function describeNotYetPassing(replaced: readonly Replaced[]): readonly string[] {
   const finished = replaced.filter(({ state }) => state === "finished")
   const names = finished.map(({ name, project }) => `\`${name}\` (project ${project})`)
-  return names.length === 0 ? [] : [`This project uses our ${formatList(names)} until yours passes its tests.`]
+  return names.length === 0
+    ? []
+    : [`This project uses the reference solution's ${formatList(names)} until yours passes its tests.`]
 }
 
 /** If the student has begun an optional part or a second chapter, says whose version of it the other tests use. */
@@ -127,9 +134,9 @@ async function describeParts(stage: Stage, files: StudentFiles): Promise<readonl
   if (begunGroups.size < (hasChapters ? 2 : 1)) return []
 
   const names = begun.map(({ name }) => `\`${name}\``)
-  const tests = hasChapters ? "Each chapter's" : "The required work's"
+  const tests = hasChapters ? "Each chapter's" : "The required"
   const others = hasChapters ? "the other chapters" : `the optional ${formatList(names)}`
   return hasReference(stage)
-    ? [`${tests} tests use our code for ${others}.`]
-    : [`This kit does not have our code for ${others}, so a mistake there can also fail other tests.`]
+    ? [`${tests} tests use the reference solution for ${others}.`]
+    : [`This kit does not have the reference solution for ${others}, so a mistake there can also fail other tests.`]
 }

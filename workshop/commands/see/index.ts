@@ -36,7 +36,7 @@ function addPrograms(program: Command): void {
   program
     .command("run")
     .summary("run a project's program, or a file of your own")
-    .description("run a project's program using your code; ours is used for anything not written yet")
+    .description("run a project's program using your code; the reference solution is used for anything not written yet")
     .argument(
       "[N]",
       "the project number (1, 2, 3, 5, 6, 7, 10 or 11), 7j for your own server, or a TypeScript file that may import projects",

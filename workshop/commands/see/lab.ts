@@ -106,7 +106,7 @@ async function bundleSystem({
   if (bug !== undefined) {
     if (kit) throw new UsageError("--cluster --bug: not available in a kit")
     const server = await bundleReference(Number(project), bug, folder)
-    return { server, what: `our ${servers} with the planted bug ${bug}` }
+    return { server, what: `the reference ${servers} with the planted bug ${bug}` }
   }
 
   const stage = parseStage(project)
@@ -114,7 +114,7 @@ async function bundleSystem({
     const { server, fallbacks } = await bundleServer(stage, source, folder)
     for (const warning of formatReplacedWork(fallbacks)) print(warning)
 
-    const fallbackNote = fallbacks.length === 0 ? "" : ", and our code where yours is not written yet"
+    const fallbackNote = fallbacks.length === 0 ? "" : ", and the reference solution where yours is not written yet"
     return { server, what: what + fallbackNote, fallbacks: describeUnwritten(fallbacks) }
   })
 }

@@ -43,7 +43,7 @@ interface MakeOptions {
   readonly questions: number
 }
 
-/** `workshop exam make`: writes a paper for each student, a key, and a table for the answers. */
+/** `workshop exam make`: writes an exam paper for each student, a key, and a table for the answers. */
 export async function make(list: string, options: MakeOptions): Promise<void> {
   const { out, title, questions, seed = randomBytes(12).toString("hex") } = options
   const people = readClassList(list)

@@ -1,4 +1,4 @@
-/** What `workshop grade` tells the instructor besides the marks. */
+/** What `workshop grade` tells the instructor besides the grades. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { compareWithClassList } from "../../classroom/grade/absent.ts"
@@ -52,7 +52,7 @@ export function warnAboutOthers(
   const others = before.filter(({ place }) => !students.some((student) => student.place === place))
   warnAbout(
     namesOf(others),
-    `not in ${path}, so they keep their earlier marks (to remove a student and their marks, move their folder out of records/)`,
+    `not in ${path}, so they keep their earlier scores (to remove a student and their scores, move their folder out of records/)`,
   )
 
   const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
@@ -214,7 +214,7 @@ export function warnAboutDeadlines(
   const worse = studentsWhere(
     ({ late, mark }, earlier) => earlier !== undefined && earlier.late < late && earlier.mark > mark,
   )
-  if (worse.length > 0) warn(`a higher late penalty has lowered the mark since the last run: ${formatList(worse)}`)
+  if (worse.length > 0) warn(`a higher late penalty has lowered the score since the last run: ${formatList(worse)}`)
 
   const pardoned = studentsWhere(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
   if (pardoned.length > 0) {

@@ -122,7 +122,7 @@ function refetch(path: string): Class | undefined {
   }
 }
 
-/** Writes `file` only if there is a mark. Classroom 50 shows a failed run as an error, not as 0 points. */
+/** Writes `file` only if there is a score. Classroom 50 shows a failed run as an error, not as 0 points. */
 async function gradeForClassroom50(path: string, options: GradeOptions, found: Class, file: string): Promise<boolean> {
   const identity = readIdentity(process.env)
   if (found.submissions.length !== 1) {

@@ -50,8 +50,10 @@ export function addTeachCommands(program: Command): void {
 
   program
     .command("verify")
-    .summary("prove that the suites pass correct code and catch planted bugs")
-    .description("for maintainers: verify that the suites accept correct code and catch the planted bugs")
+    .summary("check that the suites pass correct code and catch planted bugs")
+    .description(
+      "for maintainers: verify that the suites accept correct code and catch the planted bugs (mutation testing)",
+    )
     .argument("[N]", "the project number, 1 to 11 (default: all)")
     .option("--full", "use ten times as many random seeds, and also run slow tests on variants")
     .option("--bug <id>", "run only this planted bug and print which test catches it")
@@ -75,18 +77,18 @@ function addExam(program: Command): void {
   addPractice(exam)
 
   withExamOptions(exam.command("make", { isDefault: true }))
-    .description("for instructors: make a different paper for each student, and a key: see docs/teach/exam.md")
+    .description("for instructors: make a different exam paper for each student, and a key: see docs/teach/exam.md")
     .argument("<students>", "a file with a name on each line, or a CSV file with the headings name, id and email")
     .option("--out <dir>", "a new folder; its name is the exam's in grades.csv", "exam")
-    .option("--seed <secret>", "any text; the same seed gives the same papers (default: a random one)")
-    .option("--title <text>", "the heading of the papers", "Raft exam")
+    .option("--seed <secret>", "any text; the same seed gives the same exam papers (default: a random one)")
+    .option("--title <text>", "the heading of the exam papers", "Raft exam")
     .option("--private <dir>", "a folder with questions.json: the flaws to ask, and questions of your own")
     .showHelpAfterError("For the other commands, run: npx workshop exam --help")
     .action(lazyAction(async () => (await import("./exam.ts")).make))
 
   exam
     .command("mark")
-    .description("for instructors: mark the answers by replaying them, and add the marks to grades.csv")
+    .description("for instructors: mark the answers by replaying them, and add the scores to grades.csv")
     .argument("<exam>", "the folder that make wrote")
     .argument("[answers...]", "CSV files, text files, or folders of them (default: the exam's answers.csv)")
     .option("--grades <dir>", "the output folder of grade", "grades")

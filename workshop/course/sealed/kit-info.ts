@@ -1,6 +1,6 @@
 /**
- * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with the reference solutions packed or left
- * out.
+ * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with the reference solutions packed
+ * or left out.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -20,7 +20,10 @@ const schema = z.object({
   /** A hash of the files that the kit was made from, to tell whether it is out of date. */
   sources: z.string().optional(),
   suites: z.boolean(),
-  /** The projects with a sealed reference solution, and those with a readable one in `solutions/`. */
+  /**
+   * The projects whose reference solution is sealed (packed so that students do not read it: see `seal.ts`), and those
+   * with a readable one in `solutions/`.
+   */
   sealed: z.array(z.number()).readonly(),
   released: z.array(z.number()).readonly(),
 })

@@ -9,8 +9,8 @@ import { unseal } from "./seal.ts"
 const unsealed = memoize((stage: Stage) => unseal(readFileSync(join(root, sealedPath.reference(stage)))))
 
 /**
- * The text of one of the reference solution's files. In a kit, an unreleased solution is unsealed in memory and never written to
- * disk.
+ * The text of one of the reference solution's files. In a kit, an unreleased solution is unsealed in memory and never
+ * written to disk.
  * @param file  relative to `solutions/NN-name/`, with forward slashes
  * @returns `undefined` if there is no such file, or if this kit does not have the solution
  */

@@ -24,7 +24,7 @@ export const isNeeded = (path: string): boolean =>
 /** An instructor may edit a document in the kit itself. Students write in their plan, so that is not one. */
 const isDocument = (path: string): boolean => path.endsWith(".md") && !isPlan(path)
 
-/** Whether the record of skeletons says what is in this file, and whether it exists at all. */
+/** Whether the record of skeletons (`skeletons.txt`) says what is in this file, and whether it exists at all. */
 const comesFromRecord = (path: string): boolean => /^projects\/[^/]+\//.test(path) && !isDocument(path)
 
 /** The record itself, the skeletons in other languages, and the files that all projects share. */
@@ -70,7 +70,7 @@ interface Releases {
 
 /**
  * In a kit, these are the commits that `workshop kit` made, since a student may have committed a changed record too.
- * Only that command changes `sources` in `kit.json`. The full repository has no such mark, so every commit counts.
+ * Only that command changes `sources` in `kit.json`. The full repository has no such marker, so every commit counts.
  */
 function releasesOf(repository: string, course: string): Releases {
   const options = ["--format=%H", "--no-patch", "--root", "--no-merges", "--full-history", "--date-order"]

@@ -35,7 +35,7 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   const workingFiles = onDisk(repository, [...history.keys()])
   const copies = [committed, stagedIn(repository), workingFiles]
 
-  // The versions that are no news to this repository: those committed on its own branch, those in the course's first
+  // The versions that this repository has already seen: those committed on its own branch, those in the course's first
   // commit, and the skeletons that earlier updates have merged in.
   const committedHere = versionsIn(repository, ["--first-parent", "HEAD", "--"])
   const firstRelease = withLanguages(repository, versionsIn(repository, ["--max-parents=0", course, "--"]))

@@ -1,4 +1,4 @@
-// Given. Reads how a language's programs are started.
+// Provided. Reads how a language's programs are started.
 
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"

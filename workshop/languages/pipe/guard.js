@@ -1,5 +1,5 @@
-// Given. Kills the programs that thread.js started if their parent dies, even in a way that lets it run no more code.
-// Each line of input is the id of a process group, or its negative once that group is gone.
+// Provided. Kills the programs that thread.js started if their parent dies, even in a way that lets it run no more
+// code. Each line of input is the id of a process group, or its negative once that group is gone.
 
 import { createInterface } from "node:readline"
 import { setTimeout } from "node:timers/promises"

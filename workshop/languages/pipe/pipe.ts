@@ -1,8 +1,11 @@
-// Given. Exchanges lines with another program, for projects in other languages and for `--program`.
+// Provided. Exchanges lines with another program, for projects in other languages and for `--program`.
 
 import { exitGrace, type Ending, type Subprocess } from "./subprocess.ts"
 
-/** Why a program gave no more replies. It is no longer running. */
+/**
+ * Why a program gave no more replies. It is no longer running. `unasked` means that it wrote a line that no call had
+ * asked for.
+ */
 export type Fault = Ending | { readonly kind: "unasked"; readonly line: string }
 
 export interface Replies {

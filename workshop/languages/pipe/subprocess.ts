@@ -1,4 +1,4 @@
-// Given. Blocking access to other programs' input and output. pipe.ts builds on it.
+// Provided. Blocking access to other programs' input and output. pipe.ts builds on it.
 
 import { readSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,7 +11,7 @@ export type Command = readonly string[] | string
 /** Whether a program's standard error is shown with ours. */
 export type Stderr = "inherit" | "ignore"
 
-/** Why a program is no longer running. */
+/** Why a program is no longer running: it could not be started, it exited, or it was killed after a timeout. */
 export type Ending =
   | { readonly kind: "missing"; readonly reason: string }
   | { readonly kind: "exited"; readonly how: string }
@@ -48,6 +48,7 @@ export interface Shared {
   readonly clockResets: Int32Array
 }
 
+/** A running program, whose input and output can be used synchronously. */
 export interface Subprocess {
   /** Writes `text`, and waits for any output. Returns `null` once the program has ended. */
   exchange(text: string): string | null

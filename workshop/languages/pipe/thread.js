@@ -1,5 +1,5 @@
-// Given. The other half of subprocess.ts: the thread that owns the programs. It is JavaScript so that Node can run it as it
-// is.
+// Provided. The other half of subprocess.ts: the thread that owns the programs. It is JavaScript so that Node can run
+// it as it is.
 
 import { spawn, spawnSync } from "node:child_process"
 import { performance } from "node:perf_hooks"

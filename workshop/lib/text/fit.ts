@@ -37,7 +37,7 @@ export function middleTruncatedBlock(lines: readonly string[], { indent = 0, wei
   return { size: lines.length, minLines: 3, weight, shortenedTo }
 }
 
-/** An empty line. It goes when the other blocks are down to two or three lines. */
+/** An empty line. It is dropped when the other blocks are down to two or three lines. */
 export const gap: Block = block([""], { minLines: 0, weight: 0.7 })
 
 function withEllipsis(line: string): string {

@@ -8,7 +8,7 @@ const clearBelow = "\x1b[J"
 const noWrapping = "\x1b[?7l"
 const wrapping = "\x1b[?7h"
 
-/** A screen that is redrawn in place. If the output is not a terminal, each picture is printed below the last one. */
+/** A screen that is redrawn in place. If the output is not a terminal, each frame is printed below the last one. */
 export class Screen {
   readonly isTerminal = process.stdout.isTTY === true
   #shown: string | undefined
@@ -18,7 +18,7 @@ export class Screen {
     return this.isTerminal ? process.stdout.rows || 24 : Infinity
   }
 
-  /** Shows up to `height` lines. A line that is too long is cut off, so that the others keep their places. */
+  /** Shows up to `height` lines. A line that is too long is truncated, so that the others do not move. */
   draw(lines: readonly string[]): void {
     if (!this.isTerminal) {
       print(`${lines.join("\n")}\n`)
@@ -26,14 +26,14 @@ export class Screen {
     }
 
     const rows = lines.slice(0, this.height).map((line) => clearLine + line)
-    const picture = `${home}${noWrapping}${rows.join("\r\n")}${wrapping}${clearBelow}`
+    const frame = `${home}${noWrapping}${rows.join("\r\n")}${wrapping}${clearBelow}`
 
-    // A picture that stays the same is not drawn again, so that its text can be selected.
-    if (picture !== this.#shown) process.stdout.write(this.#shown === undefined ? clearAll + picture : picture)
-    this.#shown = picture
+    // A frame that stays the same is not drawn again, so that its text can be selected.
+    if (frame !== this.#shown) process.stdout.write(this.#shown === undefined ? clearAll + frame : frame)
+    this.#shown = frame
   }
 
-  /** Leaves the last picture where it is, and moves below it. */
+  /** Leaves the last frame where it is, and moves below it. */
   close(): void {
     if (this.#shown !== undefined) print("")
   }

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from "node:util"
 import pc from "picocolors"
 import { formatList } from "./list.ts"
 
-/** The marks have different shapes, so they are also readable without colour. */
+/** The icons have different shapes, so they are also readable without colour. */
 export const icon = {
   pass: pc.green("✔"),
   fail: pc.red("✘"),

@@ -51,8 +51,8 @@ export async function measureHunts(): Promise<void> {
 }
 
 /**
- * Prints how many of the bugs a strategy finds. A step that only breaks a rule does not count: the run must show the
- * harm.
+ * Prints how many of the bugs a strategy finds. A step that only violates an invariant does not count: the run must
+ * violate safety or liveness.
  * @returns the CPU time, in seconds
  */
 async function measure(what: string, ids: readonly string[], { faults, seeds }: Strategy): Promise<number> {
@@ -110,7 +110,7 @@ export async function measureTickets(): Promise<void> {
 
   const cases = [
     { what: "a nemesis that does nothing", nemesis: idle },
-    { what: "our three", nemesis: undefined },
+    { what: "the three reference nemeses", nemesis: undefined },
     { what: "one that doubles the work", nemesis: busy },
   ]
 

@@ -47,7 +47,7 @@ async function measureReturn(after: After, project: number): Promise<void> {
   cluster.start(follower)
   await catchUp(cluster, follower, leader)
 
-  // Copies may still be on their way. A later write arrives behind them.
+  // Copies may still be in flight. A later write arrives behind them.
   const current = await cluster.leader()
   await pipeline(cluster.port(current), [["SET", "last", "1"]])
   await catchUp(cluster, follower, current)

@@ -1,7 +1,7 @@
 /**
  * `npm run carry [COMMIT [FILE…]]`: after a change of a solution or a skeleton, rewrites the planted bugs, variants and
- * steps so that they make the same changes in the new text. COMMIT is the one that they were written for; by default,
- * the last. With files, such as an instructor's `private/bugs/06-consensus.diff`, it rewrites only those.
+ * lesson steps so that they make the same changes in the new text. COMMIT is the one that they were written for; by
+ * default, the last. With files, such as an instructor's `private/bugs/06-consensus.diff`, it rewrites only those.
  */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
@@ -20,12 +20,12 @@ type Texts = Pick<Versions, "before" | "after">
 
 export interface Carried {
   readonly rewritten: readonly DiffChange[]
-  /** The changes that need a person. They are left as they were. */
+  /** The changes that must be merged by hand. They are left as they were. */
   readonly conflicts: readonly { readonly change: DiffChange; readonly problem: string }[]
 }
 
 /**
- * Rewrites the `.diff` files in a tree.
+ * Rewrites the `.diff` files below `sourceRoot`.
  * @param earlier  returns the text of a file for which they were written
  */
 export async function carry(
@@ -158,7 +158,7 @@ async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<num
 
   print(`${icon.pass} ${count(rewritten.length, "change")} rewritten.`)
   for (const { change, problem } of conflicts) {
-    print(`${icon.fail} ` + wrap(`${change.diff}:${change.line}: ${change.id} needs a person: ${problem}`, 2))
+    print(`${icon.fail} ` + wrap(`${change.diff}:${change.line}: ${change.id} must be merged by hand: ${problem}`, 2))
   }
   if (conflicts.length > 0)
     print("If your change is committed already, name the commit before it: npm run carry HEAD~1")

@@ -7,7 +7,7 @@
 import { diffIndices } from "node-diff3"
 import ts from "typescript"
 
-/** The new names of a file's declarations, by their place among all that it declares. */
+/** The new names of a file's declarations, by their position among all that it declares. */
 export type Renames = ReadonlyMap<number, string>
 
 /** Compares the names that two versions declare. In each difference, `added` replaces `removed` from `start` on. */

@@ -1,4 +1,4 @@
-/** What a picture leaves out of the board, and what it adds: a leader's beliefs about a follower. */
+/** What a picture leaves out of the lab's drawing, and what it adds: a leader's `nextIndex` and `matchIndex`. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Series } from "../../book/series.ts"
 import { logX, middleOf, spanOf, type Columns } from "../../web/board/draw-row.ts"
@@ -36,7 +36,7 @@ export function messageIn(series: Series, message: Message): ShownMessage {
 }
 
 /** `matchIndex` is a bar over the entries that are known to match; `nextIndex` is a hollow pointer. */
-export function drawBeliefs(layout: Layout, leader: RaftNode, follower: string): string {
+export function drawFollowerProgress(layout: Layout, leader: RaftNode, follower: string): string {
   const next = leader.nextIndex[follower] ?? 1
   const match = leader.matchIndex[follower] ?? 0
   const end = logX + spanOf(layout, 1, match).width

@@ -10,7 +10,7 @@ import { escape } from "../../web/markup.ts"
 import { sharedFile } from "../../web/page-files.ts"
 import { drawMessage, gutterHeight, gutterOf, rowGap } from "../../web/board/draw-message.ts"
 import { describeShownMessage, type ShownMessage } from "../../web/board/message.ts"
-import { drawBeliefs, messageIn, shows, withoutHiddenDetails, type Layout } from "./details.ts"
+import { drawFollowerProgress, messageIn, shows, withoutHiddenDetails, type Layout } from "./details.ts"
 import type { Picture, Series } from "../../book/series.ts"
 
 /** A scene's first state, and its state after each action. */
@@ -21,7 +21,7 @@ export interface Replayed {
 
 // Lengths are in pixels.
 const margin = 16
-const beliefsHeight = 45
+const followerProgressHeight = 45
 const captionCharacterWidth = 8.4
 const captionLineHeight = 21
 const keyLineHeight = 20
@@ -40,14 +40,14 @@ function nodesIn({ nodes }: ClusterState, { servers }: Series): readonly RaftNod
   return servers?.flatMap((server) => nodes.filter(({ id }) => id === server)) ?? nodes
 }
 
-/** What the steps of a play have in common, so that nothing moves from one to the next. */
-interface Sheet extends Layout {
-  /** The servers that have a gutter below them. */
+/** The layout that all frames of an animation share, so that nothing moves from one to the next. */
+interface SharedLayout extends Layout {
+  /** The servers that have a gutter below them: a strip in which a message is drawn. */
   readonly gutters: readonly string[]
   readonly captionLines: number
 }
 
-function sheetFor(scene: Replayed, series: Series, steps: readonly Picture[]): Sheet {
+function sharedLayoutFor(scene: Replayed, series: Series, steps: readonly Picture[]): SharedLayout {
   const layout = layoutOf(scene, series)
   const gutters = steps.flatMap((step) => [...messagesByGutter(scene, series, step).keys()])
   const captionLines = Math.max(...steps.map(({ caption }) => wrapCaption(caption, layout.width).length))
@@ -128,28 +128,28 @@ function describeVoters({ voters, oldVoters }: RaftNode, scene: Replayed): strin
  * Draws the servers from `top` downwards, each message beside its receiver.
  * @returns the parts, and where they end
  */
-function drawCluster(scene: Replayed, sheet: Sheet, picture: Picture, top: number) {
+function drawCluster(scene: Replayed, sharedLayout: SharedLayout, picture: Picture, top: number) {
   const { nodes } = stateAt(scene, picture.at)
   const parts: string[] = []
   const middles = new Map<string, number>()
   let y = top
 
-  for (const row of rowsOf(scene, sheet, picture)) {
+  for (const row of rowsOf(scene, sharedLayout, picture)) {
     const node = nodes.find(({ id }) => id === row.id)
-    if (sheet.track !== undefined && node?.role === "leader") {
-      parts.push(translate(0, y + 18, drawBeliefs(sheet, node, sheet.track)))
-      y += beliefsHeight
+    if (sharedLayout.track !== undefined && node?.role === "leader") {
+      parts.push(translate(0, y + 18, drawFollowerProgress(sharedLayout, node, sharedLayout.track)))
+      y += followerProgressHeight
     }
 
     middles.set(row.id, y + rowHeight / 2)
-    parts.push(translate(0, y + rowHeight / 2, drawRow(row, sheet)))
-    y += rowHeight + (sheet.gutters.includes(row.id) ? gutterHeight : rowGap)
+    parts.push(translate(0, y + rowHeight / 2, drawRow(row, sharedLayout)))
+    y += rowHeight + (sharedLayout.gutters.includes(row.id) ? gutterHeight : rowGap)
   }
 
   const middleOf = (id: string): number => middles.get(id) ?? 0
-  for (const [below, message] of messagesByGutter(scene, sheet, picture)) {
+  for (const [below, message] of messagesByGutter(scene, sharedLayout, picture)) {
     const gutter = middleOf(below) + (rowHeight + gutterHeight) / 2
-    parts.push(drawMessage(message, sheet, { from: middleOf(message.from), to: middleOf(message.to), gutter }))
+    parts.push(drawMessage(message, sharedLayout, { from: middleOf(message.from), to: middleOf(message.to), gutter }))
   }
 
   return { parts, bottom: y - rowGap / 2 }
@@ -197,20 +197,23 @@ function wrapCaption(caption: string, width: number): readonly string[] {
 
 /** @throws Error if the series names a step that the scene does not have */
 export function drawPicture(scene: Replayed, series: Series, picture: Picture): string {
-  return drawOnSheet(scene, sheetFor(scene, series, [picture]), picture, styleSheet())
+  return drawInLayout(scene, sharedLayoutFor(scene, series, [picture]), picture, styleSheet())
 }
 
-/** Draws the steps of a play, all of the same size, and without a style sheet, since they only appear in the book. */
+/**
+ * Draws the frames of an animation, all of the same size, and without a style sheet, since they only appear in the
+ * book.
+ */
 export function drawSteps(scene: Replayed, series: Series, steps: readonly Picture[]): readonly string[] {
   // Messages are what moves. If the still picture has none, its page may not have given their names.
   const hide = series.hide.map((detail) => (detail === "messages" ? "names" : detail))
   const draw = Object.fromEntries(steps.entries())
 
-  const sheet = sheetFor(scene, { ...series, hide, draw }, steps)
-  return steps.map((step) => drawOnSheet(scene, sheet, step, ""))
+  const sharedLayout = sharedLayoutFor(scene, { ...series, hide, draw }, steps)
+  return steps.map((step) => drawInLayout(scene, sharedLayout, step, ""))
 }
 
-function drawOnSheet(scene: Replayed, layout: Sheet, picture: Picture, styles: string): string {
+function drawInLayout(scene: Replayed, layout: SharedLayout, picture: Picture, styles: string): string {
   const width = layout.width + 2 * margin
 
   const caption = wrapCaption(picture.caption, layout.width)

@@ -1,6 +1,6 @@
 /**
- * The recipes in docs/reference/operating.md, for project 11 servers. A test checks that they run the commands that the
- * page gives.
+ * The operator's procedures in docs/reference/operating.md, for project 11 servers. A test checks that they run the
+ * commands that the page gives.
  */
 import { mkdirSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"

@@ -95,7 +95,7 @@ interface SoakResult {
 
 /**
  * Runs servers under load, injects the given faults, and checks what clients observe. At the end, all servers are
- * started again: in project 10 from their journals, and in project 11 from a backup.
+ * started again: in project 10 from their write-ahead logs, and in project 11 from a backup.
  */
 export function runSoak(soak: Soak, printLine: (line: string) => void): Promise<SoakResult> {
   const { seed, folder } = soak

@@ -1,4 +1,4 @@
-/** `npm run soak`: runs our servers as processes under load and injects faults. */
+/** `npm run soak`: a soak test. It runs the reference servers as processes under load and injects faults. */
 import { Command } from "commander"
 import { renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -15,7 +15,7 @@ GET, SET, CAS and INCR. Their operations must be linearizable, and no INCR may b
 on one connection without waiting must take effect in order. On a violation, the exit code is 1, and the server files and the history are kept.`
 
 const program = new Command("npm run soak --")
-  .description("run our servers as local processes under load and inject faults")
+  .description("run the reference servers as local processes under load and inject faults")
   .option("--project <n>", "which project's servers: 10 or 11", integer(10, 11), 10)
   .option("--minutes <n>", "how long to inject faults", integer(1, 10_000), 5)
   .option(

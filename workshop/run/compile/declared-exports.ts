@@ -13,7 +13,9 @@ export interface DeclaredExport {
   readonly file: string
   /** What is left to write in the skeleton. Empty for a constant or an error class. */
   readonly stubs: readonly { readonly what: string; readonly rules: readonly number[] }[]
-  /** Whether the required work can be done without it: all its rules are _Optional_, or in a chapter that one may choose. */
+  /**
+   * Whether the project can be finished without it: all its rules are _Optional_, or in a chapter that one may choose.
+   */
   readonly isOptional: boolean
 }
 

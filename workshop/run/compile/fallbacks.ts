@@ -1,6 +1,6 @@
 /**
- * Decides which of a student's exports are replaced with ours. `docs/learn/working.md` has the rule, and ADR 27 has the
- * reasons.
+ * Decides which of a student's exports fall back to the reference solution. `docs/learn/working.md` has the rule, and
+ * ADR 27 has the reasons.
  */
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { skippedProjects } from "../../course/routes.ts"
@@ -13,7 +13,7 @@ import { formatList } from "../../lib/text/list.ts"
 import { wrap, yellow } from "../../lib/text/style.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
 
-/** One of our exports that stands in for a student's. */
+/** An export of the reference solution that is used in place of a student's. */
 export interface Fallback extends DeclaredExport, Pick<StudentExport, "isBegun"> {
   readonly project: number
   /** Whether the file that declares the student's version is still the skeleton. */
@@ -22,7 +22,7 @@ export interface Fallback extends DeclaredExport, Pick<StudentExport, "isBegun">
   readonly language: string | undefined
 }
 
-/** Whether our version may stand in for an export, if the student's is unfinished or missing. */
+/** Whether an export may fall back to the reference solution, if the student's is unfinished or missing. */
 export function mayFallBack(
   { fallbackScope, noFallbackIn = [], sourceRoot }: CodeSource,
   stage: Stage,
@@ -49,8 +49,8 @@ export function mayFallBack(
 }
 
 /**
- * The student's exports to replace with ours. If all the functions in a file are replaced, so are its constants and
- * error classes, since our functions rely on our versions of those.
+ * The student's exports to replace with the reference solution's. If all the functions in a file are replaced, so are
+ * its constants and error classes, since the reference functions rely on their own versions of those.
  */
 export function toReplace(
   source: CodeSource,
@@ -65,19 +65,19 @@ export function toReplace(
   return studentExports.filter((studentExport) => {
     if (studentExport.stubs.length > 0) return isReplaced(studentExport)
 
-    // An export without stubs in the skeleton is given: a constant, an error class or a helper.
+    // An export without stubs in the skeleton is provided: a constant, an error class or a helper.
     const functions = studentExports.filter(({ file, stubs }) => file === studentExport.file && stubs.length > 0)
     return functions.length > 0 && functions.every(isReplaced) && !isInAnotherLanguage(stage, source.sourceRoot)
   })
 }
 
-/** For a page: a trailing clause that lists all that was filled in, or an empty string. */
+/** For a page: a trailing clause that lists all the fallbacks, or an empty string. */
 export function describeFallbacks(all: readonly Fallback[]): string {
   const replaced = describeReplacedWork(all)
   return replaced === undefined ? describeUnwritten(all) : `${describeUnwritten(all)}. ${replaced}`
 }
 
-/** For a terminal: the warning that a command prints before anything else, if ours replaces the student's work. */
+/** For a terminal: the warning that a command prints before anything else, if a fallback replaces begun work. */
 export function formatReplacedWork(all: readonly Fallback[]): readonly string[] {
   const replaced = describeReplacedWork(all)
   return replaced === undefined ? [] : [`${yellow("!")} ${wrap(`${replaced}.`, 2)}`]
@@ -89,8 +89,8 @@ function describeReplacedWork(all: readonly Fallback[]): string | undefined {
 }
 
 /**
- * Returns a trailing clause that lists what was filled in because the student has not written it in TypeScript, or an
- * empty string. Projects that the student's route skips are left out.
+ * Returns a trailing clause that lists what fell back to the reference because the student has not written it in
+ * TypeScript, or an empty string. Projects that the student's route skips are left out.
  */
 export function describeUnwritten(all: readonly Fallback[]): string {
   const skipped = skippedProjects()
@@ -103,7 +103,7 @@ export function describeUnwritten(all: readonly Fallback[]): string {
   if (unwritten.length > 0)
     text += `; not written yet, so taken from the reference solution: ${describeByProject(unwritten)}`
   for (const { name, project, language = "" } of inOtherLanguages) {
-    text += `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`
+    text += `; ${name} in project ${project} is taken from the reference solution, since only later projects in ${language} can build on yours`
   }
   return text
 }
@@ -122,8 +122,10 @@ function describeByProject(unwritten: readonly Fallback[]): string {
   return parts.join(", ")
 }
 
-/** Names every begun function that ours replaces. Otherwise the student would take our results for their own. */
+/**
+ * Names every begun function that is replaced. Otherwise the student would take the reference's results for their own.
+ */
 export function describeBegun(begun: readonly Pick<Fallback, "name" | "file" | "project">[]): string {
   const names = [...new Set(begun.map(({ name, file, project }) => `\`${name}\` (project ${project}, ${file})`))]
-  return `Our code runs in place of your ${formatList(names)}, because yours still calls notImplemented`
+  return `The reference solution runs in place of your ${formatList(names)}, because yours still calls notImplemented`
 }

@@ -1,6 +1,6 @@
 /**
- * Decides where each import leads: to the student's file, to ours, or to a facade. A facade is a generated module that
- * only re-exports, so the student's text is never changed:
+ * Decides where each import leads: to the student's file, to the reference solution's, or to a facade. A facade is a
+ * generated module that only re-exports, so the student's text is never changed:
  *
  *     export * from <projects/01-kv-server/resp.ts>
  *     export { RespDecoder } from <solutions/01-kv-server/resp.ts>
@@ -72,7 +72,7 @@ export class Imports {
       builder.onResolve({ filter: /^#\d/ }, (args) =>
         this.#external.includes(args.path) ? undefined : this.#resolveProject(args),
       )
-      // Our own code needs no help with its files, and `verify` builds it a thousand times.
+      // The bundler can resolve the reference solution's imports itself, and `verify` builds that a thousand times.
       if (kit || !isAllReference(this.#source))
         builder.onResolve({ filter: /^\./ }, (args) => this.#resolveRelative(args))
 
@@ -87,7 +87,7 @@ export class Imports {
     },
   }
 
-  /** What was filled in, leaving out exports whose files the bundle does not need. */
+  /** The exports that fell back to the reference, without those whose files the bundle does not need. */
   fallbacks({ outputs }: Metafile): readonly Fallback[] {
     const { sourceRoot } = this.#source
     const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs))
@@ -150,7 +150,7 @@ export class Imports {
 
     const isImporterReference = projectFileAt(importer, root, "solutions") !== undefined
     if (isImporterReference) {
-      if (!solution) return { path: join(this.#source.sourceRoot, relative(root, target)) } // a given file
+      if (!solution) return { path: join(this.#source.sourceRoot, relative(root, target)) } // a provided file
       if (this.#source.fallbackScope === undefined || this.#source.referenceProjects.includes(solution.stage.n)) {
         return resolveToReference(solution)
       }
@@ -179,7 +179,8 @@ export class Imports {
     const at = projectFileAt(path, sourceRoot, "projects")
     if (!at || fallbackScope === undefined) return undefined
 
-    // If a whole project is ours, that also holds for an import of one of its files by a path.
+    // If a whole project comes from the reference solution, that also holds for an import of one of its files by a
+    // path.
     const isReference = referenceProjects.includes(at.stage.n)
     if (isReference && at.file.startsWith("given/")) return undefined
     const studentExports = isReference ? await this.#files.studentExports(at.stage) : await this.#replaced(at.stage)
@@ -204,8 +205,8 @@ export class Imports {
   }
 
   /**
-   * Resolves an import between two of our files. It leads to the student's versions of `names`, unless one of them is
-   * not in the skeleton, so that only our file has it.
+   * Resolves an import between two files of the reference solution. It leads to the student's versions of `names`,
+   * unless one of them is not in the skeleton, so that only the reference has it.
    */
   async #resolveFromReference(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
     const { stage, file } = target
@@ -224,7 +225,7 @@ export class Imports {
       if (studentExport.stubs.length === 0 || mayFallBack(this.#source, stage, studentExport)) {
         return this.#reexportReference(stage, studentExport, studentExport.name)
       }
-      // Our code never stands in for the code under test, even if the student has deleted it.
+      // The code under test never falls back to the reference, even if the student has deleted it.
       return {
         what: `{ ${studentExport.name} }`,
         from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" },

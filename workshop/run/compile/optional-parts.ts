@@ -16,7 +16,7 @@ export interface OptionalPart {
   readonly rules: readonly number[]
   /** The group of tests that its first rule is in. In project 11, this is its chapter. */
   readonly group: string
-  /** Whether the file has nothing that the required work needs. */
+  /** Whether the file has nothing that the required tests need. */
   readonly isWholeFile: boolean
 }
 

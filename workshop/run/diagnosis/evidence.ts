@@ -1,4 +1,7 @@
-/** Relates the names in a run's call traces, and the skeleton's tasks, to the student's lines. */
+/**
+ * Relates the names in a run's call traces, and the skeleton's functions, to the student's lines. A "part" here is a
+ * guard, handler or trigger of a feature, and it has "acted" if a step listed it in `because`.
+ */
 import { groupOf } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
@@ -23,20 +26,18 @@ export class Evidence {
     const rulesOfGroup = rules.filter(({ group }) => group === groupOf(test)).map(({ number }) => number)
     const skeletonFunctions = skeletonFunctionsOf(stage, code.sourceRoot)
     this.filesOfGroup = skeletonFunctions
-      .filter((skeletonFunction) => shareAny(skeletonFunction.rules, rulesOfGroup))
+      .filter((original) => shareAny(original.rules, rulesOfGroup))
       .map(({ file }) => file)
 
-    // A chapter's tests run our code for the other chapters.
+    // A chapter's tests run the reference solution for the other chapters.
     const isOfOtherChapter = ({ file }: Pick<Line, "file">): boolean =>
-      hasChapters &&
-      !this.filesOfGroup.includes(file) &&
-      skeletonFunctions.some((skeletonFunction) => skeletonFunction.file === file)
+      hasChapters && !this.filesOfGroup.includes(file) && skeletonFunctions.some((original) => original.file === file)
 
     this.#tests = hasChapters ? tests.filter((other) => groupOf(other) === groupOf(test)) : tests
     this.#skeletonFunctions = new Map(
       skeletonFunctions
-        .filter((skeletonFunction) => !isOfOtherChapter(skeletonFunction))
-        .map((skeletonFunction) => [skeletonFunction, findStudentVersion(code, skeletonFunction)]),
+        .filter((original) => !isOfOtherChapter(original))
+        .map((original) => [original, findStudentVersion(code, original)]),
     )
 
     const acted = this.#tests.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.callTrace?.acted ?? [])])
@@ -67,41 +68,47 @@ export class Evidence {
     return callTraces.every((callTrace) => this.ranIn(callTrace).includes(line))
   }
 
-  /** The tasks for any of these rules, each with just those rules. Handlers of other events are left out. */
+  /**
+   * The skeleton's functions for any of these rules, each with just those rules. Handlers of other events are left out.
+   */
   skeletonFunctionsFor(rules: readonly number[], { events }: CallTrace): readonly SkeletonFunction[] {
     const couldRun = ({ name = "", table }: SkeletonFunction): boolean =>
       table !== "handlers" || events.length === 0 || events.includes(name)
 
     return [...this.#skeletonFunctions.keys()]
-      .filter((skeletonFunction) => shareAny(skeletonFunction.rules, rules) && couldRun(skeletonFunction))
-      .map((skeletonFunction) => ({
-        ...skeletonFunction,
-        rules: skeletonFunction.rules.filter((rule) => rules.includes(rule)),
+      .filter((original) => shareAny(original.rules, rules) && couldRun(original))
+      .map((original) => ({
+        ...original,
+        rules: original.rules.filter((rule) => rules.includes(rule)),
       }))
   }
 
   /**
-   * The function that does a task. If the student has renamed or split it, that is one of their own parts in its table:
-   * one that has acted in the failure, or else the one that is most typical of the tests of the task's rules.
+   * The student's version of a skeleton's function. If they have renamed or split it, that is one of their own parts in
+   * the same table: one that has acted in the failure, or else the one that correlates best with the tests of its
+   * rules.
    */
-  studentVersionsOf(skeletonFunction: SkeletonFunction, { acted }: CallTrace): readonly Line[] {
-    const kept = this.#linesOf((other) => isSameFunction(other, skeletonFunction))
+  studentVersionsOf(original: SkeletonFunction, { acted }: CallTrace): readonly Line[] {
+    const kept = this.#linesOf((other) => isSameFunction(other, original))
     if (kept.length > 0) return kept
 
-    const replacements = [...this.#parts].filter(([, part]) => this.#mayReplace(part, skeletonFunction))
+    const replacements = [...this.#parts].filter(([, part]) => this.#mayReplace(part, original))
     const acting = replacements.filter(([name]) => acted.includes(name))
     const scored = (acting.length > 0 ? acting : replacements).map(([name, { line }]) => ({
       line,
-      score: this.#correlation(name, skeletonFunction.rules),
+      score: this.#correlation(name, original.rules),
     }))
 
     const best = Math.max(...scored.map(({ score }) => score))
     return scored.filter(({ score }) => score === best).map(({ line }) => line)
   }
 
-  /** The parts that the student has added to a task's table. They may have taken over some of its rules. */
-  addedBeside(skeletonFunction: SkeletonFunction): readonly Line[] {
-    const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, skeletonFunction))
+  /**
+   * The parts that the student has added to the table of a skeleton's function. They may have taken over some of its
+   * rules.
+   */
+  addedBeside(original: SkeletonFunction): readonly Line[] {
+    const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, original))
     return parts.map(({ line }) => line).filter((line) => this.isAdded(line))
   }
 
@@ -114,13 +121,11 @@ export class Evidence {
   isAdded(line: Line): boolean {
     const part = [...this.#parts.values()].find((candidate) => candidate.line === line)
     if (!part || this.#isFromSkeleton(line)) return false
-    return ![...this.#skeletonFunctions].some(
-      ([skeletonFunction, kept]) => !kept && this.#mayReplace(part, skeletonFunction),
-    )
+    return ![...this.#skeletonFunctions].some(([original, kept]) => !kept && this.#mayReplace(part, original))
   }
 
-  #mayReplace({ line, table }: Part, skeletonFunction: SkeletonFunction): boolean {
-    return !this.#isFromSkeleton(line) && table === skeletonFunction.table && line.file === skeletonFunction.file
+  #mayReplace({ line, table }: Part, original: SkeletonFunction): boolean {
+    return !this.#isFromSkeleton(line) && table === original.table && line.file === original.file
   }
 
   /** High if a part acts in many tests that cite these rules, and in few others. Long tests make every part act. */
@@ -134,12 +139,8 @@ export class Evidence {
     return [...this.#skeletonFunctions.values()].includes(line)
   }
 
-  #linesOf(matches: (skeletonFunction: SkeletonFunction) => boolean): readonly Line[] {
-    return unique(
-      [...this.#skeletonFunctions].flatMap(([skeletonFunction, line]) =>
-        line && matches(skeletonFunction) ? [line] : [],
-      ),
-    )
+  #linesOf(matches: (original: SkeletonFunction) => boolean): readonly Line[] {
+    return unique([...this.#skeletonFunctions].flatMap(([original, line]) => (line && matches(original) ? [line] : [])))
   }
 }
 

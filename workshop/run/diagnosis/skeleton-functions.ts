@@ -1,4 +1,4 @@
-/** A skeleton says beside each function which rules it is for. Such a function is a task. */
+/** A skeleton says beside each function which rules it is for. This file lists those functions and their rules. */
 import { languageOf } from "../../course/project-files.ts"
 import { rulesIn } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -54,7 +54,7 @@ function tableListing(skeleton: readonly Line[], name: string): Line["table"] {
   return listing?.table
 }
 
-/** The student's function for a task, if it still has the skeleton's name. */
+/** The student's version of a skeleton's function, if it still has the skeleton's name. */
 export function findStudentVersion(code: StudentCode, { file, owner, name }: SkeletonFunction): Line | undefined {
   const declaration = code.findTopLevel(owner, file)
   if (!declaration || name === undefined) return undefined

@@ -14,7 +14,10 @@ export interface Line {
   readonly location: Location
   /** The declaration at the top of the file that the line belongs to. */
   readonly owner: string
-  /** `guards`, `handlers` or `triggers`, if the line is in that table of a feature. */
+  /**
+   * `guards`, `handlers` or `triggers`, if the line is in the object of that name in a feature. Such an object is a
+   * table.
+   */
   readonly table: string | undefined
 }
 

@@ -38,7 +38,7 @@ export function findSuspects(outcome: SuiteOutcome, test: TestOutcome, code: Stu
   return { functions, file: functions[0]?.file ?? file }
 }
 
-/** Narrows the candidates down by what has run. A step that would leave none of them has no effect. */
+/** Narrows the candidates down by what has run. A filter that would leave none of them has no effect. */
 function mostLikely(
   evidence: Evidence,
   candidates: readonly Line[],
@@ -66,39 +66,37 @@ function mostLikely(
 
 /**
  * The functions whose job it is to keep the broken rules. One that should have acted is a suspect even if it did not.
- * @returns `undefined` if it is not clear which function has one of these tasks
+ * @returns `undefined` if it is not clear which of the student's functions replaces one of the skeleton's
  */
 function responsibleFunctions(
   evidence: Evidence,
   skeletonFunctions: readonly SkeletonFunction[],
   callTrace: CallTrace,
 ): readonly Line[] | undefined {
-  const bySkeletonFunction = skeletonFunctions.map((skeletonFunction) =>
-    responsibleFor(evidence, skeletonFunction, callTrace),
-  )
-  return bySkeletonFunction.every((functions) => functions !== undefined) ? bySkeletonFunction.flat() : undefined
+  const byOriginal = skeletonFunctions.map((original) => responsibleFor(evidence, original, callTrace))
+  return byOriginal.every((functions) => functions !== undefined) ? byOriginal.flat() : undefined
 }
 
 function responsibleFor(
   evidence: Evidence,
-  skeletonFunction: SkeletonFunction,
+  original: SkeletonFunction,
   callTrace: CallTrace,
 ): readonly Line[] | undefined {
-  const functions = evidence.studentVersionsOf(skeletonFunction, callTrace)
+  const functions = evidence.studentVersionsOf(original, callTrace)
   if (functions.length === 0) return undefined
 
   const ran = evidence.ranIn(callTrace)
   if (functions.some((line) => ran.includes(line))) return functions
 
-  // The student may have split the task, and kept its name for one of the halves.
-  const added = evidence.addedBeside(skeletonFunction)
+  // The student may have split the function, and kept its name for one of the halves.
+  const added = evidence.addedBeside(original)
   if (added.length > 0) {
     const acting = added.filter((line) => ran.includes(line))
     return acting.length > 0 ? acting : undefined
   }
 
   // Guards and triggers see every event. Any other function must be called, and there is no sign that it was.
-  const wasNotCalled = skeletonFunction.table === undefined && callTrace.events.length > 0 && ran.length > 0
+  const wasNotCalled = original.table === undefined && callTrace.events.length > 0 && ran.length > 0
   return wasNotCalled ? [] : functions
 }
 
@@ -116,8 +114,8 @@ function otherSuspectsOf(
   const acted = evidence.actedIn(callTrace)
   if (acted.some(({ line }) => responsible.includes(line))) return added
 
-  // The responsible function has done nothing. A guard may have kept the event from it. And a rule has nothing to react
-  // to if the handler has ignored the event.
+  // The responsible function has done nothing. A guard may have kept the event from it. And a trigger has nothing to
+  // react to if the handler has ignored the event.
   const guards = acted.filter(({ table }) => table === "guards").map(({ line }) => line)
   const idleHandlers = ran.filter((line) => line.table === "handlers" && !acted.some((part) => part.line === line))
   const isTrigger = skeletonFunctions.some(({ table }) => table === "triggers")

@@ -1,5 +1,5 @@
 /**
- * What a student's files may import. `test` and `grade` both apply these rules, so they refuse the same line in the
+ * What a student's files may import. `test` and `grade` both apply this policy, so they refuse the same line in the
  * same words.
  */
 import { existsSync } from "node:fs"
@@ -54,7 +54,7 @@ export function importPolicy(sourceRoot: string, isForSandbox: boolean): Plugin 
   }
 
   return {
-    name: "import rules",
+    name: "import policy",
     setup: (builder) => {
       builder.onResolve({ filter: /.*/, namespace: "file" }, (args) => {
         const why = whyRefused(args)
@@ -93,7 +93,7 @@ function wildcardErrors(sourceRoot: string, files: StudentFiles, metafile: Metaf
  * them by path. These are a project's `index.ts`, and files in another language.
  */
 export function filePolicy(source: CodeSource, stage: Stage): Plugin {
-  return { name: "file rules", setup: (builder) => builder.onStart(() => ({ errors: fileErrors(source, stage) })) }
+  return { name: "file policy", setup: (builder) => builder.onStart(() => ({ errors: fileErrors(source, stage) })) }
 }
 
 function fileErrors(source: CodeSource, stage: Stage): PartialMessage[] {

@@ -1,4 +1,4 @@
-/** Takes from a suite's process everything that a submission could use to cheat or to do harm. */
+/** Takes from a suite's process everything that a submission could use to cheat or to damage the machine. */
 import fs from "node:fs"
 import { createRequire, findSourceMap, syncBuiltinESMExports, type SourceOrigin } from "node:module"
 import os from "node:os"
@@ -62,7 +62,7 @@ export const allowedModules: ReadonlySet<string> = new Set([
  * @param folder  the folder in which the project may read and write
  */
 export function lockDown(folder: string): void {
-  const projectProcess = harmlessProcess({}, noop)
+  const projectProcess = restrictedProcess({}, noop)
   define(globalThis, "process", projectProcess)
   const silent = Object.fromEntries(Object.keys(console).map((name) => [name, noop]))
   restrict(projectProcess, silent, (path) => isWithin(folder, path))
@@ -99,7 +99,7 @@ export function emulateLockDown({ sourceRoot, stage }: RunSettings): void {
     return writesInCurrentFolder || isTemporary
   }
   const write = (text: string | Uint8Array): boolean => process.stdout.write(text)
-  restrict(harmlessProcess({ ...process.env }, write), { ...console }, isAllowed)
+  restrict(restrictedProcess({ ...process.env }, write), { ...console }, isAllowed)
 
   // Node loads most of its own globals and modules on demand, which is too slow for every run.
   const languageGlobals: readonly string[] = runInNewContext("Object.getOwnPropertyNames(globalThis)")
@@ -158,7 +158,7 @@ function makeReplaceable(holder: object, name: string): void {
 }
 
 /** Returns a restricted `process` object for the project. */
-function harmlessProcess(env: object, write: (text: string) => unknown): object {
+function restrictedProcess(env: object, write: (text: string) => unknown): object {
   const { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage } = process
   const passedThrough = { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage }
   const ignored = { on: noop, once: noop, off: noop, emitWarning: noop }

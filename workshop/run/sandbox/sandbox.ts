@@ -17,7 +17,7 @@ export interface Sandbox {
   readonly memory: number
   /** The CPU time after which the system kills the process, in seconds. */
   readonly seconds: number
-  /** Links a Raft for the suite, which cannot start a bundler in the sandbox. */
+  /** Bundles a Raft for the suite, which cannot start a bundler in the sandbox. */
   readonly bundleRaft?: (source: CodeSource, entry: string) => Promise<string>
 }
 
@@ -71,7 +71,7 @@ const reservedForCode = parseInt(process.versions.node) >= 24 ? 512 : 0
 export function sandboxedCommand(sandbox: Sandbox, args: readonly string[]): readonly [string, readonly string[]] {
   const { folder, readable, memory, seconds } = sandbox
   const limits = [
-    "ulimit -c 0", // no required work dumps
+    "ulimit -c 0", // no core dumps
     "ulimit -f 200000", // the size of a file, in blocks
     `ulimit -t ${seconds}`, // CPU time
     `ulimit -d ${(memory + reservedForCode) * 1024}`, // memory, in KiB
@@ -91,7 +91,7 @@ export function sandboxedCommand(sandbox: Sandbox, args: readonly string[]): rea
   return ["/bin/sh", ["-c", script, "sh", process.execPath, ...flags, ...args]]
 }
 
-/** The environment variables for a sandboxed process. None of ours are inherited. */
+/** The environment variables for a sandboxed process. None of this process's are inherited. */
 export function environment(sandbox: Sandbox): NodeJS.ProcessEnv {
   const { folder } = sandbox
   return { TMPDIR: folder, HOME: folder, PATH: "/usr/bin:/bin", WORKSHOP_ROOT: repositoryLink(sandbox) }

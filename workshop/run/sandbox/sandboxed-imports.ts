@@ -22,7 +22,7 @@ export const isZod = (path: string): boolean => path === "zod" || path === "zod/
 /**
  * Resolves a submission's imports. `import-policy.ts` has judged them as they are written; this looks at where they
  * really lead, because the bundler runs with our permissions and could read any file.
- * @param tree  the folder with the submission's `projects/`
+ * @param sourceRoot  the folder with the submission's `projects/`
  * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add
  *   40 ms to every test
  * @param zod  the path to zod
@@ -30,7 +30,7 @@ export const isZod = (path: string): boolean => path === "zod" || path === "zod/
 export function sandboxedImports(sourceRoot: string, { name }: Stage, zod: () => Promise<string>): Plugin {
   const files = new StudentFiles(sourceRoot)
   return {
-    name: "fence",
+    name: "sandboxed imports",
     setup: (builder) => {
       builder.onResolve({ filter: /.*/ }, async (args): Promise<OnResolveResult | undefined> => {
         const { path, kind, importer, resolveDir, pluginData } = args

@@ -9,7 +9,7 @@ export interface Times {
   readonly computed: number
   /** The time spent computing or sleeping. */
   readonly used: number
-  /** The time spent waiting for required work or for the disk. */
+  /** The time spent waiting for a core or for the disk. */
   readonly stalled: number
 }
 

@@ -5,7 +5,7 @@ import { setImmediate as turn } from "node:timers/promises"
 import { samplingInterval } from "./processes.ts"
 import { timesBetween, isStarved, Stopwatch, type Sample, type Times } from "./stopwatch.ts"
 
-/** A result that cannot be used for a mark, for a reason that is not the submission's fault. */
+/** A result that cannot be used for a score, for a reason that is not the submission's fault. */
 export class NotGraded extends Error {
   override readonly name = "NotGraded"
 }

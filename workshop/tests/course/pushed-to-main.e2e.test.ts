@@ -73,7 +73,7 @@ test.each<{ what: string; files: Texts }>([
   { what: "a project", files: { [log]: work } },
   { what: "a new file", files: { "projects/04-the-log/helper.ts": work, "projects/helper.ts": work } },
   {
-    what: "given code",
+    what: "provided code",
     files: { "projects/04-the-log/given/print.ts": work, "projects/04-the-log/contract.ts": work },
   },
   { what: "a plan and a route", files: { "projects/03-planning/PLAN.md": work, "projects/route.txt": work } },

@@ -23,7 +23,7 @@ describe("specs", () => {
     expect(problems(item(1), "### 4b", item(1))).toEqual([expect.stringContaining("rule 1 appears twice")])
   })
 
-  test("a page told in steps has rules in each step; other lists are not rules", () => {
+  test("a page with lesson steps has rules in each step; other lists are not rules", () => {
     const steps = ["## One", item(1), "### Rules", item(8), "### Try it", item(2)]
     const more = ["## Two", "### Rules", "_Optional_", item(3), "## Three", "### Rules", item(4)]
 
@@ -85,7 +85,7 @@ describe("specs", () => {
   })
 })
 
-test("a test is in the required work if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
+test("a test is required if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
   const rules = [makeRule(1), makeRule(2), makeRule(3, { isOptional: true })]
   const tests = [
     { id: "1a.1", passed: false, rules: [1] },

@@ -1,6 +1,6 @@
 /**
- * Tests the TLA+ and Quint specifications in `docs/tla`. `examples.e2e.test.ts` also compares our crossing with its
- * specification, as shown on the TLA+ page.
+ * Tests the TLA+ and Quint specifications in `docs/tla`. `examples.e2e.test.ts` also compares the reference crossing
+ * with its specification, as shown on the TLA+ page.
  */
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"

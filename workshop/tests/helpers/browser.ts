@@ -58,7 +58,10 @@ export async function openFile(
   return page
 }
 
-/** Returns a script for a page. It lists the elements that are not wholly in the window, or that the dock covers. */
+/**
+ * Returns a script for a page. It lists the elements that are not wholly in the window, or that the fixed bar of
+ * controls (`#dock`) covers.
+ */
 export function outOfSightScript(selector: string): string {
   return `[...document.querySelectorAll(${JSON.stringify(selector)})]
     .filter((element) => {

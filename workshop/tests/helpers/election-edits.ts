@@ -1,12 +1,12 @@
 /**
- * Changes to the text of our project 7. They depend on no name of a variable, so that the solution can be improved
- * freely.
+ * Changes to the text of the reference solution to project 7. They depend on no name of a variable, so that the
+ * solution can be improved freely.
  */
 
 const voteHandler = /RequestVote: \(\s*(\w+),[^)]*\) => \{\n/
 
 function replaceOrThrow(text: string, pattern: RegExp, replace: (...found: string[]) => string): string {
-  if (!pattern.test(text)) throw new Error(`our project 7 no longer has ${String(pattern)}`)
+  if (!pattern.test(text)) throw new Error(`the reference solution to project 7 no longer has ${String(pattern)}`)
   return text.replace(pattern, replace)
 }
 

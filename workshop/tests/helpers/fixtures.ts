@@ -1,4 +1,4 @@
-/** A quick grader for tests, and a test for programs that a test needs. */
+/** A quick grader for tests, and a way to skip tests if a program that they need is missing. */
 import { spawnSync } from "node:child_process"
 import { onTestFinished } from "vitest"
 import { nothingPrivate } from "../../classroom/grade/private.ts"

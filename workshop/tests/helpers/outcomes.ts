@@ -1,4 +1,4 @@
-/** Made-up tests and rules. */
+/** Made-up test results and rules. */
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
 
 interface PartialResult {

@@ -69,13 +69,13 @@ test("changes in one line are merged by words, and what cannot be merged is list
   const diff = "tests/04-the-log/bugs.diff"
   const before = "const spare = 0\nconst limit = 5\nexport const fits = (n: number) => n <= limit && n > 0\n"
 
-  const stuckOnes =
+  const conflicting =
     "other-limit [1] b\n-const limit = 5\n+const limit = 6\nuses-spare [1] c\n const limit = 5\n+void spare\n"
 
   const line = (ending: string): string => `export const fits = (n: number) => n ${ending}\n`
   writeFiles(sourceRoot, [
     [path, `const limit = 50\n${line("<= limit && n > 1")}`],
-    [diff, `strict [1] a\n# why\n-${line("<= limit && n > 0")}+${line("< limit && n > 0")}${stuckOnes}`],
+    [diff, `strict [1] a\n# why\n-${line("<= limit && n > 0")}+${line("< limit && n > 0")}${conflicting}`],
   ])
 
   const { conflicts } = await carry(sourceRoot, () => before)
@@ -85,7 +85,7 @@ test("changes in one line are merged by words, and what cannot be merged is list
     expect.stringMatching(/^uses-spare .*uses the undefined name `spare`/),
   ])
   expect(read(sourceRoot, diff)).toBe(
-    `strict [1] a\n# why\n-${line("<= limit && n > 1")}+${line("< limit && n > 1")}${stuckOnes}`,
+    `strict [1] a\n# why\n-${line("<= limit && n > 1")}+${line("< limit && n > 1")}${conflicting}`,
   )
 })
 
@@ -116,7 +116,7 @@ test("an instructor's own bugs are carried too, from any folder", async () => {
   expect(read(privateFolder, diff)).toBe("own [1] a\n-const max = 5\n+const max = 6\n")
 })
 
-test("a hunk that has only context lines is kept, and needs a person if those lines have changed", async () => {
+test("a hunk that has only context lines is kept, and is a conflict if those lines have changed", async () => {
   const sourceRoot = makeFolder()
   const diff = "tests/04-the-log/variants.diff"
   const variant = (id: string, name: string, context: string): string =>

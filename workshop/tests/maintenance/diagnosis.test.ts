@@ -1,4 +1,4 @@
-/** The benchmark of diagnosis must not call a place right that would not help a student. */
+/** The benchmark of diagnosis must not count a location as right that would not help a student. */
 import { expect, test } from "vitest"
 import { leadsTo } from "../../maintenance/bench/diagnosis/functions.ts"
 import { lineNumberOf } from "../helpers/text.ts"

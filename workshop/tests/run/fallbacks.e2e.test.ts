@@ -1,6 +1,6 @@
 /**
- * The reference solution fills in for some functions that a student has not written, whose bodies are still "stubs": calls of
- * `notImplemented`. These tests check that this never earns or costs the student a test.
+ * Some functions that a student has not written fall back to the reference solution. Their bodies are still stubs:
+ * calls of `notImplemented`. These tests check that this never earns or costs the student a test.
  */
 import { afterAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
@@ -74,7 +74,10 @@ async function expectResults(files: Texts, expected: Readonly<Record<string, str
 
 const importStub = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
 
-/** The required work is done. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is untouched. */
+/**
+ * The required functions are written. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is
+ * untouched.
+ */
 const halfOf1 = edited(solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts"), "resp.ts", importStub, [
   /export function encode.*\n/,
   '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
@@ -151,7 +154,7 @@ describe("the way in which code is written", () => {
   })
 })
 
-describe("what one has started is one's own", () => {
+describe("code that a student has begun is not replaced", () => {
   test("a stub in a branch that is never taken costs no test", async () => {
     const branch = '$&  if (arguments.length > 9) notImplemented("encode", "1, rules 1 to 4")\n'
     const files = edited(solved(1), "resp.ts", importStub, [/export function encode.*\n/, branch])
@@ -200,7 +203,7 @@ describe("what one has started is one's own", () => {
     await expectResults(files, { "10b.2": kind })
   })
 
-  test("deleting a required file does not bring in ours", async () => {
+  test("deleting a required file does not make it fall back to the reference", async () => {
     const allFiles = Object.entries(solved(9, "random.ts", "clock.ts", "timers.ts"))
     const files = Object.fromEntries(allFiles.filter(([path]) => !path.endsWith("/server.ts")))
 
@@ -234,8 +237,8 @@ test("an import of a skipped project by its path is like one by its name", async
   }
 })
 
-describe("what is done stays done", () => {
-  test("an optional part that looks finished does not take away the required work", async () => {
+describe("optional work does not make required tests fail", () => {
+  test("an optional part that looks finished fails no required test", async () => {
     const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
     await expectResults(edited(solved(1), "resp.ts", wrong), {
       "1a.1": "broken",
@@ -243,7 +246,7 @@ describe("what is done stays done", () => {
     })
   })
 
-  test("required work may use more of one's own optional part than ours has", async () => {
+  test("required code may use a method that only the student's optional part has", async () => {
     const extended = edited(solved(1), "resp.ts", [/export class RespDecoder.*\n/, "$&  static ready() {}\n"])
 
     const files = edited(extended, "server.ts", [
@@ -254,7 +257,7 @@ describe("what is done stays done", () => {
     await expectResults(files, { "1d.1": "passes" })
   })
 
-  test("required work may pass one's own optional part an argument that ours ignores", async () => {
+  test("required code may pass the student's optional part an argument that the reference ignores", async () => {
     const extended = edited(solved(9), "timers.ts", [
       /stop\(\): void \{\n/,
       "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
@@ -273,5 +276,7 @@ test("a tool builds on a project in another language, and says what it cannot us
   const { sourceRoot } = subjectOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
   const raft = await linkRaft({ sourceRoot, referenceProjects: [], fallbackScope: "all" })
 
-  expect(describeFallbacks(fallbacksFor(raft))).toContain("replication in project 5 is ours")
+  expect(describeFallbacks(fallbacksFor(raft))).toContain(
+    "replication in project 5 is taken from the reference solution",
+  )
 })

@@ -40,7 +40,7 @@ describe("the failure that is shown", () => {
   })
 })
 
-describe("the place", () => {
+describe("the location", () => {
   const file = "projects/07-leader-election/index.ts"
 
   /** No function has the skeleton's name, except the handlers, which are named for their events. */
@@ -88,7 +88,7 @@ const win = (node) => undefined`
     expect(lineFor(3, "RequestVote", "RequestVote")).toContain("dropOld")
   })
 
-  test("is the rule that should have followed the handler", () => {
+  test("is the trigger that should have followed the handler", () => {
     expect(lineFor(15, "RequestVoteResponse", "RequestVoteResponse")).toContain("const win")
   })
 

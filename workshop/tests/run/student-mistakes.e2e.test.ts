@@ -1,4 +1,6 @@
-/** Runs the suites on code such as students write: with typical mistakes, or with nothing but a project's required work. */
+/**
+ * Runs the suites on code such as students write: with typical mistakes, or with nothing but a project's required work.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, onTestFinished, test } from "vitest"
@@ -19,7 +21,10 @@ import { makeFolder } from "../helpers/folder.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
-/** Typical student mistakes: changes to the reference solutions, each with a test that must fail and its expected message. */
+/**
+ * Typical student mistakes: changes to the reference solutions, each with a test that must fail and its expected
+ * message.
+ */
 const mistakes = changesIn("tests/student-mistakes.diff")
 
 const runner = new SuiteRunner({ reuse: true })
@@ -111,8 +116,8 @@ function smallestSolutionOf(stage: Stage) {
   return editsIn(() => folder("projects", stage), edits)
 }
 
-// `verify` proves that the required work needs no optional export. These rules are optional parts of exports that the required work does
-// need.
+// `verify` checks that the required tests need no optional export. This covers the optional rules of exports that they
+// do need.
 test.each([
   ["10", /^10[bd]/, ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],
@@ -131,7 +136,7 @@ test.each([
   expect(tests.filter(({ failure }) => failure)).toEqual([])
 })
 
-test("project 9's simulator passes the required work with a list for a clock, and without rules 34 and 38", async () => {
+test("project 9's simulator passes the required tests with a list for a clock, and without rules 34 and 38", async () => {
   const stage = parseStage("9")
   const optional = optionalRules(readSpec(stage))
   const source = {
@@ -160,7 +165,7 @@ test.each([
   { project: 3, wanted: /./ },
   { project: 10, wanted: /^10a/ },
   { project: 11, wanted: /^11h\.(39|88)$/ }, // these are optional, but must not need anything optional of project 1
-])("project $project passes on the smallest required work of projects 1 to 3", async ({ project, wanted }) => {
+])("project $project passes on the smallest solutions to projects 1 to 3", async ({ project, wanted }) => {
   const stage = parseStage(String(project))
   const isReferenceSolution = project > 3
 
@@ -172,7 +177,7 @@ test.each([
     edits: Object.fromEntries(edits),
   } as const
 
-  const freshRunner = new SuiteRunner() // the shared one would use our earlier projects
+  const freshRunner = new SuiteRunner() // the shared one would use the reference's earlier projects
   onTestFinished(() => freshRunner.close())
 
   const mustPass = (test: TestInfo) => isReferenceSolution || !isOptional(readSpec(stage), test)

@@ -13,7 +13,7 @@ import { onlyTests } from "../helpers/fixtures.ts"
 const runner = new SuiteRunner()
 afterAll(() => runner.close())
 
-test("after a rule that never ends, the other tests are left undecided, and the loop is what is shown", async () => {
+test("after a trigger that never stops firing, the other tests are left undecided, and the loop is what is shown", async () => {
   const stage = parseStage("5")
   const edit = [{ find: "if (ready.length === 0) return undefined", replace: "if (ready.length === 0) return {}" }]
 
@@ -28,7 +28,7 @@ test("after a rule that never ends, the other tests are left undecided, and the 
   ])
 })
 
-test("an infinite loop in optional work leaves no test of the required work undecided, even if it comes first", async () => {
+test("an infinite loop in optional work leaves no required test undecided, even if it comes first", async () => {
   const stage = parseStage("1")
   const find = "export function encode(value: RespValue): Uint8Array {\n"
   const edit = [{ file: "resp.ts", find, replace: `${find}for (;;);\n` }]
@@ -42,7 +42,7 @@ test("an infinite loop in optional work leaves no test of the required work unde
   expect(tests.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, true, undefined])
 })
 
-test("the required work runs before the optional tests, and a test of the engine alone before those of whole servers", async () => {
+test("the required tests run before the optional ones, and a test of the engine alone before those of whole servers", async () => {
   const stage = parseStage("10")
   const order = inRunningOrder(stage, await runner.list(stage))
   const areOptional = order.map((test) => isOptional(readSpec(stage), test))

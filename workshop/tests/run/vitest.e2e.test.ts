@@ -1,13 +1,13 @@
 /**
- * Runs the suites as a user of Vitest would. Ours rely on an experimental option, which an upgrade may break: see ADR
- * 54.
+ * Runs the suites as a user of Vitest would. The reference solution's runs rely on an experimental option, which an
+ * upgrade may break: see ADR 54.
  */
 import { expect, onTestFinished, test } from "vitest"
 import { Clone, Terminal, runToEnd } from "../helpers/clone.ts"
 
 const clone = new Clone("my raft") // Vite cannot load files below a folder with # in its name
 
-test("in plain Vitest, as run by an editor, checks for unwritten functions are skipped; a failure shows the rule to read", async () => {
+test("in plain Vitest, as run by an editor, tests of unwritten functions are skipped; a failure shows the rule to read", async () => {
   const index = "projects/04-the-log/index.ts"
   const skeleton = clone.read(index)
   const begun = skeleton

@@ -102,20 +102,23 @@ writeFileSync(
   export const notImplemented = () => [${results.join()}][calls++ % ${results.length}]`,
 )
 
-test.each(stages)("suite $n blames such results on the project, and shows no frame of ours", async (stage) => {
-  const earlierProjects = stages.slice(0, stage.n - 1).map(({ n }) => n)
-  const source = { sourceRoot, referenceProjects: earlierProjects }
+test.each(stages)(
+  "suite $n blames such results on the project, and shows no stack frame of the workshop's",
+  async (stage) => {
+    const earlierProjects = stages.slice(0, stage.n - 1).map(({ n }) => n)
+    const source = { sourceRoot, referenceProjects: earlierProjects }
 
-  const tests = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
+    const tests = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
 
-  const stackFrame = /\n\s+at /
-  for (const { id, failure } of tests) {
-    const report = Object.values(failure ?? {}).join()
-    expect(failure?.kind, `${id}: ${report}`).not.toBe("harness")
-    expect(report, id).not.toMatch(stackFrame)
-  }
-  expect(tests.some(({ failure }) => failure?.kind === "shape")).toBe(true)
-})
+    const stackFrame = /\n\s+at /
+    for (const { id, failure } of tests) {
+      const report = Object.values(failure ?? {}).join()
+      expect(failure?.kind, `${id}: ${report}`).not.toBe("harness")
+      expect(report, id).not.toMatch(stackFrame)
+    }
+    expect(tests.some(({ failure }) => failure?.kind === "shape")).toBe(true)
+  },
+)
 
 test("a printed stack trace keeps only the student's frames", () => {
   const frameIn = (file: string) => `    at f (${join(root, file)}:1:2)`

@@ -39,7 +39,7 @@ describe("verify", () => {
     }
   })
 
-  test("if the required work is one chapter, a bug must fail a test in the chapter of its rule", () => {
+  test("if students choose one chapter, a bug must fail a test in the chapter of its rule", () => {
     const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
 
     expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()

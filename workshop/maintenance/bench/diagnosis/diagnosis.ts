@@ -46,10 +46,13 @@ export async function measureAllDiagnosis(): Promise<void> {
 /** A number that looks random, and does not change when other bugs are added. */
 const hashOf = ({ id }: Bug): number => createHash("sha256").update(id).digest().readUInt32BE()
 
-/** Half of the bugs are never listed, so that nobody fits the screen to them. Their figures are the ones to report. */
+/**
+ * Half of the bugs are never listed, so that nobody tunes the failure report to them. Their figures are the ones to
+ * report.
+ */
 export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
 
-/** The bugs that a student could make in a project's required work, shuffled. */
+/** The bugs that a student could make in a project's required code, shuffled. */
 export function questionsOf(stage: Stage): readonly Question[] {
   const isInGivenCode = ({ edit }: Bug): boolean => edit.some(({ file }) => file?.startsWith("given/"))
   return loadMutants(stage)
@@ -82,7 +85,7 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
       const diagnosis = judgeDiagnosis(await runRequiredTests(runner, stage, bug, work), bug, work)
       removeTempFolder(work.subject.sourceRoot)
 
-      // The required tests run our code for the optional parts, so a bug in one of those has no screen.
+      // The required tests run the reference solution for the optional parts, so a bug in one of those fails no test.
       if (diagnosis) answers.set(question, { ...question, ...diagnosis })
       progress.show(() => `${answers.size} of ${questions.length} bugs`)
     })
@@ -112,6 +115,6 @@ export function formatFigures(diagnoses: readonly Diagnosis[]): string {
     `rule right ${share(({ isRuleRight }) => isRuleRight)}`,
     `location right ${share(({ locationIs }) => locationIs === "right")}`,
     `wrong function ${share(({ locationIs }) => locationIs === "wrong")}`,
-    `trace of ${median(scenarioLengths)} lines (at most ${Math.max(...scenarioLengths)})`,
+    `scenario of ${median(scenarioLengths)} lines (at most ${Math.max(...scenarioLengths)})`,
   ].join(", ")
 }

@@ -1,6 +1,6 @@
 /**
- * Decides whether a line leads to a planted bug. The screen finds its line without a parser, so this uses TypeScript's:
- * the two cannot share a mistake.
+ * Decides whether a line leads to a planted bug. `workshop test` finds its line without a parser, so this uses
+ * TypeScript's: the two cannot share a mistake.
  */
 import ts from "typescript"
 
@@ -19,13 +19,15 @@ interface Declaration {
   readonly file: string
   readonly firstLine: number
   readonly lastLine: number
-  /** Whether it is a handler, a guard, a rule or an exported function. A feature or a class is too large to count. */
+  /**
+   * Whether it is a handler, a guard, a trigger or an exported function. A feature or a class is too large to count.
+   */
   readonly isEntry: boolean
   /** The names that its code mentions. */
   readonly uses: ReadonlySet<string>
 }
 
-/** Whether `named` is in an edited function, or in a handler, rule or exported function that calls one. */
+/** Whether `named` is in an edited function, or in a handler, trigger or exported function that calls one. */
 export function leadsTo(sources: Sources, named: Line, edited: readonly Line[]): boolean {
   const declarations = [...sources].flatMap(([file, text]) => declarationsIn(file, text))
   // A declaration is listed before those inside it, so the last one is the innermost.
@@ -100,7 +102,7 @@ function isTableOfParts(node: ts.Node): node is ts.PropertyAssignment {
   return ts.isPropertyAssignment(node) && ["guards", "handlers", "triggers"].includes(node.name.getText())
 }
 
-/** The functions that a feature lists by name, as in `rules: { applyCommitted }`. */
+/** The functions that a feature lists by name, as in `triggers: { applyCommitted }`. */
 function namesOfParts(source: ts.SourceFile): ReadonlySet<string> {
   const tables = descendantsOf(source).filter(isTableOfParts)
   const parts = tables.flatMap(({ initializer }) =>

@@ -13,7 +13,7 @@ import { leadsTo } from "./functions.ts"
 import type { PlantedWork } from "./planted-work.ts"
 import type { Location } from "../../../lib/location.ts"
 
-/** How well the screen explains one bug. */
+/** How well the failure that `test` shows explains one bug. */
 export interface Diagnosis {
   readonly test: string
   readonly rules: readonly number[]
@@ -31,7 +31,7 @@ const maxRulesShown = 2
 export const requiredRulesOf = (stage: Stage, { breaks }: Bug): readonly Rule[] =>
   readSpec(stage).rules.filter(({ number, isOptional }) => breaks.includes(number) && !isOptional)
 
-/** Runs the required tests. In project 11, the required work is the chapter that has the bug. */
+/** Runs the required tests. In project 11, those are the tests of the chapter that has the bug. */
 export async function runRequiredTests(
   runner: SuiteRunner,
   stage: Stage,

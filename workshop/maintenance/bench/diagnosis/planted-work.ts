@@ -7,7 +7,7 @@ import { applyEdits, type Bug, type Edit } from "../../../suite/mutants.ts"
 import type { Line, Sources } from "./functions.ts"
 
 export interface PlantedWork {
-  /** A temporary tree with the work. */
+  /** A temporary folder with the work. */
   readonly subject: Subject
   readonly sources: Sources
   /** The lines that differ from the reference solution. */

@@ -17,7 +17,7 @@ const clone = new LightClone()
 const election = "projects/07-leader-election/index.ts"
 const stepDeclaration = /^export const step\b.*$/m
 
-/** Gives the student our project 7, and returns its source. */
+/** Gives the student the reference solution to project 7, and returns its source. */
 function solveElection(): string {
   clone.solve("07-leader-election")
   return clone.read(election)
@@ -68,18 +68,18 @@ test("a correct Raft passes in unusual clusters", async () => {
 })
 
 test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simulate --until-failure --seeds 4"])(
-  "%s gets no green mark, and says that it tried too little",
+  "%s prints no ✔, and says that it tried too little",
   async (command) => {
     const out = await expectSuccess(`${command} --subject reference`, "too few to mean much")
     expect(out).not.toContain("✔")
   },
 )
 
-test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
+test("the first step that violates an invariant is reported, even if no Figure 3 property is violated", async () => {
   const trace = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
   await expectFailure("search --bug vote-twice", trace)
 
-  const early = /Seed 2 breaks a rule. An accepted command .* no harm from it in 3 schedules /
+  const early = /Seed 2 violates an invariant. An accepted command .* no safety violation in 3 schedules /
   await expectFailure("search --schedules 3 --bug rep-repeated-command", early)
 
   const commands = [
@@ -88,7 +88,8 @@ test("the first step that breaks a rule is reported, even if no Figure 3 propert
     "simulate --servers 1 --seconds 2 --faults none",
   ]
   for (const args of commands) {
-    const trace = /breaks a rule\. An accepted command .*An accepted command is a new entry \(project 5\): broken/
+    const trace =
+      /violates an invariant\. An accepted command .*An accepted command is a new entry \(project 5\): broken/
     await expectFailure(`${args} --bug rep-repeated-command`, trace)
   }
 })
@@ -179,7 +180,7 @@ test("simulate has the results that docs/reference/green.md lists", async () => 
   }
 })
 
-test("an exception comes with its file and line, and a copied log is not told as a change", async () => {
+test("an exception comes with its file and line, and a copied log is not reported as a change", async () => {
   const correct = solveElection()
   const throwing = onVoteRequest(correct, "if (NODE.log.entries.length > 0) throw new RangeError()")
   const line = lineNumberOf(throwing, "new RangeError")

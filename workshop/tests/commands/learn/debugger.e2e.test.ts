@@ -18,7 +18,7 @@ async function pausedAt(debug: Terminal): Promise<string> {
   return await debug.waitFor(/(projects\/\S+\.ts:\d+)/)
 }
 
-// In project 5, the function that a test calls is ours: it is made by `compose`.
+// In project 5, the function that a test calls is provided code: it is made by `compose`.
 test("--inspect stops in the student's file, waits there for ten seconds, and steps to the next line", async () => {
   const file = "projects/05-log-replication/index.ts"
   clone.solve("05-log-replication")

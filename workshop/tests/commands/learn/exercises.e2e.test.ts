@@ -12,7 +12,7 @@ const node = "projects/03-planning/node.ts"
 const rollCall = "projects/03-planning/roll-call.ts"
 const ownServer = "projects/07-leader-election/own-server.ts"
 
-test("the roll call is part of project 3's required work, but no later project waits for it", async () => {
+test("the roll call is required in project 3, but no later project waits for it", async () => {
   clone.write(node, clone.read("solutions/03-planning/node.ts"))
   await clone.expectFailure("test 3", `Next: make 3g.1 pass (step 1), in ${rollCall}:`)
   await clone.expectSuccess("", "▶ 3 Planning")
@@ -39,8 +39,8 @@ test("a roll call whose file is missing counts as not written", async () => {
   await clone.expectSuccess("test 5a", "tests pass")
 })
 
-test("the server is offered after project 7 on both routes, and can be passed by, even if it is broken", async () => {
-  const offer = "npx workshop start 7j It is optional. To pass it by: npx workshop start"
+test("the server is offered after project 7 on both routes, and can be skipped, even if it is broken", async () => {
+  const offer = "npx workshop start 7j It is optional. To skip it: npx workshop start"
   clone.solve("07-leader-election")
   clone.write(ownServer, skeletonOf(ownServer))
 
@@ -52,7 +52,7 @@ test("the server is offered after project 7 on both routes, and can be passed by
   clone.write(ownServer, "export export")
   await clone.expectSuccess("test 7a", "tests pass")
   await clone.expectFailure("test 7j", `Next: fix ${ownServer}:1`)
-  await clone.expectSuccess("", /required done .* test 7j --watch It is optional\. To pass it by: npx workshop start 5/)
+  await clone.expectSuccess("", /required done .* test 7j --watch It is optional\. To skip it: npx workshop start 5/)
 
   // The error is thrown inside `step`, but the mistake is in the server.
   const solution = clone.read("solutions/07-leader-election/own-server.ts")

@@ -1,5 +1,5 @@
 /**
- * Follows students who do what the progress overview (the "overview") and the hints say. `verify` proves that this works
+ * Follows students who do what the progress overview and the hints say. `verify` checks that this works
  * in every project; these tests check what the students see.
  */
 import { readFileSync } from "node:fs"
@@ -34,14 +34,17 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   await clone.expectSuccess("", /npx workshop start 3\. To go on without it, read docs\/learn\/raft-first\.md/)
 
   clone.solve("07-leader-election")
-  const out = await clone.expectSuccess("test 7", "uses our projects 5 and 6 until yours are done")
+  const out = await clone.expectSuccess(
+    "test 7",
+    "uses the reference solution to projects 5 and 6 until yours are done",
+  )
   expect(out).not.toMatch(/project 3|!/)
 
   const lead = 'return { set: { role: "leader", leader: node.id } }'
   edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
   await clone.expectFailure("test 5", "Next: make 5a.2 pass")
   await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 .* make this test pass: 5a\.2/)
-  await clone.expectSuccess("test 7d", "uses our projects 5 and 6")
+  await clone.expectSuccess("test 7d", "uses the reference solution to projects 5 and 6")
   await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 /)
 
   clone.solve("05-log-replication")
@@ -52,7 +55,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   )
   await clone.expectSuccess("test 5", "Next: npx workshop start 6")
   await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ✔ 5 .* ▶ 6 /)
-  await clone.expectSuccess("test 7d.9", /uses our project 6 until yours is done.* my lead/)
+  await clone.expectSuccess("test 7d.9", /uses the reference solution to project 6 until yours is done.* my lead/)
 })
 
 test("a chapter stays done while another one is half written or does not load, and the overview follows the new one", async () => {
@@ -61,7 +64,7 @@ test("a chapter stays done while another one is half written or does not load, a
   await clone.expectSuccess("test 11c", /(\d+) of \1 tests pass/)
 
   edit(membership, /notImplemented\(.*\)/g, "undefined")
-  await clone.expectSuccess("test 11c.47", "Each chapter's tests use our code for the other chapters")
+  await clone.expectSuccess("test 11c.47", "Each chapter's tests use the reference solution for the other chapters")
   await clone.expectFailure("test 11 --test 11d.1 --test 11d.2", "Next: make 11d.2 pass")
   await clone.expectSuccess("", /▶ 11 The rest of Raft required done .* make this test pass: 11d\.2/)
 
@@ -113,7 +116,7 @@ test("a run of one group does not send a student to a later step, or into option
   edit(machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
   edit(machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
 
-  await clone.expectSuccess("test 10a", "Those of the required work pass. The others are optional. Next: run all")
+  await clone.expectSuccess("test 10a", "The required tests pass. The others are optional. Next: run all")
 })
 
 test("a failure that names a rule is about that rule, whichever its test cites", () => {

@@ -1,4 +1,6 @@
-/** What a beginner is told about their first mistakes. Each test begins with a plain, correct required work of project 1. */
+/**
+ * What a beginner is told about their first mistakes. Each test begins with the smallest correct solution to project 1.
+ */
 import { execFileSync } from "node:child_process"
 import { beforeEach, expect, test } from "vitest"
 import { routeFile } from "../../../course/routes.ts"
@@ -65,9 +67,9 @@ test("type errors take one line, but one that explains the failure is shown", as
   )
 })
 
-test("a function that is begun, but for which ours runs, is named; an untouched one in an edited file is not", async () => {
+test("a function that is begun, but for which the reference runs, is named; an untouched one in an edited file is not", async () => {
   edit(kv, "INCRBY: add", 'INCRBY: () => notImplemented("apply", "1")')
-  const notice = "Our code runs in place of your `apply`"
+  const notice = "The reference solution runs in place of your `apply`"
   expect((await clone.inSubprocess("run", "docs/examples/01-three-copies.ts")).err).toContain(notice)
   await clone.expectFailure("test 2a.1", notice)
 

@@ -113,7 +113,7 @@ test("the overview and a first step fit on a small screen", async () => {
   expect(screen.split("\n").length).toBeLessThan(24)
 })
 
-test("a single test shows everything that it prints, but none of our frames", async () => {
+test("a single test shows everything that it prints, but none of the workshop's stack frames", async () => {
   writeLastIndex("for (let i = 1; i <= 1500; i++) console.log('line', i); console.log(new Error('here')); return 0")
   const out = await clone.expectSuccess(
     "test 4a.1",

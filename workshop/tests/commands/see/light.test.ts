@@ -9,7 +9,7 @@ describe("the light", () => {
     }
   })
 
-  test("a state is dangerous if neither direction is red", () => {
+  test("a state is unsafe if neither direction is red", () => {
     expect(isUnsafe({ NS: "G", EW: "Y" })).toBe(true)
     expect(isUnsafe({ NS: "G", EW: "R" })).toBe(false)
     expect(isUnsafe({ NS: "G", EW: "off" })).toBe(false)

@@ -37,7 +37,7 @@ const pythonBugs = [
   {
     what: "votes twice",
     options: "--seed 13",
-    trace: /Seed 13 breaks a rule.*Election Safety: broken.* receives Ballot from/,
+    trace: /Seed 13 violates an invariant.*Election Safety: broken.* receives Ballot from/,
     edits: [inRaft("self.backed in (None, sender) and ", "")],
   },
   {

@@ -100,7 +100,7 @@ test("a search names each rule that it saw broken, and puts a forgotten vote bef
   const search = "search --seed 17 --schedules 4"
 
   const trace =
-    /breaks a rule\. Entries after a .* breaks a rule\. A vote is .* A vote is never forgotten [^:]*: broken/
+    /violates an invariant\. Entries after a .* violates an invariant\. A vote is .* A vote is never forgotten [^:]*: broken/
   const out = await runWithProgram(program, search, exitCodes.failure, trace)
   await expectSameInLab({ program }, out)
 

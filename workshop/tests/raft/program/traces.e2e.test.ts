@@ -164,7 +164,7 @@ test("after a broken rule, a search looks for harm until its minute is over", as
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
   onTestFinished(() => clock.mockRestore())
 
-  const verdict = /no harm from it in [^(]*\(\S+ actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*To go on/
+  const verdict = /no safety violation in [^(]*\(\S+ actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*To go on/
   await runWithProgram(pythonAdapter(context, forgets), "search", exitCodes.failure, verdict)
 })
 
