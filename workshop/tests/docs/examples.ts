@@ -19,7 +19,7 @@ export interface Example {
   readonly bug: string | undefined
 }
 
-const runMarker = /^run(?<onReference> on ours)?(?: with (?<bug>[\w-]+))?(?<fails>, exit code 1)?$/
+const runMarker = /^run(?<onReference> on reference)?(?: with (?<bug>[\w-]+))?(?<fails>, exit code 1)?$/
 
 /**
  * Returns the blocks marked `<!-- run -->`, `<!-- run on reference -->` (with the reference solutions in place of the
