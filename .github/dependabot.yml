@@ -1,4 +1,5 @@
-# Untested: this has never run on GitHub. Versions are pinned, so updates come only from here: one pull request a month for the small ones.
+# Untested: this has never run on GitHub. Versions are pinned, so updates come only from here: one pull request a month
+# for the small ones.
 version: 2
 updates:
   - package-ecosystem: npm

@@ -25,8 +25,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and newest Node versions run everything, in jobs side by side. The others only run `npm test`, since the
-        # rest barely depends on the Node version and takes most of the time.
+        # The oldest and newest Node versions run everything, in jobs side by side. The others only run `npm test`,
+        # since the rest barely depends on the Node version and takes most of the time.
         node: [20, 26]
         run: [npm test, "npm run test:e2e", npm run check]
         include:
@@ -43,8 +43,8 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: ${{ matrix.run }}
 
-  # Untested: this job has never run on GitHub; its commands have only been tried under Wine and on Linux. So a failure here does
-  # not fail the workflow. Once the job passes, remove `continue-on-error`.
+  # Untested: this job has never run on GitHub; its commands have only been tried under Wine and on Linux. So a failure
+  # here does not fail the workflow. Once the job passes, remove `continue-on-error`.
   others:
     needs: whose
     if: needs.whose.outputs.isCourse == 'true'

@@ -1,6 +1,6 @@
-# A student's copy has our workflows too, but they check the course and not the student's work. So they are skipped in a fork, and
-# wherever somebody has written in projects/. They always run for a pull request from another repository, and if the repository has
-# the variable WORKSHOP_CHECKS with the value `always`.
+# A student's copy has our workflows too, but they check the course and not the student's work. So they are skipped in a
+# fork, and wherever somebody has written in projects/. They always run for a pull request from another repository, and
+# if the repository has the variable WORKSHOP_CHECKS with the value `always`.
 name: whose
 on:
   workflow_call:

@@ -1,8 +1,8 @@
 /**
  * Decides which tests must catch a planted bug.
  *
- * A spec's rules are either required or optional. A student whose required tests pass is told
- * "done", so it is not enough that an optional test catches a bug in a required rule.
+ * A spec's rules are either required or optional. A student whose required tests pass is told "done", so it is not
+ * enough that an optional test catches a bug in a required rule.
  */
 import { optionalRules, isOptional, groupOf } from "../course/required.ts"
 import { isSafetyId } from "../course/safety.ts"

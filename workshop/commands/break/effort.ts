@@ -20,7 +20,8 @@ export function effortFor(
   asked: number | undefined,
   usual: number,
 ): Effort {
-  const isReference = bug !== undefined || subject === "reference" // examples must have the same result on a busy machine
+  // The examples in the documents must have the same result on a busy machine
+  const isReference = bug !== undefined || subject === "reference"
 
   const deadline = performance.now() + defaultTimeLimitMs
   return {

@@ -1,7 +1,7 @@
 /**
- * Compares your crossing, project 2's traffic light (or the reference solution, with `--subject reference`) with its
- * specification. Quint generates random runs of `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must
- * show the same lights. `npx workshop run workshop/course/tla/crossing.ts`
+ * Compares your crossing (project 2's traffic lights) with its formal specification. Quint generates random runs of
+ * `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must show the same lights. To run it:
+ * `npx workshop run workshop/course/tla/crossing.ts`. With `--subject reference`, it checks the reference solution.
  */
 import { execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"

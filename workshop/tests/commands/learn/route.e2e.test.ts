@@ -1,6 +1,6 @@
 /**
- * Follows students who do what the progress overview and the hints say. `verify` checks that this works
- * in every project; these tests check what the students see.
+ * Follows students who do what the progress overview and the hints say. `verify` checks that this works in every
+ * project; these tests check what the students see.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
