@@ -107,8 +107,9 @@ async function begunButReplaced(source: CodeSource, stage: Stage, files: Student
   for (const project of started) {
     const studentExports = await files.studentExports(project)
     for (const studentExport of toReplace(source, project, studentExports)) {
-      if (studentExport.isBegun && studentExport.stubs.length > 0)
+      if (studentExport.isBegun && studentExport.stubs.length > 0) {
         replaced.push({ ...studentExport, project: project.n })
+      }
     }
   }
 

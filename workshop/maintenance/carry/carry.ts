@@ -160,8 +160,9 @@ async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<num
   for (const { change, problem } of conflicts) {
     print(`${icon.fail} ` + wrap(`${change.diff}:${change.line}: ${change.id} must be merged by hand: ${problem}`, 2))
   }
-  if (conflicts.length > 0)
+  if (conflicts.length > 0) {
     print("If your change is committed already, name the commit before it: npm run carry HEAD~1")
+  }
 
   const projects = [...new Set(rewritten.map(({ stage }) => stage.n))].toSorted((a, b) => a - b)
   if (projects.length > 0) {

@@ -35,8 +35,9 @@ export function mayFallBack(
   // From here on, `fallbackScope` is the number of the project under test.
 
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
-  if (stage === systemStage && declaredExport.file === "client.ts" && isInAnotherLanguage(stage, sourceRoot))
+  if (stage === systemStage && declaredExport.file === "client.ts" && isInAnotherLanguage(stage, sourceRoot)) {
     return true
+  }
   if (fallbackScope === stage.n) {
     const isGiven = declaredExport.stubs.length === 0
     return isGiven || (declaredExport.isOptional && !noFallbackIn.includes(declaredExport.file))
@@ -100,8 +101,9 @@ export function describeUnwritten(all: readonly Fallback[]): string {
   const unwritten = fallbacks.filter((item) => !inOtherLanguages.includes(item) && !item.isBegun)
 
   let text = ""
-  if (unwritten.length > 0)
+  if (unwritten.length > 0) {
     text += `; not written yet, so taken from the reference solution: ${describeByProject(unwritten)}`
+  }
   for (const { name, project, language = "" } of inOtherLanguages) {
     text += `; ${name} in project ${project} is taken from the reference solution, since only later projects in ${language} can build on yours`
   }

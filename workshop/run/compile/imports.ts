@@ -73,8 +73,9 @@ export class Imports {
         this.#external.includes(args.path) ? undefined : this.#resolveProject(args),
       )
       // The bundler can resolve the reference solution's imports itself, and `verify` builds that a thousand times.
-      if (kit || !isAllReference(this.#source))
+      if (kit || !isAllReference(this.#source)) {
         builder.onResolve({ filter: /^\./ }, (args) => this.#resolveRelative(args))
+      }
 
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {
         const lines = this.#facades.get(path)?.map(({ what }, i) => `export ${what} from "${i}"`)
@@ -120,8 +121,9 @@ export class Imports {
 
     const index = this.#files.pathOf(stage, "index.ts")
     const { fallbackScope } = this.#source
-    if (fallbackScope === undefined || fallbackScope === stage.n)
+    if (fallbackScope === undefined || fallbackScope === stage.n) {
       return (await this.#facadeFor(index)) ?? { path: index }
+    }
 
     // A project in another language has no `replication`, for example, but a later one in TypeScript needs it.
     const missing = (await this.#replaced(stage)).filter(({ state }) => state === "missing")
