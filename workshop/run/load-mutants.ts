@@ -1,6 +1,7 @@
 /**
- * Loads mutants: the planted bugs and correct variants of the reference solutions. A kit has no `bugs.diff` or `variants.diff`.
- * Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name.
+ * Loads the mutants for mutation testing: the planted bugs and correct variants of the reference solutions. A kit has
+ * no `bugs.diff` or `variants.diff`. Instead, it has Rafts that are already bundled, and mutant descriptions, keyed by
+ * stage name.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
@@ -10,19 +11,19 @@ import { unseal, type Texts } from "../course/sealed/seal.ts"
 import { folder, raftStages, type Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
-import { parseMutants, type Bug, type Swap, type Variant } from "../suite/mutants.ts"
+import { parseMutants, type Bug, type ReplaceWholeFile, type Variant } from "../suite/mutants.ts"
 import { editsIn, referenceSource, type Edits, type CodeSource } from "./code-source.ts"
 import { isExerciseFile } from "../course/exercises.ts"
 
-/** The name of the linked Raft with this mutant. */
+/** The name of the bundled Raft with this mutant. */
 export function mutantName(stage: Stage, { id }: Bug | Variant): string {
   return `${stage.n}/${id}`
 }
 
 let unsealed: Texts | undefined
 
-/** Returns the linked code stored under `name`, or `undefined` in a kit without linked Rafts. */
-export function sealedLink(name: string): string | undefined {
+/** Returns the bundle that a kit stores under `name`, or `undefined` if the kit has no such bundle. */
+export function sealedBundle(name: string): string | undefined {
   if (!unsealed) {
     const file = join(root, sealedPath.rafts)
     unsealed = existsSync(file) ? unseal(readFileSync(file)) : {}
@@ -37,10 +38,10 @@ interface Mutants {
 
 export function loadMutants(stage: Stage): Mutants {
   if (kit) {
-    if (sealedLink("raft") === undefined) {
+    if (sealedBundle("raft") === undefined) {
       throw new UsageError("this kit has no planted bugs: your instructor has them as part of the suites")
     }
-    return JSON.parse(sealedLink(stage.name) ?? '{ "bugs": [], "variants": [] }') as Mutants
+    return JSON.parse(sealedBundle(stage.name) ?? '{ "bugs": [], "variants": [] }') as Mutants
   }
 
   const bugs = readDiffs(stage, "bugs")
@@ -58,11 +59,11 @@ function readDiffs(stage: Stage, kind: keyof Mutants): readonly Bug[] {
   const diffs = filesIn(folder("tests", stage)).filter((path) => path.endsWith(".diff") && path.includes(`/${kind}`))
 
   return diffs.flatMap((path) => {
-    const swap: Swap = (file, beside) => ({
+    const replaceWholeFile: ReplaceWholeFile = (file, beside) => ({
       find: textOf(folder("solutions", stage), file),
       replace: textOf(dirname(path), beside),
     })
-    return parseMutants(textOf(path), path, swap)
+    return parseMutants(textOf(path), path, replaceWholeFile)
   })
 }
 
@@ -86,7 +87,7 @@ export const isInExercise = (stage: Stage, { edit }: Pick<Variant, "edit">): boo
   edit.every(({ file = "index.ts" }) => isExerciseFile(stage, file))
 
 /** The mutants that change what a project exports. */
-export function linkableMutants(stage: Stage): Mutants {
+export function mutantsOfExports(stage: Stage): Mutants {
   const { bugs, variants } = loadMutants(stage)
   if (kit) return { bugs, variants } // it has no others
 
@@ -97,11 +98,12 @@ export function linkableMutants(stage: Stage): Mutants {
 }
 
 export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] {
-  return raftStages.map((stage) => ({ stage, ...linkableMutants(stage) }))
+  return raftStages.map((stage) => ({ stage, ...mutantsOfExports(stage) }))
 }
 
 /**
- * A correct Raft implementation with one variant per project. It differs from ours only where the spec leaves a choice.
+ * A correct Raft implementation with one variant per project. It differs from the reference only where the spec leaves
+ * a choice.
  */
 export interface Mixture {
   readonly name: string

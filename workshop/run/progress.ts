@@ -1,18 +1,18 @@
 /** Which projects the student has started and finished, and which one a command means by default. */
-import { passingWork, savedResult } from "./saved-results.ts"
+import { passingMilestones, savedResult } from "./saved-results.ts"
 import { isComplete, splitRequired } from "../course/required.ts"
 import { modifiedAt } from "../lib/files.ts"
-import { foreignSourceOf, ownFiles } from "../course/project-files.ts"
+import { nonTypeScriptSourceOf, ownFiles } from "../course/project-files.ts"
 import { skippedProjects, stagesOnRoute } from "../course/routes.ts"
 import { readSpec } from "../course/spec.ts"
 import { changedFiles } from "../course/skeletons.ts"
 import { parseStage, stages, type Stage, formatProjects } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
-import { exerciseCheckedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
+import { exerciseTestedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
 
 /**
- * Whether the required work has passed with the project's files as they are. Work on other projects and optional parts does not
- * change that.
+ * Whether the required tests have passed with the project's files as they are. Work on other projects and optional
+ * parts does not change that.
  */
 export function isDone(stage: Stage): boolean {
   const exercise = exerciseIn(stage)
@@ -22,14 +22,17 @@ export function isDone(stage: Stage): boolean {
 
 /** Like `isDone`, but ignores the project's exercise, which no other project needs. */
 export function canBuildOn(stage: Stage): boolean {
-  return passingWork(stage).some(({ kind }) => kind === "required")
+  return passingMilestones(stage).some(({ kind }) => kind === "required")
 }
 
 export function isExerciseDone({ stage }: Exercise): boolean {
-  return passingWork(stage).some(({ kind }) => kind === "exercise")
+  return passingMilestones(stage).some(({ kind }) => kind === "exercise")
 }
 
-/** Whether the required work, apart from an exercise, passed in the last run: on the current files, or on an earlier version. */
+/**
+ * Whether the required tests, apart from an exercise's, passed in the last run: on the current files, or on an earlier
+ * version.
+ */
 export function wasDone(stage: Stage): "as it is" | "before" | false {
   if (canBuildOn(stage)) return "as it is"
 
@@ -37,19 +40,19 @@ export function wasDone(stage: Stage): "as it is" | "before" | false {
   if (!result) return false
 
   const { required } = splitRequired(readSpec(stage), result.tests)
-  const needed = required.filter((test) => !exerciseCheckedBy(test))
+  const needed = required.filter((test) => !exerciseTestedBy(test))
   return isComplete(needed) ? "before" : false
 }
 
-export function isStarted(stage: Stage, tree?: string): boolean {
-  return changedFiles(stage, tree).length > 0
+export function isStarted(stage: Stage, sourceRoot?: string): boolean {
+  return changedFiles(stage, sourceRoot).length > 0
 }
 
 export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
 
 /**
- * Thrown if the student has not started the given stages, so only our code would run. Exits with 1, since the usage was
- * correct.
+ * Thrown if the student has not started the given stages, so only the reference solution would run. Exits with 1, since
+ * the usage was correct.
  */
 export class NothingWritten extends UsageError {
   override readonly exitCode = 1
@@ -57,14 +60,14 @@ export class NothingWritten extends UsageError {
   constructor(unwritten: readonly Stage[]) {
     const first = String(unwritten[0]?.n ?? 1)
     super(
-      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject reference. To get started, run npx workshop start ${first}`,
+      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only the reference solution would run. To run that, use --subject reference. To get started, run npx workshop start ${first}`,
     )
   }
 }
 
 /**
- * Whether there is something to do in a project that has been started: its required work, or an optional part that has been
- * begun.
+ * Whether there is something to do in a project that has been started: its required work, or an optional part that has
+ * been begun.
  */
 function isInProgress(stage: Stage): boolean {
   if (!isStarted(stage)) return false
@@ -74,8 +77,8 @@ function isInProgress(stage: Stage): boolean {
 
 /** When the student last saved a file of this project. An update writes only files that they have not changed. */
 function editedAt(stage: Stage): number {
-  const foreignSource = foreignSourceOf(stage)
-  const edited = foreignSource === undefined ? changedFiles(stage) : [foreignSource, ...changedFiles(stage)]
+  const nonTypeScriptSource = nonTypeScriptSourceOf(stage)
+  const edited = nonTypeScriptSource === undefined ? changedFiles(stage) : [nonTypeScriptSource, ...changedFiles(stage)]
   return Math.max(...edited.map((path) => modifiedAt(path)))
 }
 

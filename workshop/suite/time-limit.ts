@@ -26,12 +26,12 @@ interface Timeouts {
 
 const noTimeouts = (): Timeouts => ({ waits: 0, loops: 0, looping: new Set() })
 
-/** Optional work must not shorten the limits of the required tests, so the two are counted apart. */
+/** A timeout in an optional test must not shorten the limits of the required tests, so the two are counted apart. */
 const allTimeouts = perProject(() => ({ required: noTimeouts(), optional: noTimeouts() }))
 
 /**
  * What has timed out so far. One endless loop may be reached by forty tests, so later limits are shorter. A test that
- * reaches such a limit is undecided. Grading never shortens a limit.
+ * reaches such a limit is undecided: it has neither passed nor failed. Grading never shortens a limit.
  */
 export function timeouts(): Timeouts {
   const { optionalRules = [] } = settings()
@@ -85,14 +85,14 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   let result = runWithin(body, scale * limit)
 
   // After a timeout, there are two reasons to try again. The limit was shortened because of another function…
-  const wasCut = isShortened && looping.has(culprit())
-  if (!result && isShortened && !wasCut) {
+  const hadLessTime = isShortened && looping.has(culprit())
+  if (!result && isShortened && !hadLessTime) {
     interrupted.ever = true
     result = runWithin(body, scale * computing)
   }
 
   // …or the time went into many calls that did return, so the code may be merely slow.
-  if (!result && !wasCut && !isInOneCall()) {
+  if (!result && !hadLessTime && !isInOneCall()) {
     interrupted.ever = true
     result = runWithin(body, slowCodeFactor * scale * computing)
   }
@@ -105,7 +105,7 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   }
 
   const failure = hungFailure()
-  throw new TestFailure(wasCut ? markCutShort(failure) : failure)
+  throw new TestFailure(hadLessTime ? markCutShort(failure) : failure)
 }
 
 function hungFailure(): Failure {

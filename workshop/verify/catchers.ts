@@ -1,8 +1,8 @@
 /**
  * Decides which tests must catch a planted bug.
  *
- * A spec's rules are either required (the "required") or optional ("optional"). A student whose required tests pass is told
- * "done", so it is not enough that an optional test catches a bug in a required rule.
+ * A spec's rules are either required or optional. A student whose required tests pass is told "done", so it is not
+ * enough that an optional test catches a bug in a required rule.
  */
 import { optionalRules, isOptional, groupOf } from "../course/required.ts"
 import { isSafetyId } from "../course/safety.ts"
@@ -25,12 +25,12 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
   if (brokenRequiredRules.length === 0) {
     const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
       !isSafetyId(id) && rules.some((rule) => bug.breaks.includes(rule))
-    return { ...bug, isCatcher, catcherDescription: `check for rule ${bug.breaks.join(" or ")}` }
+    return { ...bug, isCatcher, catcherDescription: `test for rule ${bug.breaks.join(" or ")}` }
   }
 
   // A bug must cost points, and safety tests have none, so an ordinary test must catch it. The exception is a bug
   // that shows only in the safety tests' generated scenarios. `bugs.diff` labels such a bug with this text.
-  const needsSafetyTest = bug.limitsMark === "endangers data in a rare run"
+  const needsSafetyTest = bug.scoreCapReason === "endangers data in a rare run"
 
   const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {
     const isRightKind = needsSafetyTest ? isSafetyId(id) : !isSafetyId(id)

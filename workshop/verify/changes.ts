@@ -1,4 +1,7 @@
-/** Every change that a `.diff` file under `tests/` describes: planted bugs, variants, steps and students' mistakes. */
+/**
+ * Every change that a `.diff` file under `tests/` describes: planted bugs, variants, lesson steps and students'
+ * mistakes.
+ */
 
 import { readFileSync } from "node:fs"
 import { posix, resolve } from "node:path"
@@ -6,7 +9,7 @@ import { filesIn } from "../lib/files.ts"
 import { folder, parseStage, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { editsIn } from "../run/code-source.ts"
-import { parseMutants, type Edit, type Swap } from "../suite/mutants.ts"
+import { parseMutants, type Edit, type ReplaceWholeFile } from "../suite/mutants.ts"
 
 export interface DiffChange {
   readonly id: string
@@ -24,7 +27,7 @@ export interface DiffChange {
   readonly isCumulative: boolean
 }
 
-/** The diffs that change the skeletons. All others change the reference solutions, or a given file. */
+/** The diffs that change the skeletons. All others change the reference solutions, or a provided file. */
 const onSkeletons = /(first-steps|smallest-solution)\.diff$/
 
 /** In an edit, this stands for the whole text of a file, so that the file need not be read. */
@@ -32,16 +35,19 @@ const wholeFile = "<whole file>"
 
 const hasLinesToFind = ({ find }: Edit): boolean => find !== "" && find !== wholeFile
 
-export function allChanges(tree = root): readonly DiffChange[] {
-  return filesIn("tests", tree)
+export function allChanges(sourceRoot = root): readonly DiffChange[] {
+  return filesIn("tests", sourceRoot)
     .filter((diff) => diff.endsWith(".diff"))
-    .flatMap((diff) => changesInDiff(tree, diff))
+    .flatMap((diff) => changesInDiff(sourceRoot, diff))
 }
 
-/** The changes in one `.diff` file, whose path is absolute or starts at `tree`. */
-export function changesInDiff(tree: string, diff: string): readonly DiffChange[] {
-  const swap: Swap = (_, beside) => ({ find: wholeFile, replace: posix.join(posix.dirname(diff), beside) })
-  const parsed = parseMutants(readFileSync(resolve(tree, diff), "utf8"), diff, swap)
+/** The changes in one `.diff` file, whose path is absolute or starts at `sourceRoot`. */
+export function changesInDiff(sourceRoot: string, diff: string): readonly DiffChange[] {
+  const replaceWholeFile: ReplaceWholeFile = (_, beside) => ({
+    find: wholeFile,
+    replace: posix.join(posix.dirname(diff), beside),
+  })
+  const parsed = parseMutants(readFileSync(resolve(sourceRoot, diff), "utf8"), diff, replaceWholeFile)
 
   const isCumulative = diff === "tests/lesson-steps.diff"
   const inOrder = isCumulative ? parsed.toReversed() : parsed // steps are taken away from the last to the first

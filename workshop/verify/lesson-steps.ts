@@ -1,7 +1,8 @@
 /**
- * Proves that a page and its suite agree on the order. For each step of required work, the reference solution is cut back to what the
- * page has asked for before that step. All earlier tests must pass, and the step itself must have one that fails. So
- * the first failure that a student sees needs nothing from further down the page.
+ * Checks that a page and its suite agree on the order. A lesson step is a section of the page that has rules. For each
+ * required step, the reference solution is reduced to what the page has asked for before that step. All earlier tests
+ * must pass, and the step itself must have one that fails. So the first failure that a student sees needs nothing from
+ * further down the page.
  *
  * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
  * `tests/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
@@ -16,11 +17,11 @@ import { parseMutants, type Edit } from "../suite/mutants.ts"
 import type { TestInfo } from "../suite/protocol.ts"
 import { editsIn, type CodeSource } from "../run/code-source.ts"
 import { rulesOf } from "../run/compile/declared-exports.ts"
-import type { CheckOutcome } from "../run/outcome.ts"
+import type { TestOutcome } from "../run/outcome.ts"
 import {
   testsOfRequiredWork,
   nameOfReferenceCopy,
-  makeStudentTree,
+  makeStudentRoot,
   rulesOfRequiredWork,
   type RequiredWork,
 } from "./required-work.ts"
@@ -36,14 +37,14 @@ const hasDiffLines = ({ find }: Edit): boolean => find !== ""
 export interface LessonStepStart extends RequiredWork {
   /** The step's first rule. */
   readonly first: Rule
-  /** Removes this step and the later ones from our files. `undefined` if nobody has written that down. */
+  /** Removes this step and the later ones from the reference solution. `undefined` if nobody has written that down. */
   readonly edits: readonly Edit[] | undefined
 }
 
 /** A step is named after its project and its first rule. */
 const nameOf = ({ stage, first }: Omit<LessonStepStart, "edits">): string => `${stage.n}/${first.number}`
 
-/** The steps of required work that ask for code, except its first. */
+/** The required lesson steps that ask for code, except the first. */
 export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
   const rules = rulesOfRequiredWork(work)
@@ -66,7 +67,7 @@ export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
 /** The code of a student who has followed the page up to this step. */
 export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const earlierRules = rulesOfRequiredWork(start).filter((rule) => rule.step < start.first.step)
-  const tree = await makeStudentTree((stage, exported) => {
+  const sourceRoot = await makeStudentRoot((stage, exported) => {
     if (stage !== start.stage) return "skeleton"
     const isAskedFor = earlierRules.some(({ number }) => rulesOf(exported).includes(number))
     return isAskedFor ? "reference" : "skeleton"
@@ -76,8 +77,8 @@ export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const projectFolder = folder("projects", start.stage)
   const editsByPath = editsIn(() => projectFolder, edits)
 
-  // As for a student, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
-  return { tree, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
+  // As for a student, no whole project comes from `solutions/`, but unfinished exports may fall back to it.
+  return { sourceRoot, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
 }
 
 export const isOfLessonStep = ({ stage, first }: LessonStepStart, test: TestInfo): boolean =>
@@ -91,7 +92,7 @@ export function testsUpTo(start: LessonStepStart, all: readonly TestInfo[]): rea
   )
 }
 
-export function lessonStepProblems(start: LessonStepStart, tests: readonly CheckOutcome[]): readonly string[] {
+export function lessonStepProblems(start: LessonStepStart, tests: readonly TestOutcome[]): readonly string[] {
   const { number, path: page } = start.first
   if (!start.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(start)}`]
 

@@ -10,7 +10,7 @@ import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
 import { canBuildOn, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/project-fallbacks.ts"
 import { runWithin } from "../../suite/time-limit.ts"
-import { exerciseCheckedBy } from "../../course/exercises.ts"
+import { exerciseTestedBy } from "../../course/exercises.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimitMs = 2_000
@@ -54,13 +54,11 @@ async function withoutConsoleLog<T>(work: () => Promise<T>): Promise<T> {
 
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   const next = nextToFix(outcome)
-  if (!next?.failure || !reproducibleStages.includes(outcome.stage) || exerciseCheckedBy(next)) return false
+  if (!next?.failure || !reproducibleStages.includes(outcome.stage) || exerciseTestedBy(next)) return false
   return !["not-written", "hung", "load"].includes(next.failure.kind)
 }
 
-/**
- * A search runs all of the student's Raft, so it would also find the faults of projects that the tests did not use.
- */
+/** A search runs all of the student's Raft, so it would also find the faults of projects that the tests did not use. */
 function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>
     stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))

@@ -1,6 +1,7 @@
 /**
- * `workshop hunt` runs a student's nemesis (a function that attacks a simulated cluster) against a ticket (a Raft with
- * a hidden bug). The ticket is won if enough runs break that Raft.
+ * `workshop hunt` runs a student's nemesis (a function that attacks a simulated cluster) against the Raft of a ticket.
+ * A ticket is one of project 9's bug reports, and its Raft has that bug. The ticket is won if enough runs break that
+ * Raft.
  */
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { hasReference, requireSuites } from "../../course/sealed/kit-info.ts"
@@ -8,7 +9,7 @@ import { stages, simulationStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { bold, cyan, dim, green, mark, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
+import { bold, cyan, dim, green, icon, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
 import { Foul } from "../../raft/simulation/hunt/fair-play.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
@@ -49,7 +50,7 @@ const stage = simulationStage
 
 /** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
 const studentsCode: CodeSource = {
-  tree: root,
+  sourceRoot: root,
   referenceProjects: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
   fallbackScope: stage.n,
 }
@@ -77,14 +78,14 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
     if (!(error instanceof Foul)) throw withAdvice(error, options)
 
     const label = red(`nemesis${name}:`)
-    print(`${mark.fail} ` + wrap(`${label} ${error.message}`, 2))
+    print(`${icon.fail} ` + wrap(`${label} ${error.message}`, 2))
     return false
   } finally {
     chosen?.program?.close()
   }
 }
 
-/** Loads the student's nemesis. Whatever it throws becomes a `Foul` that says where. */
+/** Loads the student's nemesis. Whatever it throws becomes a `Foul` (a mistake in the nemesis) that says where. */
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
   const create = (await linkNemeses(studentsCode))[`nemesis${name}`]
   if (typeof create !== "function") {
@@ -101,11 +102,11 @@ async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
 }
 
 function withErrorsAsFouls<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
-  const placed = withLocations(call)
+  const callWithLocations = withLocations(call)
 
   return (arg) => {
     try {
-      return placed(arg)
+      return callWithLocations(arg)
     } catch (error) {
       if (isUnwritten(error)) throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
 
@@ -154,7 +155,7 @@ async function attackTicketRaft(name: TicketName, contest: Contest, options: Hun
 
   const won = green(`Ticket ${name} is won.`)
   const command = `npx workshop hunt ${name} --subject mine`
-  print(`\n${mark.pass} ` + wrap(`${won} ${ticket.cause}`, 2))
+  print(`\n${icon.pass} ` + wrap(`${won} ${ticket.cause}`, 2))
   print(`${dim("Does your Raft survive?")} ${cyan(command)}`)
   return true
 }
@@ -170,12 +171,12 @@ function reportSingleRun(run: TicketRun, { ticket }: Contest, options: HuntOptio
 }
 
 async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOptions): Promise<void> {
-  // A misspelled field or message type makes a nemesis miss its moment without a word.
+  // A misspelled field or message type makes a nemesis silently miss the right time to attack.
   const typeProblems = await checkTypes(stage, studentsCode)
   if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
 
   const stillOpen = red(`Ticket ${name} is still open:`)
-  print(`\n${mark.fail} ${stillOpen} the Raft must break in ${runsToWin} runs.`)
+  print(`\n${icon.fail} ${stillOpen} the Raft must break in ${runsToWin} runs.`)
 
   const hintCommand = `npx workshop hunt ${name} --hint`
   if (options.hint) printHint(hintFor(trial))
@@ -185,7 +186,7 @@ async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOpti
 function hintFor({ counts }: Trial): string {
   const missing = counts.find(({ isRare }) => isRare)
   const fallback =
-    "Everything happens that has to, but the harm seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
+    "Everything happens that has to, but a violation seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
   return missing?.lead.hint ?? fallback
 }
 
@@ -210,7 +211,7 @@ async function attackOtherRaft(
 
   if (!best.violation) {
     const scope = trial ? `, in all ${runsPerTrial} runs` : ""
-    print(`\n${mark.pass} ` + green(`This Raft survives your nemesis${scope}.`))
+    print(`\n${icon.pass} ` + green(`This Raft survives your nemesis${scope}.`))
     return true
   }
 

@@ -4,7 +4,7 @@ import { parseStage, trafficLightStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
-import { makeTree } from "../../lib/trees.ts"
+import { makeTempFolder } from "../../lib/temp-folders.ts"
 import type { Whose } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
 import { findBug, findChangedRaft } from "../../raft/link/changed-rafts.ts"
@@ -100,13 +100,13 @@ async function bundleSystem({
   on,
   project,
 }: LabOptions): Promise<System & { readonly fallbacks?: string }> {
-  const folder = makeTree("program")
+  const folder = makeTempFolder("program")
   const servers = `project ${project} servers`
 
   if (bug !== undefined) {
     if (kit) throw new UsageError("--cluster --bug: not available in a kit")
     const server = await bundleReference(Number(project), bug, folder)
-    return { server, what: `our ${servers} with the planted bug ${bug}` }
+    return { server, what: `the reference ${servers} with the planted bug ${bug}` }
   }
 
   const stage = parseStage(project)
@@ -114,7 +114,7 @@ async function bundleSystem({
     const { server, fallbacks } = await bundleServer(stage, source, folder)
     for (const warning of formatReplacedWork(fallbacks)) print(warning)
 
-    const fallbackNote = fallbacks.length === 0 ? "" : ", and our code where yours is not written yet"
+    const fallbackNote = fallbacks.length === 0 ? "" : ", and the reference solution where yours is not written yet"
     return { server, what: what + fallbackNote, fallbacks: describeUnwritten(fallbacks) }
   })
 }

@@ -1,4 +1,4 @@
-/** What `workshop grade` tells the instructor besides the marks. */
+/** What `workshop grade` tells the instructor besides the grades. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { compareWithClassList } from "../../classroom/grade/absent.ts"
@@ -22,14 +22,14 @@ import { specOf } from "../../course/spec.ts"
 import { formatProjects, stages, stagesOf, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, count, formatList, formatSome, mark, yellow } from "../../lib/text/style.ts"
+import { bold, count, formatList, formatSome, icon, yellow } from "../../lib/text/style.ts"
 
 export const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
 
 export const warn = (text: string): void => print(yellow(`! ${text}`))
 
 export function warnAbout(names: readonly string[], what: string): void {
-  if (names.length > 0) print(`${mark.todo} ${what}: ${formatSome(names)}`)
+  if (names.length > 0) print(`${icon.todo} ${what}: ${formatSome(names)}`)
 }
 
 export function warnAboutFiles(students: readonly StudentRecord[]): void {
@@ -52,7 +52,7 @@ export function warnAboutOthers(
   const others = before.filter(({ place }) => !students.some((student) => student.place === place))
   warnAbout(
     namesOf(others),
-    `not in ${path}, so they keep their earlier marks (to remove a student and their marks, move their folder out of records/)`,
+    `not in ${path}, so they keep their earlier scores (to remove a student and their scores, move their folder out of records/)`,
   )
 
   const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
@@ -139,7 +139,7 @@ export function warnAboutLostPoints(students: readonly StudentRecord[], before: 
 export function warnAboutGainedPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
   const hasGained: ResultFilter = ({ points }, earlier) => earlier !== undefined && points > earlier.points
   const better = describeMatching(students, before, hasGained, formatEarlierMark)
-  if (better.length > 0) print(`${mark.todo} the work earns more points than in the last run: ${formatList(better)}`)
+  if (better.length > 0) print(`${icon.todo} the work earns more points than in the last run: ${formatList(better)}`)
 }
 
 /** @param graded  the projects of this run */
@@ -184,7 +184,7 @@ export function warnAboutPartners(submissions: readonly Submission[]): void {
   if (teams.length === 0) return
 
   const names = teams.map((team) => namesOf(team).join(" & "))
-  print(`${mark.todo} these have one submission together: ${formatList(names)}`)
+  print(`${icon.todo} these have one submission together: ${formatList(names)}`)
 }
 
 /** @param before  the records as they were before this run */
@@ -214,7 +214,7 @@ export function warnAboutDeadlines(
   const worse = studentsWhere(
     ({ late, mark }, earlier) => earlier !== undefined && earlier.late < late && earlier.mark > mark,
   )
-  if (worse.length > 0) warn(`a higher late penalty has lowered the mark since the last run: ${formatList(worse)}`)
+  if (worse.length > 0) warn(`a higher late penalty has lowered the score since the last run: ${formatList(worse)}`)
 
   const pardoned = studentsWhere(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
   if (pardoned.length > 0) {

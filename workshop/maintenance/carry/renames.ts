@@ -7,7 +7,7 @@
 import { diffIndices } from "node-diff3"
 import ts from "typescript"
 
-/** The new names of a file's declarations, by their place among all that it declares. */
+/** The new names of a file's declarations, by their position among all that it declares. */
 export type Renames = ReadonlyMap<number, string>
 
 /** Compares the names that two versions declare. In each difference, `added` replaces `removed` from `start` on. */
@@ -52,8 +52,8 @@ const fileName = "file.ts"
 
 function rename(text: string, position: number, name: string): string {
   const options = { providePrefixAndSuffixTextForRename: true } // `{ term }` becomes `{ term: name }`
-  const places = serviceFor(text).findRenameLocations(fileName, position, false, false, options) ?? []
-  const lastFirst = places.toSorted((a, b) => b.textSpan.start - a.textSpan.start)
+  const locations = serviceFor(text).findRenameLocations(fileName, position, false, false, options) ?? []
+  const lastFirst = locations.toSorted((a, b) => b.textSpan.start - a.textSpan.start)
 
   let renamed = text
   for (const { textSpan, prefixText = "", suffixText = "" } of lastFirst) {

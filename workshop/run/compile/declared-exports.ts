@@ -13,7 +13,9 @@ export interface DeclaredExport {
   readonly file: string
   /** What is left to write in the skeleton. Empty for a constant or an error class. */
   readonly stubs: readonly { readonly what: string; readonly rules: readonly number[] }[]
-  /** Whether the required work can be done without it: all its rules are _Optional_, or in a chapter that one may choose. */
+  /**
+   * Whether the project can be finished without it: all its rules are _Optional_, or in a chapter that one may choose.
+   */
   readonly isOptional: boolean
 }
 
@@ -28,7 +30,7 @@ async function exportsDeclaredIn(stage: Stage, file: string): Promise<readonly D
   if (!outline) return []
 
   const optional = optionalRules(stage)
-  const declaredExport: DeclaredExport[] = []
+  const declaredExports: DeclaredExport[] = []
   for (const [name, local] of outline.exports) {
     if (!outline.declarations.has(local)) continue // it is exported again from another file
 
@@ -36,9 +38,9 @@ async function exportsDeclaredIn(stage: Stage, file: string): Promise<readonly D
       .flatMap(({ stubs }) => stubs)
       .map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
     const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
-    declaredExport.push({ name, file, stubs, isOptional })
+    declaredExports.push({ name, file, stubs, isOptional })
   }
-  return declaredExport
+  return declaredExports
 }
 
 export const skeletonText = (stage: Stage, file: string): string => skeletonOf(`${folder("projects", stage)}/${file}`)

@@ -1,10 +1,13 @@
-/** Relates the names in a run's call traces, and the skeleton's tasks, to the student's lines. */
+/**
+ * Relates the names in a run's call traces, and the skeleton's functions, to the student's lines. A "part" here is a
+ * guard, handler or trigger of a feature, and it has "acted" if a step listed it in `because`.
+ */
 import { groupOf } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
-import { isWrong, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
+import { isWrong, type TestOutcome, type SuiteOutcome } from "../outcome.ts"
 import type { StudentCode, Line, Part } from "./student-code.ts"
-import { findTask, tasksOf, type Task } from "./tasks.ts"
+import { findStudentVersion, skeletonFunctionsOf, type SkeletonFunction } from "./skeleton-functions.ts"
 
 const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]
 
@@ -13,23 +16,29 @@ const shareAny = (a: readonly number[], b: readonly number[]): boolean => a.some
 export class Evidence {
   /** The files that the skeleton has for the rules of the test's group. */
   readonly filesOfGroup: readonly string[]
-  readonly #tests: readonly CheckOutcome[]
-  readonly #tasks: ReadonlyMap<Task, Line | undefined>
+  readonly #tests: readonly TestOutcome[]
+  readonly #skeletonFunctions: ReadonlyMap<SkeletonFunction, Line | undefined>
   /** The guards, handlers and triggers that have acted in any test, by their names in `because`. */
   readonly #parts = new Map<string, Part>()
 
-  constructor({ stage, tests }: SuiteOutcome, test: CheckOutcome, code: StudentCode) {
+  constructor({ stage, tests }: SuiteOutcome, test: TestOutcome, code: StudentCode) {
     const { rules, hasChapters } = readSpec(stage)
     const rulesOfGroup = rules.filter(({ group }) => group === groupOf(test)).map(({ number }) => number)
-    const tasks = tasksOf(stage, code.tree)
-    this.filesOfGroup = tasks.filter((task) => shareAny(task.rules, rulesOfGroup)).map(({ file }) => file)
+    const skeletonFunctions = skeletonFunctionsOf(stage, code.sourceRoot)
+    this.filesOfGroup = skeletonFunctions
+      .filter((original) => shareAny(original.rules, rulesOfGroup))
+      .map(({ file }) => file)
 
-    // A chapter's tests run our code for the other chapters.
+    // A chapter's tests run the reference solution for the other chapters.
     const isOfOtherChapter = ({ file }: Pick<Line, "file">): boolean =>
-      hasChapters && !this.filesOfGroup.includes(file) && tasks.some((task) => task.file === file)
+      hasChapters && !this.filesOfGroup.includes(file) && skeletonFunctions.some((original) => original.file === file)
 
     this.#tests = hasChapters ? tests.filter((other) => groupOf(other) === groupOf(test)) : tests
-    this.#tasks = new Map(tasks.filter((task) => !isOfOtherChapter(task)).map((task) => [task, findTask(code, task)]))
+    this.#skeletonFunctions = new Map(
+      skeletonFunctions
+        .filter((original) => !isOfOtherChapter(original))
+        .map((original) => [original, findStudentVersion(code, original)]),
+    )
 
     const acted = this.#tests.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.callTrace?.acted ?? [])])
     for (const name of new Set(acted)) {
@@ -41,9 +50,7 @@ export class Evidence {
   /** The functions that a test calls by this name, such as `lead` or `queue.push`. */
   calledAs(called: string): readonly Line[] {
     const lastName = called.split(".").at(-1)
-    return this.#linesOfTasks(
-      ({ name, label, table }) => table === undefined && (label === called || name === lastName),
-    )
+    return this.#linesOf(({ name, label, table }) => table === undefined && (label === called || name === lastName))
   }
 
   /** The functions that were called, were given an event, or have acted. */
@@ -51,48 +58,57 @@ export class Evidence {
     const { called, events } = callTrace
     return unique([
       ...called.flatMap((name) => this.calledAs(name)),
-      ...this.#linesOfTasks(({ name = "", table }) => table === "handlers" && events.includes(name)),
+      ...this.#linesOf(({ name = "", table }) => table === "handlers" && events.includes(name)),
       ...this.actedIn(callTrace).map(({ line }) => line),
     ])
   }
 
   ranInAllFailures(line: Line): boolean {
-    const trails = this.#tests.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
-    return trails.every((callTrace) => this.ranIn(callTrace).includes(line))
-  }
-
-  /** The tasks for any of these rules, each with just those rules. Handlers of other events are left out. */
-  tasksFor(rules: readonly number[], { events }: CallTrace): readonly Task[] {
-    const couldRun = ({ name = "", table }: Task): boolean =>
-      table !== "handlers" || events.length === 0 || events.includes(name)
-
-    return [...this.#tasks.keys()]
-      .filter((task) => shareAny(task.rules, rules) && couldRun(task))
-      .map((task) => ({ ...task, rules: task.rules.filter((rule) => rules.includes(rule)) }))
+    const callTraces = this.#tests.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
+    return callTraces.every((callTrace) => this.ranIn(callTrace).includes(line))
   }
 
   /**
-   * The function that does a task. If the student has renamed or split it, that is one of their own parts in its table:
-   * one that has acted in the failure, or else the one that is most typical of the tests of the task's rules.
+   * The skeleton's functions for any of these rules, each with just those rules. Handlers of other events are left out.
    */
-  functionsFor(task: Task, { acted }: CallTrace): readonly Line[] {
-    const kept = this.#linesOfTasks((other) => isSameFunction(other, task))
+  skeletonFunctionsFor(rules: readonly number[], { events }: CallTrace): readonly SkeletonFunction[] {
+    const couldRun = ({ name = "", table }: SkeletonFunction): boolean =>
+      table !== "handlers" || events.length === 0 || events.includes(name)
+
+    return [...this.#skeletonFunctions.keys()]
+      .filter((original) => shareAny(original.rules, rules) && couldRun(original))
+      .map((original) => ({
+        ...original,
+        rules: original.rules.filter((rule) => rules.includes(rule)),
+      }))
+  }
+
+  /**
+   * The student's version of a skeleton's function. If they have renamed or split it, that is one of their own parts in
+   * the same table: one that has acted in the failure, or else the one that correlates best with the tests of its
+   * rules.
+   */
+  studentVersionsOf(original: SkeletonFunction, { acted }: CallTrace): readonly Line[] {
+    const kept = this.#linesOf((other) => isSameFunction(other, original))
     if (kept.length > 0) return kept
 
-    const heirs = [...this.#parts].filter(([, part]) => this.#mayReplace(part, task))
-    const acting = heirs.filter(([name]) => acted.includes(name))
-    const scored = (acting.length > 0 ? acting : heirs).map(([name, { line }]) => ({
+    const replacements = [...this.#parts].filter(([, part]) => this.#mayReplace(part, original))
+    const acting = replacements.filter(([name]) => acted.includes(name))
+    const scored = (acting.length > 0 ? acting : replacements).map(([name, { line }]) => ({
       line,
-      score: this.#typicality(name, task.rules),
+      score: this.#correlation(name, original.rules),
     }))
 
     const best = Math.max(...scored.map(({ score }) => score))
     return scored.filter(({ score }) => score === best).map(({ line }) => line)
   }
 
-  /** The parts that the student has added to a task's table. They may have taken over some of its rules. */
-  addedBeside(task: Task): readonly Line[] {
-    const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, task))
+  /**
+   * The parts that the student has added to the table of a skeleton's function. They may have taken over some of its
+   * rules.
+   */
+  addedBeside(original: SkeletonFunction): readonly Line[] {
+    const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, original))
     return parts.map(({ line }) => line).filter((line) => this.isAdded(line))
   }
 
@@ -104,28 +120,29 @@ export class Evidence {
   /** Whether this is a part that the skeleton does not have, and that replaces none of the skeleton's. */
   isAdded(line: Line): boolean {
     const part = [...this.#parts.values()].find((candidate) => candidate.line === line)
-    if (!part || this.#isTask(line)) return false
-    return ![...this.#tasks].some(([task, kept]) => !kept && this.#mayReplace(part, task))
+    if (!part || this.#isFromSkeleton(line)) return false
+    return ![...this.#skeletonFunctions].some(([original, kept]) => !kept && this.#mayReplace(part, original))
   }
 
-  #mayReplace({ line, table }: Part, task: Task): boolean {
-    return !this.#isTask(line) && table === task.table && line.file === task.file
+  #mayReplace({ line, table }: Part, original: SkeletonFunction): boolean {
+    return !this.#isFromSkeleton(line) && table === original.table && line.file === original.file
   }
 
   /** High if a part acts in many tests that cite these rules, and in few others. Long tests make every part act. */
-  #typicality(name: string, rules: readonly number[]): number {
+  #correlation(name: string, rules: readonly number[]): number {
     const actedIn = this.#tests.filter(({ timeFactor, acted }) => timeFactor === 1 && acted?.includes(name))
     const citing = actedIn.filter((test) => shareAny(test.rules, rules))
     return citing.length ** 2 / Math.max(1, actedIn.length)
   }
 
-  #isTask(line: Line): boolean {
-    return [...this.#tasks.values()].includes(line)
+  #isFromSkeleton(line: Line): boolean {
+    return [...this.#skeletonFunctions.values()].includes(line)
   }
 
-  #linesOfTasks(test: (task: Task) => boolean): readonly Line[] {
-    return unique([...this.#tasks].flatMap(([task, line]) => (line && test(task) ? [line] : [])))
+  #linesOf(matches: (original: SkeletonFunction) => boolean): readonly Line[] {
+    return unique([...this.#skeletonFunctions].flatMap(([original, line]) => (line && matches(original) ? [line] : [])))
   }
 }
 
-const isSameFunction = (a: Task, b: Task): boolean => a.file === b.file && a.owner === b.owner && a.name === b.name
+const isSameFunction = (a: SkeletonFunction, b: SkeletonFunction): boolean =>
+  a.file === b.file && a.owner === b.owner && a.name === b.name

@@ -1,4 +1,4 @@
-/** Takes from a suite's process everything that a submission could use to cheat or to do harm. */
+/** Takes from a suite's process everything that a submission could use to cheat or to damage the machine. */
 import fs from "node:fs"
 import { createRequire, findSourceMap, syncBuiltinESMExports, type SourceOrigin } from "node:module"
 import os from "node:os"
@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path"
 import process from "node:process"
 import util from "node:util"
 import { runInNewContext } from "node:vm"
-import { scratch } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/root.ts"
 import type { RunSettings } from "../../suite/protocol.ts"
 import { clocks, resetSharedState } from "../../suite/load-project.ts"
 import { confinedFs, isWithin, type IsAllowed } from "./disk.ts"
@@ -62,7 +62,7 @@ export const allowedModules: ReadonlySet<string> = new Set([
  * @param folder  the folder in which the project may read and write
  */
 export function lockDown(folder: string): void {
-  const projectProcess = harmlessProcess({}, noop)
+  const projectProcess = restrictedProcess({}, noop)
   define(globalThis, "process", projectProcess)
   const silent = Object.fromEntries(Object.keys(console).map((name) => [name, noop]))
   restrict(projectProcess, silent, (path) => isWithin(folder, path))
@@ -81,24 +81,25 @@ export function lockDown(folder: string): void {
  * For `test`: makes the same code fail that would fail after `lockDown`, but is not a security boundary. To find a
  * mistake, a student can still print, read the environment, and write a log in the current folder.
  */
-export function emulateLockDown({ tree, stage }: RunSettings): void {
+export function emulateLockDown({ sourceRoot, stage }: RunSettings): void {
   // The suites of projects 10 and 11 make their servers' folders here. On macOS, the path has a symbolic link, which a
   // server's lock resolves.
   const isStore = stages.find(({ n }) => n === stage)?.kind === "store"
   const serverFolders = isStore ? [os.tmpdir(), "/dev/shm"].filter(fs.existsSync) : []
 
   // So that `os.tmpdir()` works and "/tmp" does not, as in a sandbox. Windows reads TEMP.
-  process.env.TEMP = scratch
-  process.env.TMPDIR = scratch
+  process.env.TEMP = stateFolder
+  process.env.TMPDIR = stateFolder
 
   const folders = [os.tmpdir(), ...serverFolders, ...serverFolders.map((folder) => fs.realpathSync(folder))]
   const isAllowed: IsAllowed = (path, call) => {
     const writesInCurrentFolder = dirname(path) === process.cwd() && !/read|copy|cp/i.test(call)
-    const isTemporary = folders.some((folder) => isWithin(folder, path)) && !isWithin(join(tree, "projects"), path)
+    const isTemporary =
+      folders.some((folder) => isWithin(folder, path)) && !isWithin(join(sourceRoot, "projects"), path)
     return writesInCurrentFolder || isTemporary
   }
   const write = (text: string | Uint8Array): boolean => process.stdout.write(text)
-  restrict(harmlessProcess({ ...process.env }, write), { ...console }, isAllowed)
+  restrict(restrictedProcess({ ...process.env }, write), { ...console }, isAllowed)
 
   // Node loads most of its own globals and modules on demand, which is too slow for every run.
   const languageGlobals: readonly string[] = runInNewContext("Object.getOwnPropertyNames(globalThis)")
@@ -157,7 +158,7 @@ function makeReplaceable(holder: object, name: string): void {
 }
 
 /** Returns a restricted `process` object for the project. */
-function harmlessProcess(env: object, write: (text: string) => unknown): object {
+function restrictedProcess(env: object, write: (text: string) => unknown): object {
   const { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage } = process
   const passedThrough = { platform, arch, version, versions, nextTick, hrtime, pid, cwd, uptime, memoryUsage, cpuUsage }
   const ignored = { on: noop, once: noop, off: noop, emitWarning: noop }
@@ -219,8 +220,8 @@ function formatFrame(site: NodeJS.CallSite): string {
   const column = site.getColumnNumber() ?? 1
 
   const origin: Partial<SourceOrigin> = findSourceMap(file)?.findOrigin(line, column) ?? {}
-  const place = [origin.fileName ?? file, origin.lineNumber ?? line, origin.columnNumber ?? column]
-  return `    at ${site.getFunctionName() ?? "<anonymous>"} (${place.join(":")})`
+  const position = [origin.fileName ?? file, origin.lineNumber ?? line, origin.columnNumber ?? column]
+  return `    at ${site.getFunctionName() ?? "<anonymous>"} (${position.join(":")})`
 }
 
 /** `RegExp.$1` and the like reveal the last match made by any code. */

@@ -22,15 +22,15 @@ export const isZod = (path: string): boolean => path === "zod" || path === "zod/
 /**
  * Resolves a submission's imports. `import-policy.ts` has judged them as they are written; this looks at where they
  * really lead, because the bundler runs with our permissions and could read any file.
- * @param tree  the folder with the submission's `projects/`
+ * @param sourceRoot  the folder with the submission's `projects/`
  * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add
  *   40 ms to every test
  * @param zod  the path to zod
  */
-export function sandboxedImports(tree: string, { name }: Stage, zod: () => Promise<string>): Plugin {
-  const files = new StudentFiles(tree)
+export function sandboxedImports(sourceRoot: string, { name }: Stage, zod: () => Promise<string>): Plugin {
+  const files = new StudentFiles(sourceRoot)
   return {
-    name: "fence",
+    name: "sandboxed imports",
     setup: (builder) => {
       builder.onResolve({ filter: /.*/ }, async (args): Promise<OnResolveResult | undefined> => {
         const { path, kind, importer, resolveDir, pluginData } = args
@@ -41,7 +41,7 @@ export function sandboxedImports(tree: string, { name }: Stage, zod: () => Promi
         if (/.[?#]/.test(path)) return refuse(args, "a path must not contain ? or #")
 
         // The submission's own package.json could point to any file.
-        const from = path.startsWith("#") ? tree : resolveDir
+        const from = path.startsWith("#") ? sourceRoot : resolveDir
         const found = await builder.resolve(path, { kind, importer, resolveDir: from, pluginData: sandboxedImports })
 
         const isEarlier = files.has(found.path) && !found.path.includes(`/${name}/`)

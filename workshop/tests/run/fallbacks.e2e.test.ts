@@ -1,6 +1,6 @@
 /**
- * The reference solution fills in for some functions that a student has not written, whose bodies are still "stubs": calls of
- * `notImplemented`. These tests check that this never earns or costs the student a test.
+ * Some functions that a student has not written fall back to the reference solution. Their bodies are still stubs:
+ * calls of `notImplemented`. These tests check that this never earns or costs the student a test.
  */
 import { afterAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
@@ -9,10 +9,10 @@ import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
 import { linkRaft, fallbacksFor } from "../../raft/link/link.ts"
-import { codeSourceFor, layOut } from "../../run/code-source.ts"
+import { codeSourceFor, subjectFromFiles } from "../../run/code-source.ts"
 import { describeFallbacks } from "../../run/compile/fallbacks.ts"
 import { StudentFiles } from "../../run/compile/student-files.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
+import type { TestOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { skeletonIn } from "../../run/language.ts"
 import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
@@ -57,14 +57,14 @@ function edited(files: Texts, file: string, ...edits: readonly (readonly [string
   return { ...files, [path]: text }
 }
 
-const treeOf = (files: Texts, stage = stageOf("11")) => layOut("x", stage, new Map(Object.entries(files)))
+const subjectOf = (files: Texts, stage = stageOf("11")) => subjectFromFiles("x", stage, new Map(Object.entries(files)))
 
-const kindsOf = (tests: readonly CheckOutcome[]) =>
+const kindsOf = (tests: readonly TestOutcome[]) =>
   Object.fromEntries(tests.map(({ id, failure }) => [id, failure?.kind ?? "passes"]))
 
-function runTests(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
+function runTests(files: Texts, ids: readonly string[]): Promise<readonly TestOutcome[]> {
   const stage = stageOf(ids[0] ?? "")
-  const source = codeSourceFor(treeOf(files, stage), stage, "mine")
+  const source = codeSourceFor(subjectOf(files, stage), stage, "mine")
   return runner.test(stage, source, { select: onlyTests(...ids), retries: "all" })
 }
 
@@ -74,7 +74,10 @@ async function expectResults(files: Texts, expected: Readonly<Record<string, str
 
 const importStub = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
 
-/** The required work is done. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is untouched. */
+/**
+ * The required functions are written. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is
+ * untouched.
+ */
 const halfOf1 = edited(solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts"), "resp.ts", importStub, [
   /export function encode.*\n/,
   '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
@@ -85,8 +88,8 @@ const halfOf11 = edited(solved(11, "flow.ts"), "snapshots.ts", [/compact: .*/, "
 
 describe("the way in which code is written", () => {
   const statesOf = async (files: Texts): Promise<readonly string[]> => {
-    const studentFiles = new StudentFiles(treeOf(files).tree)
-    const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => studentFiles.attempts(stageOf(n))))
+    const studentFiles = new StudentFiles(subjectOf(files).sourceRoot)
+    const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => studentFiles.studentExports(stageOf(n))))
     return all.flat().map(({ file, name, state }) => `${file} ${name} ${state}`)
   }
 
@@ -151,7 +154,7 @@ describe("the way in which code is written", () => {
   })
 })
 
-describe("what one has started is one's own", () => {
+describe("code that a student has begun is not replaced", () => {
   test("a stub in a branch that is never taken costs no test", async () => {
     const branch = '$&  if (arguments.length > 9) notImplemented("encode", "1, rules 1 to 4")\n'
     const files = edited(solved(1), "resp.ts", importStub, [/export function encode.*\n/, branch])
@@ -200,7 +203,7 @@ describe("what one has started is one's own", () => {
     await expectResults(files, { "10b.2": kind })
   })
 
-  test("deleting a required file does not bring in ours", async () => {
+  test("deleting a required file does not make it fall back to the reference", async () => {
     const allFiles = Object.entries(solved(9, "random.ts", "clock.ts", "timers.ts"))
     const files = Object.fromEntries(allFiles.filter(([path]) => !path.endsWith("/server.ts")))
 
@@ -213,7 +216,7 @@ describe("what one has started is one's own", () => {
     const path = `${folder("projects", stageOf("11"))}/reads.ts`
     const line = lineNumberOf(files[path] ?? "", '"mine"')
 
-    const source = codeSourceFor(treeOf(files), stageOf("11"), "mine")
+    const source = codeSourceFor(subjectOf(files), stageOf("11"), "mine")
     const [test] = await runner.test(stageOf("11"), source, { select: onlyTests("11e.39"), maps: true })
 
     expect(test?.failure?.at).toBe(`${path}:${line}`)
@@ -223,10 +226,10 @@ describe("what one has started is one's own", () => {
 test("an import of a skipped project by its path is like one by its name", async () => {
   const files = edited(solved(10, "machine.ts"), "machine.ts", ['"#01-kv-server"', '"../01-kv-server/kv.ts"'])
   const stage = stageOf("10")
-  const subject = treeOf(files, stage)
+  const subject = subjectOf(files, stage)
 
-  const attempts = await new StudentFiles(subject.tree).attempts(stage)
-  expect(attempts.find(({ name }) => name === "machine")?.state).toBe("finished")
+  const studentExports = await new StudentFiles(subject.sourceRoot).studentExports(stage)
+  expect(studentExports.find(({ name }) => name === "machine")?.state).toBe("finished")
 
   for (const on of ["mine", "reference"] as const) {
     const tests = await runner.test(stage, codeSourceFor(subject, stage, on), { select: onlyTests("10a.1") })
@@ -234,8 +237,8 @@ test("an import of a skipped project by its path is like one by its name", async
   }
 })
 
-describe("what is done stays done", () => {
-  test("an optional part that looks finished does not take away the required work", async () => {
+describe("optional work does not make required tests fail", () => {
+  test("an optional part that looks finished fails no required test", async () => {
     const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
     await expectResults(edited(solved(1), "resp.ts", wrong), {
       "1a.1": "broken",
@@ -243,7 +246,7 @@ describe("what is done stays done", () => {
     })
   })
 
-  test("required work may use more of one's own optional part than ours has", async () => {
+  test("required code may use a method that only the student's optional part has", async () => {
     const extended = edited(solved(1), "resp.ts", [/export class RespDecoder.*\n/, "$&  static ready() {}\n"])
 
     const files = edited(extended, "server.ts", [
@@ -254,7 +257,7 @@ describe("what is done stays done", () => {
     await expectResults(files, { "1d.1": "passes" })
   })
 
-  test("required work may pass one's own optional part an argument that ours ignores", async () => {
+  test("required code may pass the student's optional part an argument that the reference ignores", async () => {
     const extended = edited(solved(9), "timers.ts", [
       /stop\(\): void \{\n/,
       "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
@@ -270,8 +273,10 @@ test("a tool builds on a project in another language, and says what it cannot us
   const bridge = { "projects/go/bridge.ts": "export const functionsIn = () => ({})" }
   const skeletonFiles = stages.slice(0, 7).flatMap(({ n }) => Object.entries(skeleton(n)))
   const skeletons = Object.fromEntries(skeletonFiles)
-  const { tree } = treeOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
-  const raft = await linkRaft({ tree, referenceProjects: [], fallbackScope: "all" })
+  const { sourceRoot } = subjectOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
+  const raft = await linkRaft({ sourceRoot, referenceProjects: [], fallbackScope: "all" })
 
-  expect(describeFallbacks(fallbacksFor(raft))).toContain("replication in project 5 is ours")
+  expect(describeFallbacks(fallbacksFor(raft))).toContain(
+    "replication in project 5 is taken from the reference solution",
+  )
 })

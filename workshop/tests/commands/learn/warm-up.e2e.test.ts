@@ -1,4 +1,6 @@
-/** What a beginner is told about their first mistakes. Each test begins with a plain, correct required work of project 1. */
+/**
+ * What a beginner is told about their first mistakes. Each test begins with the smallest correct solution to project 1.
+ */
 import { execFileSync } from "node:child_process"
 import { beforeEach, expect, test } from "vitest"
 import { routeFile } from "../../../course/routes.ts"
@@ -26,7 +28,7 @@ function edit(file: string, find: string, replace: string): void {
   clone.write(file, applyEdits(clone.read(file), [{ find, replace }], file))
 }
 
-const placeOf = (file: string, text: string): string => `${file}:${lineNumberOf(clone.read(file), text)}`
+const locationOf = (file: string, text: string): string => `${file}:${lineNumberOf(clone.read(file), text)}`
 
 test("state in a module gets the same verdict in every run, and is named", async () => {
   edit(server, "  let state = emptyState\n", "")
@@ -35,22 +37,22 @@ test("state in a module gets the same verdict in every run, and is named", async
 
   for (let i = 0; i < 2; i++) {
     const out = await clone.expectFailure(run, /1d\.3 and 1d\.7 fail here, but pass alone.* 1 of 3 tests pass/)
-    expect(out).toContain(placeOf(server, "let state"))
+    expect(out).toContain(locationOf(server, "let state"))
   }
 })
 
 test("a wrong lookup gets its function's line, on the overview too, and the hint for its rule", async () => {
   edit(kv, "bulk(read(state, key))", "bulk(state[key])")
-  const place = placeOf(kv, "function apply")
+  const location = locationOf(kv, "function apply")
 
-  expect(await clone.expectFailure(`test ${kv} --test 1c`, `make 1c.16 pass, in ${place}`)).not.toContain("alone")
-  await clone.expectSuccess("", new RegExp(`in ${place} .* Raft first`))
+  expect(await clone.expectFailure(`test ${kv} --test 1c`, `make 1c.16 pass, in ${location}`)).not.toContain("alone")
+  await clone.expectSuccess("", new RegExp(`in ${location} .* Raft first`))
   await clone.expectSuccess("hint kv.ts", "Object.hasOwn")
 })
 
 test("a missing brace is reported where it opens", async () => {
   edit(kv, "integer(sum) }\n  }\n", "integer(sum) }\n")
-  await clone.expectFailure("test 1c", `${placeOf(kv, "const add")}: the { in this line seems to lack its }`)
+  await clone.expectFailure("test 1c", `${locationOf(kv, "const add")}: the { in this line seems to lack its }`)
 })
 
 test("type errors take one line, but one that explains the failure is shown", async () => {
@@ -65,9 +67,9 @@ test("type errors take one line, but one that explains the failure is shown", as
   )
 })
 
-test("a function that is begun, but for which ours runs, is named; an untouched one in an edited file is not", async () => {
+test("a function that is begun, but for which the reference runs, is named; an untouched one in an edited file is not", async () => {
   edit(kv, "INCRBY: add", 'INCRBY: () => notImplemented("apply", "1")')
-  const notice = "Our code runs in place of your `apply`"
+  const notice = "The reference solution runs in place of your `apply`"
   expect((await clone.inSubprocess("run", "docs/examples/01-three-copies.ts")).err).toContain(notice)
   await clone.expectFailure("test 2a.1", notice)
 

@@ -5,14 +5,14 @@ import type { After } from "../lib/clean-up.ts"
 /**
  * Until the test ends, a new timer of less than `limit` milliseconds fires after one millisecond. A test can then see
  * what happens after a second without waiting for one. Code in another process, or code that reads the clock, is not
- * hurried.
+ * affected.
  *
  * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s sandbox. A hook sees every
  * timer before it starts.
  * @param onTestEnd  registers clean-up
  * @returns a function that waits for the given milliseconds, in real time
  */
-export function hurryTimers(onTestEnd: After, limit: number): (milliseconds: number) => Promise<void> {
+export function speedUpTimers(onTestEnd: After, limit: number): (milliseconds: number) => Promise<void> {
   let isRealTimer = false
   const hook = createHook({
     init: (_id, type, _trigger, timer) => {
