@@ -2,7 +2,7 @@ import type { Effect, Index, RaftNode } from "../../projects/03-planning/contrac
 import type { Always, Violation } from "../../projects/08-testing/contract.ts"
 import { findInconsistency } from "./inconsistency.ts"
 import { entryAt, lastDifference, lastIndex, sameEntry } from "./log.ts"
-import { formatLog, formatMessage } from "./words.ts"
+import { formatLog, formatMessage } from "./format.ts"
 
 /** One server before and after a step. In project 11, a state machine may also be restored from a snapshot. */
 export interface Stepped {

@@ -1,7 +1,7 @@
 import type { Index, Log, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Always, Transition, Property, Sometimes, Violation } from "../../projects/08-testing/contract.ts"
 import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
-import { formatLog } from "./words.ts"
+import { formatLog } from "./format.ts"
 
 /** Reports whether a property's inputs are unchanged. Used only by `inspect`, as an optimization. */
 interface Unchanged {

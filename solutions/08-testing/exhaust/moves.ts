@@ -1,7 +1,7 @@
 // How the exhaustive search gets from one cluster state to the next. `space.ts` explains rows and transitions.
 
 import type { Action } from "../../../projects/08-testing/contract.ts"
-import { at, copy } from "./arena.ts"
+import { at, copy } from "./row-set.ts"
 import { command, none, type Space } from "./space.ts"
 import { insert } from "./symmetry.ts"
 

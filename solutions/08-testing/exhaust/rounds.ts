@@ -2,7 +2,7 @@
 
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
-import { at } from "./arena.ts"
+import { at } from "./row-set.ts"
 import type { Moves, Visitor } from "./moves.ts"
 import { command, none, type Space } from "./space.ts"
 

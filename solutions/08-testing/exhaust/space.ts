@@ -4,9 +4,9 @@ import { lastIndex } from "../log.ts"
 import { emptyHistory, remember } from "../history.ts"
 import { inspect } from "../properties.ts"
 import { begin, messageOf, restart } from "../world.ts"
-import { at } from "./arena.ts"
+import { at } from "./row-set.ts"
 import { Interned, memo } from "./intern.ts"
-import { normal } from "./normal.ts"
+import { normal } from "./normalize.ts"
 
 /**
  * The result of one event on one server. It is deterministic because `step` is pure. States and messages are

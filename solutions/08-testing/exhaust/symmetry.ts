@@ -1,5 +1,5 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import { at, copy } from "./arena.ts"
+import { at, copy } from "./row-set.ts"
 import { lookUp } from "./intern.ts"
 import type { Space } from "./space.ts"
 

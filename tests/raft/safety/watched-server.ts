@@ -13,7 +13,7 @@ import type {
   Term,
 } from "../../../projects/03-planning/contract.ts"
 import type { Project } from "../../../projects/05-log-replication/contract.ts"
-import { cutAtBase } from "../../../projects/11-the-rest-of-raft/given/cut-at-base.ts"
+import { cutAtBase } from "../../../projects/11-the-rest-of-raft/given/trim-to-base.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
 import type { Stepper } from "../any-step.ts"
 import { leader, restarted } from "../build.ts"

@@ -11,7 +11,7 @@ import type {
   ServerId,
 } from "../../../../projects/03-planning/contract.ts"
 import { lastIndex, sameEntry } from "../../log.ts"
-import { formatLog, formatMessage } from "../../words.ts"
+import { formatLog, formatMessage } from "../../format.ts"
 import { lastNew, others, type Observed } from "../observe.ts"
 import { breachIn, formatSent, receivers, sent, type Breach, type Rule } from "./rule.ts"
 

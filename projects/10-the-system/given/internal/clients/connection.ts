@@ -8,7 +8,7 @@ import { Handshake } from "../../../../01-kv-server/given/handshake.ts"
 import type { Ask, Command, RespValue } from "../../../contract.ts"
 import { error } from "../../error-reply.ts"
 import { asRedisCluster } from "../../redis-cluster.ts"
-import type { Room } from "./room.ts"
+import type { Room } from "./admission-control.ts"
 
 /**
  * The maximum size of a command: the total length of its words, plus one byte per word. A message with a hundred

@@ -2,7 +2,7 @@
 
 import type { Transition, Property, Violation } from "../../../projects/08-testing/contract.ts"
 import { inspect } from "../properties.ts"
-import { at } from "./arena.ts"
+import { at } from "./row-set.ts"
 import type { Space } from "./space.ts"
 
 /** Checks the properties and tracks which `sometimes` properties have not come true yet. */

@@ -1,4 +1,4 @@
-import { Turns } from "./turns.ts"
+import { Turns } from "./read-scheduler.ts"
 
 /** The maximum number of commands awaiting a reply, across all clients. */
 const maxSize = 1_000
