@@ -7,13 +7,13 @@ function firstMessage(effects: readonly Effect[]) {
 }
 
 const ids = ["n1", "n2", "n3"]
-const standing = step(initialNode("n1", ids), { type: "electionTimeout" })
-const request = firstMessage(standing.effects)
+const campaigning = step(initialNode("n1", ids), { type: "electionTimeout" })
+const request = firstMessage(campaigning.effects)
 
 const voting = step(initialNode("n2", ids), request)
 const vote = firstMessage(voting.effects)
 
-const { state, because } = step(standing.state, vote)
+const { state, because } = step(campaigning.state, vote)
 
 console.log(request.type, "voteGranted" in vote && vote.voteGranted, state.role, state.currentTerm)
 console.log(because.join(" "))

@@ -29,7 +29,7 @@ export function apply(state: KvState, command: Command): Applied<KvState> {
 }
 
 function read(state: KvState, key: string): string | undefined {
-  const { row, column } = placeOf(key)
+  const { row, column } = locateBucket(key)
   const bucket = state[row]?.[column] ?? []
   const [, value] = bucket.find(([each]) => each === key) ?? []
   return value
@@ -49,7 +49,7 @@ function remove(state: KvState, key: string): KvState {
 }
 
 function updateBucket(state: KvState, key: string, edit: (bucket: Bucket) => Bucket): KvState {
-  const { row, column } = placeOf(key)
+  const { row, column } = locateBucket(key)
   const buckets = state[row] ?? []
   const edited = edit(buckets[column] ?? [])
   return state.with(row, buckets.with(column, edited))
@@ -60,7 +60,7 @@ const fnvOffsetBasis = 0x811c9dc5
 const fnvPrime = 0x01000193
 
 /** Finds the key's bucket. The row and the column come from different bits of the key's hash. */
-function placeOf(key: string): { readonly row: number; readonly column: number } {
+function locateBucket(key: string): { readonly row: number; readonly column: number } {
   let hash = fnvOffsetBasis
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), fnvPrime)
 

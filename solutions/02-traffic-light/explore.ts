@@ -20,7 +20,7 @@ export function explore<State, Event>({
   maxStates = Number.POSITIVE_INFINITY,
   onProgress,
 }: Exploration<State, Event>): Explored<State, Event> {
-  const rules = Object.entries(invariants)
+  const namedInvariants = Object.entries(invariants)
   const seen = new Set<string>()
   const deadlocks: Path<State, Event>[] = []
   let complete = true
@@ -36,7 +36,7 @@ export function explore<State, Event>({
 
     seen.add(found.id)
     frontier.push(found)
-    const [brokenInvariant] = rules.find(([, holds]) => !holds(found.state)) ?? []
+    const [brokenInvariant] = namedInvariants.find(([, holds]) => !holds(found.state)) ?? []
     return brokenInvariant
   }
 

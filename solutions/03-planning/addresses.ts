@@ -4,15 +4,15 @@ import type { Address, Cluster, Member, ServerId } from "../../projects/03-plann
  * All the errors found in a cluster file. They are reported together, one per line, so that they can be fixed in one
  * pass.
  */
-type Faults = string[]
+type Problems = string[]
 
 export function parseCluster(json: unknown): Cluster {
-  const faults: Faults = []
-  const members = Array.isArray(json) ? json.map((item, i) => parseMember(item, i, faults)) : []
-  if (!Array.isArray(json)) faults.push(`a cluster must be a list of servers, not ${kindOf(json)}`)
-  else if (members.length === 0) faults.push("a cluster needs at least one server; this list is empty")
-  checkUnique(members, faults)
-  if (faults.length > 0) throw new Error(faults.join("\n"))
+  const problems: Problems = []
+  const members = Array.isArray(json) ? json.map((item, i) => parseMember(item, i, problems)) : []
+  if (!Array.isArray(json)) problems.push(`a cluster must be a list of servers, not ${kindOf(json)}`)
+  else if (members.length === 0) problems.push("a cluster needs at least one server; this list is empty")
+  checkUnique(members, problems)
+  if (problems.length > 0) throw new Error(problems.join("\n"))
 
   // Use `fromEntries` rather than assignment, because a server may be named `__proto__`.
   return Object.fromEntries(members.filter(isComplete).map(({ id, raft, client }) => [id, { raft, client }]))
@@ -33,30 +33,30 @@ function isComplete(member: Parsed): member is Parsed & Member {
 
 const keys = ["id", "raft", "client"]
 
-function parseMember(item: unknown, place: number, faults: Faults): Parsed {
-  const nth = `server number ${String(place + 1)}`
+function parseMember(item: unknown, position: number, problems: Problems): Parsed {
+  const nth = `server number ${String(position + 1)}`
   if (!isObject(item)) {
-    faults.push(`${nth}: expected an object with id, raft and client, got ${kindOf(item)}`)
+    problems.push(`${nth}: expected an object with id, raft and client, got ${kindOf(item)}`)
     return { id: "", name: nth, raft: undefined, client: undefined }
   }
 
   const id = typeof item.id === "string" && /^[\w.-]{1,32}$/.test(item.id) ? item.id : ""
   const name = id === "" ? nth : id
   if (!Object.hasOwn(item, "id")) {
-    faults.push(`${name}: id is missing`)
+    problems.push(`${name}: id is missing`)
   } else if (id === "") {
-    faults.push(`${name}: invalid id ${display(item.id)}; expected 1 to 32 letters, digits, "-", "_" or "."`)
+    problems.push(`${name}: invalid id ${display(item.id)}; expected 1 to 32 letters, digits, "-", "_" or "."`)
   }
 
   for (const key of Object.keys(item)) {
-    if (!keys.includes(key)) faults.push(`${name}: unknown key ${display(key)}; a server has only ${keys.join(", ")}`)
+    if (!keys.includes(key)) problems.push(`${name}: unknown key ${display(key)}; a server has only ${keys.join(", ")}`)
   }
 
   return {
     id,
     name,
-    raft: parseAddress(item, "raft", name, faults),
-    client: parseAddress(item, "client", name, faults),
+    raft: parseAddress(item, "raft", name, problems),
+    client: parseAddress(item, "client", name, problems),
   }
 }
 
@@ -67,24 +67,24 @@ function parseAddress(
   item: Readonly<Record<string, unknown>>,
   key: keyof Member,
   name: string,
-  faults: Faults,
+  problems: Problems,
 ): Address | undefined {
   const text = item[key]
   if (!Object.hasOwn(item, key)) {
-    faults.push(`${name}: ${key} is missing; expected an address such as "127.0.0.1:7001"`)
+    problems.push(`${name}: ${key} is missing; expected an address such as "127.0.0.1:7001"`)
     return undefined
   }
 
   const found = typeof text === "string" ? addressPattern.exec(text) : null
   if (!found) {
-    faults.push(`${name}: invalid ${key} ${display(text)}; expected "host:port" or "[IPv6]:port"`)
+    problems.push(`${name}: invalid ${key} ${display(text)}; expected "host:port" or "[IPv6]:port"`)
     return undefined
   }
 
   const [, ipv6Host, host = "", digits = ""] = found
   const port = Number(digits)
   if (port < 1 || port > 65_535) {
-    faults.push(`${name}: ${key} ${display(text)}: port ${digits} is not between 1 and 65535`)
+    problems.push(`${name}: ${key} ${display(text)}: port ${digits} is not between 1 and 65535`)
     return undefined
   }
   return { host: ipv6Host ?? host, port }
@@ -96,19 +96,19 @@ export function formatAddress({ host, port }: Address): string {
 }
 
 /** Checks that no two servers have the same id and that no address is used twice, whether for `raft` or `client`. */
-function checkUnique(members: readonly Parsed[], faults: Faults): void {
+function checkUnique(members: readonly Parsed[], problems: Problems): void {
   const ids = new Set<string>()
   const owners = new Map<string, string>()
 
   for (const { id, name, raft, client } of members) {
-    if (id !== "" && ids.has(id)) faults.push(`${name}: id ${id} appears twice`)
+    if (id !== "" && ids.has(id)) problems.push(`${name}: id ${id} appears twice`)
     ids.add(id)
 
     for (const [key, address] of Object.entries({ raft, client })) {
       if (!address) continue
       const text = formatAddress(address)
       const owner = owners.get(text)
-      if (owner !== undefined) faults.push(`${name}: ${key} ${text} is also ${owner}`)
+      if (owner !== undefined) problems.push(`${name}: ${key} ${text} is also ${owner}`)
       else owners.set(text, `${name}'s ${key} address`)
     }
   }

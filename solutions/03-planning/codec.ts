@@ -7,7 +7,7 @@ const version = 1
 /** No legitimate packet is nested more deeply than this. Validating a deeper one could overflow the stack. */
 const maxDepth = 100
 
-const maxReportedFaults = 5
+const maxReportedProblems = 5
 
 const natural = z.int().nonnegative()
 const envelope = { from: z.string().min(1), to: z.string().min(1), term: natural }
@@ -57,8 +57,8 @@ export function decodeMessage(bytes: Uint8Array): Packet {
   const checked = packet.safeParse(json)
   if (checked.success) return checked.data
 
-  const faults = checked.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`)
-  throw new Error(`invalid packet: ${faults.slice(0, maxReportedFaults).join("; ")}`)
+  const problems = checked.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`)
+  throw new Error(`invalid packet: ${problems.slice(0, maxReportedProblems).join("; ")}`)
 }
 
 /** Names the type of a JSON value that is not an object. */

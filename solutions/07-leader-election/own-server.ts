@@ -15,8 +15,8 @@ export function startServer({ id, ports, socket, clock, folder, print }: ServerO
 
   function handle(event: RaftEvent): void {
     const { state, effects } = step(node, event)
-    const isNews = state.role !== node.role || state.currentTerm !== node.currentTerm
-    if (isNews) print(`${state.role} in term ${String(state.currentTerm)}`)
+    const hasChanged = state.role !== node.role || state.currentTerm !== node.currentTerm
+    if (hasChanged) print(`${state.role} in term ${String(state.currentTerm)}`)
     node = state
 
     // A message is a promise that must survive a crash, so the disk comes first (Figure 2, "State").

@@ -4,12 +4,12 @@
 import type { Action, Exhausted, ExhaustOptions, Violation } from "../../projects/08-testing/contract.ts"
 import { properties as figure3 } from "./properties.ts"
 import { replay } from "./world.ts"
-import { Arena } from "./exhaust/row-set.ts"
-import { Judge } from "./exhaust/property-checker.ts"
+import { RowSet } from "./exhaust/row-set.ts"
+import { PropertyChecker } from "./exhaust/property-checker.ts"
 import { SingleActions, type Moves, type Visitor } from "./exhaust/moves.ts"
 import { Rounds } from "./exhaust/rounds.ts"
-import { none, Space } from "./exhaust/space.ts"
-import { withoutSymmetry, upToNames, type Canonical } from "./exhaust/symmetry.ts"
+import { none, StateSpace } from "./exhaust/space.ts"
+import { withoutSymmetry, withSymmetry, type Canonical } from "./exhaust/symmetry.ts"
 
 export function exhaust({
   raft,
@@ -20,27 +20,27 @@ export function exhaust({
   maxStates = Number.POSITIVE_INFINITY,
   onProgress,
 }: ExhaustOptions): Exhausted {
-  const space = new Space(raft, bounds, properties)
+  const space = new StateSpace(raft, bounds, properties)
   const moves = mode === "rounds" ? new Rounds(space) : new SingleActions(space)
-  const judge = new Judge(space, properties)
-  const breadth = new BreadthFirstSearch(
+  const checker = new PropertyChecker(space, properties)
+  const search = new BreadthFirstSearch(
     moves,
-    symmetry ? upToNames(space) : withoutSymmetry,
-    judge,
+    symmetry ? withSymmetry(space) : withoutSymmetry,
+    checker,
     space.begin(),
     maxStates,
   )
 
-  const depth = breadth.run(onProgress)
-  const { violation } = breadth
-  const schedule = violation && { servers: bounds.servers, actions: breadth.pathToViolation() }
+  const depth = search.run(onProgress)
+  const { violation } = search
+  const schedule = violation && { servers: bounds.servers, actions: search.pathToViolation() }
   return {
-    states: breadth.states,
+    states: search.states,
     depth,
-    complete: breadth.complete && violation === null,
+    complete: search.complete && violation === null,
     // The replay describes the violation using the schedule's server names.
     found: schedule && { schedule, violation: replay(raft, schedule, properties).violation ?? violation },
-    never: judge.never,
+    never: checker.never,
   }
 }
 
@@ -53,10 +53,10 @@ class BreadthFirstSearch implements Visitor {
   complete = true
   readonly #moves: Moves
   readonly #canonical: Canonical
-  readonly #judge: Judge
+  readonly #checker: PropertyChecker
   readonly #first: Int32Array
   readonly #maxStates: number
-  readonly #arena: Arena
+  readonly #visited: RowSet
   /** The state being expanded. */
   readonly #row: Int32Array
   /** The canonical form of its most recent successor. */
@@ -64,56 +64,56 @@ class BreadthFirstSearch implements Visitor {
   /** The position in the arena of the state being expanded. */
   #current = 0
 
-  constructor(moves: Moves, canonical: Canonical, judge: Judge, first: Int32Array, maxStates: number) {
+  constructor(moves: Moves, canonical: Canonical, checker: PropertyChecker, first: Int32Array, maxStates: number) {
     this.#moves = moves
     this.#canonical = canonical
-    this.#judge = judge
+    this.#checker = checker
     this.#first = first
     this.#maxStates = maxStates
-    this.#arena = new Arena(first.length)
+    this.#visited = new RowSet(first.length)
     this.#row = first.slice()
     this.#form = first.slice()
   }
 
   get states(): number {
-    return this.#arena.size
+    return this.#visited.size
   }
 
   /** @returns the distance of the farthest state found */
   run(onProgress: ExhaustOptions["onProgress"]): number {
     this.#canonical(this.#first, this.#form)
-    this.#arena.add(this.#form, none, this.#maxStates)
+    this.#visited.add(this.#form, none, this.#maxStates)
 
     for (let depth = 0; ; depth++) {
-      const end = this.#arena.size
+      const end = this.#visited.size
       for (; this.#current < end; this.#current++) {
-        this.#arena.read(this.#current, this.#row)
+        this.#visited.read(this.#current, this.#row)
         const hasStopped = this.#moves.expand(this.#row, this)
-        if (hasStopped) return this.#arena.size > end ? depth + 1 : depth
+        if (hasStopped) return this.#visited.size > end ? depth + 1 : depth
       }
-      onProgress?.({ states: this.#arena.size, depth })
-      if (this.#arena.size === end) return depth
+      onProgress?.({ states: this.#visited.size, depth })
+      if (this.#visited.size === end) return depth
     }
   }
 
-  passing(row: Int32Array, serverStep: number): boolean {
-    this.violation = this.#judge.step(serverStep) ?? this.#judge.state(row, serverStep)
+  onStep(row: Int32Array, serverStep: number): boolean {
+    this.violation = this.#checker.step(serverStep) ?? this.#checker.state(row, serverStep)
     return this.violation !== null
   }
 
-  arrived(row: Int32Array, serverStep: number): boolean {
-    if (serverStep !== none) this.violation = this.#judge.step(serverStep)
+  onMoveEnd(row: Int32Array, serverStep: number): boolean {
+    if (serverStep !== none) this.violation = this.#checker.step(serverStep)
     if (this.violation) return true
 
     this.#canonical(row, this.#form)
-    switch (this.#arena.add(this.#form, this.#current, this.#maxStates)) {
+    switch (this.#visited.add(this.#form, this.#current, this.#maxStates)) {
       case "known":
         return false
       case "full":
         this.complete = false
         return true
       case "new":
-        if (serverStep !== none) this.violation = this.#judge.state(row, serverStep)
+        if (serverStep !== none) this.violation = this.#checker.state(row, serverStep)
         return this.violation !== null
     }
   }
@@ -124,9 +124,9 @@ class BreadthFirstSearch implements Visitor {
    */
   pathToViolation(): readonly Action[] {
     const forms: Int32Array[] = []
-    for (let number = this.#current; number > 0; number = this.#arena.parent(number)) {
+    for (let number = this.#current; number > 0; number = this.#visited.parent(number)) {
       const form = this.#first.slice()
-      this.#arena.read(number, form)
+      this.#visited.read(number, form)
       forms.push(form)
     }
 
@@ -147,12 +147,12 @@ class BreadthFirstSearch implements Visitor {
   /** Tries the moves from a state until one reaches the goal or a violation. */
   #follow(row: Int32Array, isGoal: (next: Int32Array) => boolean): Int32Array {
     const isViolation = (next: Int32Array, serverStep: number) =>
-      serverStep !== none && (this.#judge.step(serverStep) ?? this.#judge.state(next, serverStep)) !== null
+      serverStep !== none && (this.#checker.step(serverStep) ?? this.#checker.state(next, serverStep)) !== null
 
     let reached = row
     this.#moves.expand(row, {
-      passing: isViolation,
-      arrived: (next, serverStep) => {
+      onStep: isViolation,
+      onMoveEnd: (next, serverStep) => {
         if (!isGoal(next) && !isViolation(next, serverStep)) return false
         reached = next.slice()
         return true

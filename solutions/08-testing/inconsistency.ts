@@ -3,12 +3,12 @@ import { entryAt, lastIndex, sameEntry, termAt } from "./log.ts"
 
 /** Describes how a message contradicts its sender's state. Returns `null` if it does not. */
 export function findInconsistency(before: RaftNode, after: RaftNode, message: Message): string | null {
-  const fault = envelopeFault(before, after, message)
-  if (fault !== null) return fault
+  const problem = envelopeProblem(before, after, message)
+  if (problem !== null) return problem
 
   switch (message.type) {
     case "AppendEntries":
-      return entriesFault(before, after, message)
+      return entriesProblem(before, after, message)
     case "AppendEntriesResponse":
       return message.success && message.matchIndex > lastIndex(after.log) ? "its log ends before matchIndex" : null
     case "RequestVote": {
@@ -27,7 +27,7 @@ export function findInconsistency(before: RaftNode, after: RaftNode, message: Me
   }
 }
 
-function envelopeFault(before: RaftNode, after: RaftNode, { from, to, term, type }: Message): string | null {
+function envelopeProblem(before: RaftNode, after: RaftNode, { from, to, term, type }: Message): string | null {
   if (from !== after.id) return `from is not ${after.id}`
 
   // A reply goes to the request's sender, even if that server is not a voter (project 11).
@@ -42,7 +42,7 @@ function envelopeFault(before: RaftNode, after: RaftNode, { from, to, term, type
   return term === after.currentTerm ? null : `its term is not ${after.id}'s term, ${String(after.currentTerm)}`
 }
 
-function entriesFault(
+function entriesProblem(
   before: RaftNode,
   after: RaftNode,
   { prevLogIndex, prevLogTerm, entries, leaderCommit }: Extract<Message, { type: "AppendEntries" }>,

@@ -5,7 +5,7 @@ import { formatLog } from "./format.ts"
 
 /** Reports whether a property's inputs are unchanged. Used only by `inspect`, as an optimization. */
 interface Unchanged {
-  isAsBefore(was: RaftNode, is: RaftNode): boolean
+  hasSameInputs(was: RaftNode, is: RaftNode): boolean
 }
 
 /** Figure 3: at most one leader can be elected in a given term. */
@@ -13,7 +13,7 @@ const electionSafety: Always & Unchanged = {
   kind: "always",
   name: "Election Safety",
   of: "state",
-  isAsBefore: (was, is) => was.role === is.role && was.currentTerm === is.currentTerm,
+  hasSameInputs: (was, is) => was.role === is.role && was.currentTerm === is.currentTerm,
   broken: ({ nodes, history }) =>
     firstOf(nodes, ({ id, role, currentTerm }) => {
       const first = history.leaders[currentTerm] ?? id
@@ -44,7 +44,7 @@ const logMatching: Always & Unchanged = {
   kind: "always",
   name: "Log Matching",
   of: "state",
-  isAsBefore: (was, is) => was.log === is.log,
+  hasSameInputs: (was, is) => was.log === is.log,
   broken: ({ nodes }) =>
     firstOf(pairsOf(nodes), ([a, b]) => {
       const same = lastOfSameTerm(a.log, b.log)
@@ -65,7 +65,7 @@ const leaderCompleteness: Always & Unchanged = {
   kind: "always",
   name: "Leader Completeness",
   of: "state",
-  isAsBefore: (was, is) =>
+  hasSameInputs: (was, is) =>
     was.role === is.role &&
     was.currentTerm === is.currentTerm &&
     was.log === is.log &&
@@ -92,7 +92,7 @@ const stateMachineSafety: Always & Unchanged = {
   kind: "always",
   name: "State Machine Safety",
   of: "state",
-  isAsBefore: (was, is) => was.log === is.log && was.lastApplied === is.lastApplied,
+  hasSameInputs: (was, is) => was.log === is.log && was.lastApplied === is.lastApplied,
   broken: ({ nodes, history }) =>
     firstOf(nodes, ({ id, log, lastApplied }) =>
       firstOf(history.applied.slice(0, lastApplied), (first, i) => {
@@ -117,7 +117,7 @@ const leadersCountWhatIsThere: Always & Unchanged = {
   kind: "always",
   name: "leaders count only what followers have",
   of: "state",
-  isAsBefore: (was, is) =>
+  hasSameInputs: (was, is) =>
     was.role === is.role &&
     was.currentTerm === is.currentTerm &&
     was.log === is.log &&
@@ -201,7 +201,7 @@ export function inspect(
 ): Violation | null {
   const { before, after } = transition
   for (const property of properties) {
-    if (property.kind !== "always" || property.isAsBefore?.(before, after) === true) continue
+    if (property.kind !== "always" || property.hasSameInputs?.(before, after) === true) continue
     const what = property.broken(transition)
     if (what !== null) return { property: property.name, what }
   }

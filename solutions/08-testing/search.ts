@@ -20,7 +20,7 @@ export function search({
   raft,
   servers,
   seed,
-  schedules: most = 1_000,
+  schedules: maxSchedules = 1_000,
   actions: length = 250,
   properties = figure3,
   onProgress,
@@ -31,8 +31,8 @@ export function search({
   let actions = 0
   let found: Found | null = null
 
-  while (schedules < most && found === null) {
-    const run = tryOut(raft, servers, seed + schedules, length, properties, awaited)
+  while (schedules < maxSchedules && found === null) {
+    const run = runRandomSchedule(raft, servers, seed + schedules, length, properties, awaited)
     schedules++
     actions += run.schedule.actions.length
     if (run.violation) found = { seed: seed + schedules - 1, schedule: run.schedule, violation: run.violation }
@@ -45,7 +45,7 @@ export function search({
  * Runs one random schedule, up to its first violation. Any `sometimes` property that is satisfied is removed from
  * `awaited`.
  */
-export function tryOut(
+export function runRandomSchedule(
   raft: ExtendedRaft,
   servers: number,
   seed: number,
@@ -54,7 +54,7 @@ export function tryOut(
   awaited: Set<string>,
 ): Replayed {
   const next = random(seed)
-  const weather = weatherOf(next)
+  const mix = drawFaultMix(next)
   const ownAction = raft.moreActions?.(seed)
 
   const actions: Action[] = []
@@ -62,7 +62,7 @@ export function tryOut(
   let violation: Violation | null = null
 
   while (actions.length < length && violation === null) {
-    const action = ownAction?.(world) ?? choose(world, weather, next, actions.length)
+    const action = ownAction?.(world) ?? choose(world, mix, next, actions.length)
     const attempted = attempt(raft, world, action, properties)
     if (attempted === null) continue
 
@@ -85,7 +85,7 @@ export function tryOut(
  * The probability of each kind of action. Each schedule has its own set of probabilities (its "weather"), because some
  * bugs appear only under certain conditions.
  */
-interface Weather {
+interface FaultMix {
   /** The next four are rates per 100 actions. The remaining actions involve messages. */
   readonly timeout: number
   readonly heartbeat: number
@@ -96,19 +96,19 @@ interface Weather {
   readonly entriesLost: number
   readonly duplicate: number
   /** The probability that an AppendEntriesResponse is held back in favour of another message. */
-  readonly slow: number
+  readonly replyDelayed: number
   /** The last server is cut off until it is this many entries behind: all messages to and from it are lost. */
-  readonly absence: number
+  readonly partitionUntilLag: number
 }
 
 /** Half of the schedules are restless, and the others slow. In one of ten, a server is also absent for a while. */
-function weatherOf(next: Random): Weather {
-  const luck = next()
-  return luck < 0.5 ? restlessWeather(next) : { ...slow(next), absence: luck < 0.9 ? 0 : 10 }
+function drawFaultMix(next: Random): FaultMix {
+  const roll = next()
+  return roll < 0.5 ? frequentElectionsMix(next) : { ...divergingLogsMix(next), partitionUntilLag: roll < 0.9 ? 0 : 10 }
 }
 
 /** Leaders change often. Most messages arrive, but they are delayed, sometimes until a later term. */
-function restlessWeather(next: Random): Weather {
+function frequentElectionsMix(next: Random): FaultMix {
   const lost = pick([0, 0, 10], next)
   return {
     timeout: pick([4, 8], next),
@@ -118,15 +118,15 @@ function restlessWeather(next: Random): Weather {
     lost,
     entriesLost: lost,
     duplicate: pick([0, 2, 20], next),
-    slow: 0,
-    absence: 0,
+    replyDelayed: 0,
+    partitionUntilLag: 0,
   }
 }
 
 /**
  * Entries are lost but votes are not, so logs diverge. Replies to leaders are slow, so many are stale when they arrive.
  */
-function slow(next: Random): Weather {
+function divergingLogsMix(next: Random): FaultMix {
   return {
     timeout: pick([4, 6], next),
     heartbeat: pick([2, 5, 10], next),
@@ -135,29 +135,29 @@ function slow(next: Random): Weather {
     lost: 0,
     entriesLost: pick([40, 60], next),
     duplicate: pick([10, 30], next),
-    slow: 0.9,
-    absence: 0,
+    replyDelayed: 0.9,
+    partitionUntilLag: 0,
   }
 }
 
 /** Returns a random action for a cluster that the caller controls. The weather changes with the term. */
 export function suggest(world: World, next: Random): Action {
   const term = Math.max(...world.nodes.map(({ currentTerm }) => currentTerm))
-  return choose(world, weatherOf(random(term)), next, Math.floor(next() * 1_000))
+  return choose(world, drawFaultMix(random(term)), next, Math.floor(next() * 1_000))
 }
 
 /** The maximum number of messages in flight. If there are more, the oldest ones are lost. */
 const maxInFlight = 30
 
-function choose({ nodes, inFlight }: World, weather: Weather, next: Random, count: number): Action {
+function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: number): Action {
   const oldest = inFlight[0]
   if (oldest && inFlight.length > maxInFlight) return { type: "drop", message: oldest }
 
   // Each kind of action has its own stretch of the numbers from 0 to 100.
-  const timeoutsEnd = weather.timeout
-  const heartbeatsEnd = timeoutsEnd + weather.heartbeat
-  const proposalsEnd = heartbeatsEnd + weather.propose
-  const crashesEnd = proposalsEnd + weather.crash
+  const timeoutsEnd = mix.timeout
+  const heartbeatsEnd = timeoutsEnd + mix.heartbeat
+  const proposalsEnd = heartbeatsEnd + mix.propose
+  const crashesEnd = proposalsEnd + mix.crash
 
   const roll = next() * 100
   if (roll < timeoutsEnd || !oldest) return { type: "timeout", server: pick(nodes, next).id }
@@ -167,14 +167,14 @@ function choose({ nodes, inFlight }: World, weather: Weather, next: Random, coun
   }
   if (roll < crashesEnd) return { type: "crash", server: pick(nodes, next).id }
 
-  const message = chooseMessage(inFlight, weather, next)
-  if (isAway(nodes, weather, message)) return { type: "drop", message }
+  const message = chooseMessage(inFlight, mix, next)
+  if (isPartitioned(nodes, mix, message)) return { type: "drop", message }
 
-  const lost = message.type === "AppendEntries" ? weather.entriesLost : weather.lost
+  const lost = message.type === "AppendEntries" ? mix.entriesLost : mix.lost
   // The lowest `lost` percent of the rolls become negative. The next `duplicate` percent make a copy.
-  const luck = next() * 100 - lost
-  if (luck < 0) return { type: "drop", message }
-  if (luck < weather.duplicate) return { type: "duplicate", message }
+  const messageRoll = next() * 100 - lost
+  if (messageRoll < 0) return { type: "drop", message }
+  if (messageRoll < mix.duplicate) return { type: "duplicate", message }
   return { type: "deliver", message }
 }
 
@@ -189,23 +189,23 @@ function commandFor(count: number): Json {
 const maxRedraws = 3
 
 /** Picks a message. In slow weather, a reply to a leader is usually put back, and another message is drawn. */
-function chooseMessage(inFlight: readonly Message[], { slow }: Weather, next: Random): Message {
+function chooseMessage(inFlight: readonly Message[], { replyDelayed }: FaultMix, next: Random): Message {
   let message = pick(inFlight, next)
   for (let redraws = 0; redraws < maxRedraws; redraws++) {
-    const isPutBack = message.type === "AppendEntriesResponse" && next() < slow
+    const isPutBack = message.type === "AppendEntriesResponse" && next() < replyDelayed
     if (!isPutBack) break
     message = pick(inFlight, next)
   }
   return message
 }
 
-/** Whether a message is to or from the server that is cut off: see `Weather.absence`. */
-function isAway(nodes: readonly RaftNode[], { absence }: Weather, { from, to }: Message): boolean {
+/** Whether a message is to or from the server that is cut off: see `FaultMix.partitionUntilLag`. */
+function isPartitioned(nodes: readonly RaftNode[], { partitionUntilLag }: FaultMix, { from, to }: Message): boolean {
   const last = nodes.at(-1)
-  if (absence === 0 || nodes.length < 3 || !last || ![from, to].includes(last.id)) return false
+  if (partitionUntilLag === 0 || nodes.length < 3 || !last || ![from, to].includes(last.id)) return false
 
   const longest = Math.max(...nodes.map(({ log }) => lastIndex(log)))
-  return longest - lastIndex(last.log) < absence
+  return longest - lastIndex(last.log) < partitionUntilLag
 }
 
 /** Picks a server that believes it is the leader, or any server if there is none. */

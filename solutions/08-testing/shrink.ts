@@ -2,7 +2,7 @@ import type { Message } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Replayed, Schedule } from "../../projects/08-testing/contract.ts"
 import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
 import { properties as figure3 } from "./properties.ts"
-import { follow, replay } from "./world.ts"
+import { replayWith, replay } from "./world.ts"
 
 /**
  * Removes actions in large chunks, then in smaller ones, as long as the remaining schedule still breaks the same
@@ -59,7 +59,7 @@ function withoutCopies(
  * inconclusive election lowers all later terms by one, which changes all later messages.
  */
 function replayLoosely(raft: Raft, schedule: Schedule, properties: readonly Property[]): Replayed {
-  return follow(raft, schedule, properties, (action, { inFlight }) =>
+  return replayWith(raft, schedule, properties, (action, { inFlight }) =>
     "message" in action ? { ...action, message: closestMessage(raft, inFlight, action.message) } : action,
   )
 }

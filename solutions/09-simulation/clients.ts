@@ -48,13 +48,13 @@ export class Clients {
   #record(request: Operation, listener: Listener | undefined): (outcome: Operation) => void {
     const { clock, trace, tally } = this.#parts
     const { client, key, invoked } = request
-    const place = this.#history.length
+    const position = this.#history.length
     this.#history.push(request)
     trace.write({ at: invoked, type: "invoke", client, key, what: request.type })
 
     return (outcome) => {
       const answered = outcome.returned !== null
-      this.#history[place] = outcome
+      this.#history[position] = outcome
       trace.write({ at: clock.now, type: "return", client, key, answered })
 
       if (answered) {

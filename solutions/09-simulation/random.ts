@@ -3,7 +3,7 @@ import { requireNatural } from "../../projects/09-simulation/given/check.ts"
 
 export function createRandom(seed: number): Random {
   requireNatural("seed", seed)
-  return new Stream(stirred([seed % 2 ** 32, Math.floor(seed / 2 ** 32), 0, 1]))
+  return new Stream(scramble([seed % 2 ** 32, Math.floor(seed / 2 ** 32), 0, 1]))
 }
 
 /** Four 32-bit numbers. */
@@ -54,13 +54,13 @@ class Stream implements Random {
 
   fork(name: string): Random {
     const [a, b, c, counter] = this.#beginning
-    // Without `forkMark`, a fork with an empty name would be identical to this stream.
-    let state: State = stirred([a, b, c ^ forkMark, counter])
+    // Without `forkSalt`, a fork with an empty name would be identical to this stream.
+    let state: State = scramble([a, b, c ^ forkSalt, counter])
     for (let i = 0; i < name.length; i++) {
       const [a, b, c, counter] = state
       state = round([a ^ name.charCodeAt(i), b, c, counter])
     }
-    return new Stream(stirred(state))
+    return new Stream(scramble(state))
   }
 
   /** Returns the next 32 bits. This is `round`, but it changes the state in place, which is faster. */
@@ -74,7 +74,7 @@ class Stream implements Random {
   }
 }
 
-const forkMark = 0x9e3779b9
+const forkSalt = 0x9e3779b9
 
 /** One step of sfc32. */
 function round([a, b, c, counter]: State): State {
@@ -83,7 +83,7 @@ function round([a, b, c, counter]: State): State {
 }
 
 /** After 20 rounds, every bit of the state depends on the whole input. */
-function stirred(state: State): State {
+function scramble(state: State): State {
   let mixed = state
   for (let i = 0; i < 20; i++) mixed = round(mixed)
   return mixed

@@ -60,8 +60,9 @@ class Simulation {
 
   /** @returns the time at which the last fault ends */
   #startFaults(): number {
-    const { faults: given, servers } = this.#settings
-    const faults = "perMinute" in given ? scheduleFaults(given, servers, this.#random.fork("faults")) : given
+    const { faults: planOrList, servers } = this.#settings
+    const faults =
+      "perMinute" in planOrList ? scheduleFaults(planOrList, servers, this.#random.fork("faults")) : planOrList
     for (const fault of faults) {
       this.#clock.at(fault.at, () => {
         this.#begin(fault)

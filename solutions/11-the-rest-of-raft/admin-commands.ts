@@ -82,10 +82,10 @@ function whyNot<C>(
   adminCommand: AdminCommand,
 ): string | undefined {
   const named = adminCommand.type === "transferLeadership" ? [adminCommand.to] : adminCommand.voters
-  const stranger = named.find((server) => !Object.hasOwn(cluster, server))
-  if (stranger !== undefined) {
+  const unknownServer = named.find((server) => !Object.hasOwn(cluster, server))
+  if (unknownServer !== undefined) {
     return (
-      `${stranger} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} ` +
+      `${unknownServer} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} ` +
       `when ${node.id} started. After editing the file, restart every server`
     )
   }

@@ -50,9 +50,9 @@ export const snapshots: Part<SnapshotEvent> = {
 
       // A probe is an empty chunk, sent with each heartbeat and numbered like the last real chunk (`sent`). It travels
       // behind that chunk, so if its reply says that the chunk is missing, the chunk was lost (rule 76).
-      const isNews =
+      const needsChunk =
         answer.probe === undefined ? answer.received !== installing.offset : answer.probe === installing.sent
-      if (!isNews) return undefined
+      if (!needsChunk) return undefined
       return sendChunk(node, answer.from, answer.received)
     },
 

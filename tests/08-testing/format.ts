@@ -1,11 +1,11 @@
 /** Formats transitions and schedules for failure messages. */
 import type { Action, Transition, Schedule } from "../../projects/08-testing/contract.ts"
 import { show } from "#suite"
-import { normal } from "../raft/reference.ts"
+import { normalize } from "../raft/reference.ts"
 import { formatMessage, formatNode } from "../raft/format.ts"
 
 /** Returns the same text for equal data, regardless of property order. */
-export const canonicalJson = (value: unknown): string => JSON.stringify(normal(value, new Map()))
+export const canonicalJson = (value: unknown): string => JSON.stringify(normalize(value, new Map()))
 
 export function formatTransition({ before, after, nodes, history }: Transition): string {
   const lines = [formatNode(before), `becomes ${formatNode(after)}${formatApplied(after)}`]

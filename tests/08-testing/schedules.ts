@@ -1,7 +1,7 @@
 /** Random schedules. They always come from the reference solution's search, never from the project under test. */
 import { deepFreeze } from "#suite"
 import type { Acted, Action, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
-import { figure3, search, tryOut, act, begin } from "../raft/reference.ts"
+import { figure3, search, runRandomSchedule, act, begin } from "../raft/reference.ts"
 
 interface WalkStep extends Acted {
   readonly before: World
@@ -10,7 +10,7 @@ interface WalkStep extends Acted {
 
 /** The actions of a random schedule, up to its first violation of Figure 3. */
 export function* walk(raft: Raft, servers: number, seed: number, length: number): Generator<WalkStep> {
-  const { schedule } = tryOut(raft, servers, seed, length, figure3, new Set())
+  const { schedule } = runRandomSchedule(raft, servers, seed, length, figure3, new Set())
   let before = begin(raft, servers)
   for (const action of schedule.actions) {
     const acted = act(raft, before, action)

@@ -103,8 +103,7 @@ const refusesOldLog = ({ event, after }: Pick<Seen, "event" | "after">): boolean
 
 /** The steps from the crash of a leader that never comes back, if the other two are up in the end. */
 function afterLeadersDeath(run: readonly Happening[]): readonly Happening[] {
-  // The "truce" is the moment at which the attacks end.
-  const [dead, ...alsoDown] = run.find(({ type }) => type === "truce")?.down ?? []
+  const [dead, ...alsoDown] = run.find(({ type }) => type === "attacksEnd")?.down ?? []
   if (alsoDown.length > 0) return []
 
   const crashAt = run.findLastIndex(

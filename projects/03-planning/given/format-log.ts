@@ -7,8 +7,8 @@ const maxCommandLength = 100
 export function formatLog({ log, commitIndex }: Pick<RaftNode, "log" | "commitIndex">): string {
   const lines = log.entries.map(({ term, command }, i) => {
     const index = log.base.index + i + 1
-    const mark = index <= commitIndex ? "committed" : ""
-    return `${String(index).padStart(6)}  term ${String(term)}  ${mark.padEnd(9)}  ${formatCommand(command)}`
+    const status = index <= commitIndex ? "committed" : ""
+    return `${String(index).padStart(6)}  term ${String(term)}  ${status.padEnd(9)}  ${formatCommand(command)}`
   })
   return lines.slice(-maxLines).join("\n") || "the log is empty"
 }

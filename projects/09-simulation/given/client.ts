@@ -155,14 +155,14 @@ const retryDelay: Distribution = { kind: "uniform", from: 10, to: 50 }
 
 /** Returns an operation that has no result yet. */
 function started(client: string, command: Command, invoked: Millis): Operation {
-  const asked = { client, key: command.key, invoked, returned: null }
+  const request = { client, key: command.key, invoked, returned: null }
   switch (command.type) {
     case "read":
-      return { ...asked, type: "read", result: null }
+      return { ...request, type: "read", result: null }
     case "write":
-      return { ...asked, type: "write", value: command.value }
+      return { ...request, type: "write", value: command.value }
     case "cas":
-      return { ...asked, type: "cas", expected: command.expected, value: command.value, done: null }
+      return { ...request, type: "cas", expected: command.expected, value: command.value, done: null }
   }
 }
 

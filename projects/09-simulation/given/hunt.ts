@@ -31,7 +31,7 @@ export type Happening = {
   /** A server enters or leaves the state that such attacks cause. An attack that overlaps another does neither. */
   | { readonly type: "begins" | "ends"; readonly kind: ServerAttack["kind"]; readonly server: ServerId }
   /** The nemesis has to stop. */
-  | { readonly type: "truce" }
+  | { readonly type: "attacksEnd" }
 )
 
 /** What our project 9 exports besides the contract's `Project`. */
@@ -39,5 +39,5 @@ export interface Hunting {
   /** Runs a cluster in which nothing goes wrong but what the nemesis asks for. Then waits for it to recover. */
   hunt(options: HuntOptions): Hunted
   /** A nemesis for any Raft. */
-  readonly allRounder: CreateNemesis
+  readonly swarmNemesis: CreateNemesis
 }

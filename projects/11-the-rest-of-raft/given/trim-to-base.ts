@@ -10,7 +10,7 @@ type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
  * Discarded entries were committed, so the leader has the same ones. (A leader from an older term may not, but project
  * 7 stops its message.)
  */
-export function cutAtBase<M extends Batch>(message: M, { base }: Log): M {
+export function trimToBase<M extends Batch>(message: M, { base }: Log): M {
   const discarded = base.index - message.prevLogIndex
   if (discarded <= 0) return message
 

@@ -9,8 +9,9 @@ export const withoutSending: typeof replication = {
   ...replication,
   handlers: {
     ...replication.handlers,
-    propose: (node, event) => silenced(node, replication.handlers.propose(node, event)),
-    AppendEntriesResponse: (node, event) => silenced(node, replication.handlers.AppendEntriesResponse(node, event)),
+    propose: (node, event) => withoutMessages(node, replication.handlers.propose(node, event)),
+    AppendEntriesResponse: (node, event) =>
+      withoutMessages(node, replication.handlers.AppendEntriesResponse(node, event)),
     heartbeatTimeout: () => undefined,
   },
   triggers: {},
@@ -19,7 +20,7 @@ export const withoutSending: typeof replication = {
 type Result = Change<RaftNode, Effect> | undefined
 
 /** Returns `change` with the old `nextIndex`, and with no effect but the answer to a proposal. */
-function silenced({ nextIndex }: RaftNode, change: Result): Result {
+function withoutMessages({ nextIndex }: RaftNode, change: Result): Result {
   if (!change) return undefined
   const effects = change.effects?.filter(({ type }) => type === "accepted" || type === "refused") ?? []
   return { set: { ...change.set, nextIndex }, effects }

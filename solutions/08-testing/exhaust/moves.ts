@@ -2,7 +2,7 @@
 
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { at, copy } from "./row-set.ts"
-import { command, none, type Space } from "./space.ts"
+import { command, none, type StateSpace } from "./space.ts"
 import { insert } from "./symmetry.ts"
 
 /**
@@ -11,12 +11,12 @@ import { insert } from "./symmetry.ts"
  */
 export interface Visitor {
   /** Called for each transition in a longer move, with the resulting row. */
-  passing(row: Int32Array, serverStep: number): boolean
+  onStep(row: Int32Array, serverStep: number): boolean
   /**
    * Called when a move ends. `serverStep` is its only transition, or `none` if it has none or they were reported to
-   * `passing`.
+   * `onStep`.
    */
-  arrived(row: Int32Array, serverStep: number): boolean
+  onMoveEnd(row: Int32Array, serverStep: number): boolean
 }
 
 /** Generates the moves that are possible in a state. */
@@ -29,18 +29,18 @@ export interface Moves {
 
 /** Fine-grained moves, each consisting of a single action. */
 export class SingleActions implements Moves {
-  readonly #space: Space
+  readonly #space: StateSpace
   readonly #next: Int32Array
   #last: { readonly type: Action["type"]; readonly server: number; readonly message: number } | undefined
 
-  constructor(space: Space) {
+  constructor(space: StateSpace) {
     this.#space = space
     this.#next = space.begin()
   }
 
   expand(row: Int32Array, visitor: Visitor): boolean {
     for (let server = 0; server < this.#space.ids.length; server++) {
-      for (const serverStep of this.#space.local(at(row, server))) {
+      for (const serverStep of this.#space.localSteps(at(row, server))) {
         if (this.#take(row, server, serverStep, none, visitor)) return true
       }
     }
@@ -63,7 +63,7 @@ export class SingleActions implements Moves {
     if (server === none) return false
 
     const serverStep = this.#space.delivery(at(row, server), message)
-    if (!this.#space.matters(serverStep)) return false // equivalent to losing the message
+    if (!this.#space.hasEffect(serverStep)) return false // equivalent to losing the message
     if (this.#take(row, server, serverStep, position, visitor)) return true
     return this.#take(row, server, serverStep, none, visitor, message)
   }
@@ -92,7 +92,7 @@ export class SingleActions implements Moves {
 
   #visit(type: Action["type"], server: number, message: number, serverStep: number, visitor: Visitor): boolean {
     this.#last = { type, server, message }
-    return visitor.arrived(this.#next, serverStep)
+    return visitor.onMoveEnd(this.#next, serverStep)
   }
 
   actions(): readonly Action[] {

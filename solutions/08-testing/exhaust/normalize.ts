@@ -2,13 +2,13 @@
  * Normalizes data so that equivalent values have the same form: properties are sorted by name, and so are lists of
  * servers, which Raft treats as sets. `names` renames servers wherever they appear.
  */
-export function normal<T>(value: T, names: ReadonlyMap<string, string>): T
-export function normal(value: unknown, names: ReadonlyMap<string, string>): unknown {
+export function normalize<T>(value: T, names: ReadonlyMap<string, string>): T
+export function normalize(value: unknown, names: ReadonlyMap<string, string>): unknown {
   if (typeof value === "string") return names.get(value) ?? value
   if (typeof value !== "object" || value === null) return value
 
   if (Array.isArray(value)) {
-    const list: readonly unknown[] = value.map((each: unknown) => normal(each, names))
+    const list: readonly unknown[] = value.map((each: unknown) => normalize(each, names))
     const isSet = value.every((each) => typeof each === "string" && names.has(each))
     return isSet ? list.toSorted() : list
   }
@@ -16,7 +16,7 @@ export function normal(value: unknown, names: ReadonlyMap<string, string>): unkn
   const keys = Object.keys(value).map((old) => ({ old, now: names.get(old) ?? old }))
   const sorted: Record<string, unknown> = {}
   for (const { old, now } of keys.sort((a, b) => (a.now < b.now ? -1 : 1))) {
-    sorted[now] = normal(Reflect.get(value, old), names)
+    sorted[now] = normalize(Reflect.get(value, old), names)
   }
   return sorted
 }

@@ -3,15 +3,15 @@
 import type { Transition, Property, Violation } from "../../../projects/08-testing/contract.ts"
 import { inspect } from "../properties.ts"
 import { at } from "./row-set.ts"
-import type { Space } from "./space.ts"
+import type { StateSpace } from "./space.ts"
 
 /** Checks the properties and tracks which `sometimes` properties have not come true yet. */
-export class Judge {
-  readonly #space: Space
+export class PropertyChecker {
+  readonly #space: StateSpace
   readonly #ofStates: readonly Property[]
   readonly #awaited: Set<Property>
 
-  constructor(space: Space, properties: readonly Property[]) {
+  constructor(space: StateSpace, properties: readonly Property[]) {
     this.#space = space
     this.#ofStates = properties.filter((property) => property.of === "state")
     this.#awaited = new Set(properties.filter(({ kind }) => kind === "sometimes"))
@@ -19,7 +19,7 @@ export class Judge {
 
   /** The names of the `sometimes` properties that never came true, not even in a step that changed nothing. */
   get never(): readonly string[] {
-    return [...this.#awaited].filter((each) => !this.#space.idle.has(each)).map(({ name }) => name)
+    return [...this.#awaited].filter((each) => !this.#space.heldInIdleSteps.has(each)).map(({ name }) => name)
   }
 
   /** Returns the violation, if any, that was detected when this step was computed. */

@@ -4,7 +4,7 @@ import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { at } from "./row-set.ts"
 import type { Moves, Visitor } from "./moves.ts"
-import { command, none, type Space } from "./space.ts"
+import { command, none, type StateSpace } from "./space.ts"
 
 /**
  * The maximum number of deliveries per round. If a leader and a follower need more, they continue in the next round.
@@ -16,19 +16,19 @@ const maxDeliveries = 100
  * flight between moves: any message that does not arrive in its round is lost.
  */
 export class Rounds implements Moves {
-  readonly #space: Space
+  readonly #space: StateSpace
   readonly #next: Int32Array
   #actions: Action[] = []
 
-  constructor(space: Space) {
+  constructor(space: StateSpace) {
     this.#space = space
     this.#next = space.begin()
   }
 
   expand(row: Int32Array, visitor: Visitor): boolean {
     for (const server of this.#space.ids.keys()) {
-      for (const serverStep of this.#space.local(at(row, server))) {
-        if (this.#expandTransition(row, server, serverStep, visitor)) return true
+      for (const serverStep of this.#space.localSteps(at(row, server))) {
+        if (this.#expandStep(row, server, serverStep, visitor)) return true
       }
     }
     return false
@@ -39,7 +39,7 @@ export class Rounds implements Moves {
   }
 
   /** Tries every move that starts with `serverStep`: one for each set of servers that its messages may reach. */
-  #expandTransition(row: Int32Array, server: number, serverStep: number, visitor: Visitor): boolean {
+  #expandStep(row: Int32Array, server: number, serverStep: number, visitor: Visitor): boolean {
     const { ids } = this.#space
     const { action } = this.#space.serverStep(serverStep)
     const startsExchange = action === "timeout" || action === "heartbeat"
@@ -74,13 +74,13 @@ export class Rounds implements Moves {
       queue.push(...space.serverStep(serverStep).sent)
     }
 
-    const unreportedTransition = none // `#take` has reported them all
-    return visitor.arrived(this.#next, unreportedTransition)
+    const unreportedStep = none // `#take` has reported them all
+    return visitor.onMoveEnd(this.#next, unreportedStep)
   }
 
   #take(server: number, serverStep: number, visitor: Visitor): boolean {
     this.#space.take(this.#next, server, serverStep)
-    return visitor.passing(this.#next, serverStep)
+    return visitor.onStep(this.#next, serverStep)
   }
 }
 

@@ -7,7 +7,7 @@ const tableNumbersPerRow = 4
  * A set of rows of `width` numbers each, in insertion order. The rows are stored contiguously in one array and indexed
  * by an open-addressing hash table. Rows with the same hash are compared in full.
  */
-export class Arena {
+export class RowSet {
   readonly #width: number
   #rows: Int32Array
   #parents: Int32Array
@@ -28,8 +28,8 @@ export class Arena {
     return this.#size
   }
 
-  /** Adds a row, unless it is already present or the set already has `most` rows. */
-  add(row: Int32Array, parent: number, most: number): "new" | "known" | "full" {
+  /** Adds a row, unless it is already present or the set already has `maxRows` rows. */
+  add(row: Int32Array, parent: number, maxRows: number): "new" | "known" | "full" {
     const table = this.#table
     const mask = table.length - 1
     const hash = hashOf(row)
@@ -41,7 +41,7 @@ export class Arena {
       if (table[position] === hash && this.#equals(known - 1, row)) return "known"
       position = (position + 2) & mask
     }
-    if (this.#size >= most) return "full"
+    if (this.#size >= maxRows) return "full"
 
     if (this.#size === this.#parents.length) this.#growRows()
     const start = this.#size * this.#width

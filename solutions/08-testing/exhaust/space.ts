@@ -6,7 +6,7 @@ import { inspect } from "../properties.ts"
 import { begin, messageOf, restart } from "../world.ts"
 import { at } from "./row-set.ts"
 import { Interned, memo } from "./intern.ts"
-import { normal } from "./normalize.ts"
+import { normalize } from "./normalize.ts"
 
 /**
  * The result of one event on one server. It is deterministic because `step` is pure. States and messages are
@@ -35,7 +35,7 @@ export const none = -1
  * The server states, messages and histories found so far, indexed by id, and the transitions between states. Each step
  * is computed only once.
  */
-export class Space {
+export class StateSpace {
   readonly ids: readonly ServerId[]
   /** Positions in a row, which is the state of a whole cluster as an array of numbers. `begin` has the layout. */
   readonly history: number
@@ -48,11 +48,11 @@ export class Space {
   readonly receivers: number[] = []
   readonly serverSteps: ServerStep[] = []
   /** The `sometimes` properties that come true in steps that change nothing. */
-  readonly idle = new Set<Property>()
+  readonly heldInIdleSteps = new Set<Property>()
   /** The transition made by a server in state `node` when it receives `message`. */
   readonly delivery: (node: number, message: number) => number
   /** The history after a server reaches state `node`. */
-  readonly remembered: (history: number, node: number) => number
+  readonly historyAfter: (history: number, node: number) => number
 
   readonly #raft: Raft
   readonly #bounds: Bounds
@@ -73,25 +73,25 @@ export class Space {
 
     this.#names = new Map(this.ids.map((id) => [id, id]))
     this.delivery = memo((node, message) => this.#step(node, "deliver", this.messages.value(message)))
-    this.remembered = memo((history, node) =>
+    this.historyAfter = memo((history, node) =>
       this.historyId(remember(this.histories.value(history), this.nodes.value(node))),
     )
   }
 
   /** Equal logs are stored as a single object, so that properties can detect a changed log by comparing references. */
   nodeId(node: RaftNode, names = this.#names): number {
-    const named = normal(node, names)
+    const named = normalize(node, names)
     return this.nodes.id({ ...named, log: this.#logs.value(this.#logs.id(named.log)) })
   }
 
   messageId(message: Message, names = this.#names): number {
-    const id = this.messages.id(normal(message, names))
+    const id = this.messages.id(normalize(message, names))
     this.receivers[id] ??= this.ids.indexOf(this.messages.value(id).to)
     return id
   }
 
   historyId(history: HistoryVariables, names = this.#names): number {
-    return this.histories.id(normal(history, names))
+    return this.histories.id(normalize(history, names))
   }
 
   /**
@@ -118,7 +118,7 @@ export class Space {
     }
 
     row[server] = after
-    row[history] = this.remembered(at(row, history), after)
+    row[history] = this.historyAfter(at(row, history), after)
     return true
   }
 
@@ -126,12 +126,12 @@ export class Space {
    * The transitions that a server in state `node` can make without a message, excluding any that exceed the bounds or
    * do nothing.
    */
-  local(node: number): readonly number[] {
-    this.#locals[node] ??= this.#localTransitions(node)
+  localSteps(node: number): readonly number[] {
+    this.#locals[node] ??= this.#computeLocalSteps(node)
     return this.#locals[node]
   }
 
-  #localTransitions(id: number): readonly number[] {
+  #computeLocalSteps(id: number): readonly number[] {
     const node = this.nodes.value(id)
     const { terms, entries } = this.#bounds
 
@@ -140,17 +140,17 @@ export class Space {
     serverSteps.push(this.#step(id, "heartbeat", { type: "heartbeatTimeout" }))
     if (lastIndex(node.log) < entries) serverSteps.push(this.#step(id, "propose", { type: "propose", command }))
     serverSteps.push(this.#record(id, "crash", restart(this.#raft, node), []))
-    return serverSteps.filter((each) => this.matters(each))
+    return serverSteps.filter((each) => this.hasEffect(each))
   }
 
   /**
    * Whether a transition changes or sends anything. Transitions that do neither are not followed, but their
    * `sometimes` properties still count.
    */
-  matters(serverStep: number): boolean {
+  hasEffect(serverStep: number): boolean {
     const { before, after, sent, violation, happens } = this.serverStep(serverStep)
     if (after !== before || sent.length > 0 || violation !== null) return true
-    for (const property of happens) this.idle.add(property)
+    for (const property of happens) this.heldInIdleSteps.add(property)
     return false
   }
 

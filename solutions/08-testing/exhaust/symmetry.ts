@@ -1,7 +1,7 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { at, copy } from "./row-set.ts"
 import { lookUp } from "./intern.ts"
-import type { Space } from "./space.ts"
+import type { StateSpace } from "./space.ts"
 
 /** Writes the canonical form of a row into another row. Rows that count as the same state have the same form. */
 export type Canonical = (row: Int32Array, into: Int32Array) => void
@@ -13,7 +13,7 @@ export const withoutSymmetry: Canonical = copy
  * States that differ only in server names behave identically, so a row's canonical form is the smallest row that can
  * be obtained by renaming its servers.
  */
-export function upToNames(space: Space): Canonical {
+export function withSymmetry(space: StateSpace): Canonical {
   const [identity, ...others] = permutations(space.ids).map((names) => new Renaming(space, names))
   const candidate = space.begin()
   return (row, into) => {
@@ -27,9 +27,9 @@ export function upToNames(space: Space): Canonical {
   }
 }
 
-/** One way to permute the servers' names. `Space.begin` describes the layout of the rows that it is applied to. */
+/** One way to permute the servers' names. `StateSpace.begin` describes the layout of the rows that it is applied to. */
 class Renaming {
-  readonly #space: Space
+  readonly #space: StateSpace
   readonly #names: ReadonlyMap<ServerId, ServerId>
   /** Maps the position of a server's new name to the position of its old name. */
   readonly #from: Int32Array
@@ -38,7 +38,7 @@ class Renaming {
   readonly #histories: number[] = []
   readonly #messages: number[] = []
 
-  constructor(space: Space, names: readonly ServerId[]) {
+  constructor(space: StateSpace, names: readonly ServerId[]) {
     const { ids } = space
     this.#space = space
     this.#names = new Map(ids.map((id, i) => [id, names[i] ?? id]))

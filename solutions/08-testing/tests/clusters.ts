@@ -6,7 +6,7 @@ import { lastIndex } from "#04-the-log"
 import type { ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { Action, Test, Raft, World } from "../../../projects/08-testing/contract.ts"
 import { properties } from "../properties.ts"
-import { tryOut } from "../search.ts"
+import { runRandomSchedule } from "../search.ts"
 import { attempt, begin } from "../world.ts"
 import { withRuleChecks } from "./figure-2.ts"
 import { logOf } from "./log.ts"
@@ -65,7 +65,7 @@ const recovery: Test = {
     const actions = 100
 
     for (const [seed, servers] of clusterSizes.entries()) {
-      const { world, violation } = tryOut(checked, servers, seed, actions, properties, new Set())
+      const { world, violation } = runRandomSchedule(checked, servers, seed, actions, properties, new Set())
       if (violation) throw new Error(`${violation.property}: ${violation.what}`)
       recover(checked, world)
     }

@@ -28,14 +28,17 @@ export function entriesOf(terms: readonly Term[], prevIndex: Index = 0): readonl
   })
 }
 
-/** Builds a log with the given terms, with its first `gone` entries compacted (project 11). */
-export function logOf(terms: readonly Term[], gone: Index = 0): Log {
-  return freeze({ base: { index: gone, term: terms[gone - 1] ?? 0 }, entries: entriesOf(terms).slice(gone) })
+/** Builds a log with the given terms, with its first `compacted` entries compacted (project 11). */
+export function logOf(terms: readonly Term[], compacted: Index = 0): Log {
+  return freeze({
+    base: { index: compacted, term: terms[compacted - 1] ?? 0 },
+    entries: entriesOf(terms).slice(compacted),
+  })
 }
 
 /** Every log of up to three entries, compacted up to every index. */
 const logs = termLists(3).flatMap((terms) =>
-  Array.from({ length: terms.length + 1 }, (_, gone) => ({ terms, log: logOf(terms, gone) })),
+  Array.from({ length: terms.length + 1 }, (_, compacted) => ({ terms, log: logOf(terms, compacted) })),
 )
 
 /**

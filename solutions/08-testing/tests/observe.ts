@@ -22,7 +22,7 @@ export interface Observed {
    * The server's state while it handles the event. If the message is from a newer term, the server is already a
    * follower in that term. If the event makes it the leader, nextIndex and matchIndex are already initialized.
    */
-  readonly now: RaftNode
+  readonly during: RaftNode
   /** `null` for a message from an older term, which must change nothing. */
   readonly event: RaftEvent | null
   readonly after: RaftNode
@@ -64,7 +64,7 @@ export function observe(before: RaftNode, event: RaftEvent, after: RaftNode, eff
   const forAll = (index: Index) => Object.fromEntries(others(before).map((peer) => [peer, index]))
   return {
     before,
-    now: wins ? { ...inItsTerm, nextIndex: forAll(lastIndex(log) + 1), matchIndex: forAll(0) } : inItsTerm,
+    during: wins ? { ...inItsTerm, nextIndex: forAll(lastIndex(log) + 1), matchIndex: forAll(0) } : inItsTerm,
     event: isOld ? null : event,
     after,
     effects,

@@ -25,7 +25,7 @@ export class Attacker {
   }
 
   /** The server that took the step must finish it first, so each attack on a server gets a callback of its own. */
-  strike(attacks: readonly Attack[]): void {
+  attackServers(attacks: readonly Attack[]): void {
     const { clock } = this.#parts
     for (const attack of attacks) {
       if (!("server" in attack)) continue
@@ -98,12 +98,12 @@ export class Attacker {
 }
 
 /** Later than the end of any hunt. A trace is JSON, which has no `Infinity`. */
-const never: Millis = 3_600_000
+const farFuture: Millis = 3_600_000
 
 /** Attacks end by `attackTime`. But a crash or a fast clock that asks for longer than that is permanent. */
 function endOf(attack: ServerAttack, now: Millis): Millis {
-  const isForGood = attack.for > attackTime && attack.kind !== "isolate"
-  return isForGood ? never : Math.min(now + attack.for, attackTime)
+  const isPermanent = attack.for > attackTime && attack.kind !== "isolate"
+  return isPermanent ? farFuture : Math.min(now + attack.for, attackTime)
 }
 
 function faultOf(kind: ServerAttack["kind"], server: ServerId, at: Millis, until: Millis): Fault {

@@ -83,7 +83,7 @@ class Hunt {
       clock.run(attackTime)
 
       const state = this.#state()
-      this.#happenings.push({ type: "truce", ...state })
+      this.#happenings.push({ type: "attacksEnd", ...state })
 
       this.#lacksMajority = 2 * state.down.length >= settings.servers.length
       if (!this.#lacksMajority) awaitRecovery(this.#parts, this.#cluster, this.#clients)
@@ -112,7 +112,7 @@ class Hunt {
     this.#happenings.push({ type: "step", now, nodes, down, seen, attacks })
     if (attacks.length === 0) return undefined
 
-    this.#attacker.strike(attacks)
+    this.#attacker.attackServers(attacks)
     return (message, usual) => this.#attacker.arrivals(attacks, message, usual)
   }
 

@@ -9,8 +9,8 @@ import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/
 import type { NemesisRandom, Millis } from "../../../projects/09-simulation/contract.ts"
 import { attackTime, type Attack, type Nemesis, type Seen } from "../../../projects/09-simulation/given/attack.ts"
 
-export function allRounder(random: NemesisRandom): Nemesis {
-  const parts = [fastClocks, atTurningPoints, onMessages, onLinks, lastBlow].map((create) => create(random))
+export function swarmNemesis(random: NemesisRandom): Nemesis {
+  const parts = [fastClocks, onStateChanges, onMessages, onLinks, finalOutage].map((create) => create(random))
   return (seen) => parts.flatMap((part) => part(seen))
 }
 
@@ -29,7 +29,7 @@ function fastClocks(random: NemesisRandom): Nemesis {
 }
 
 /** What a run does whenever one kind of thing happens. */
-interface Habit<Action> {
+interface Policy<Action> {
   /** How often the run acts on the habit; 0 if it does not have the habit. */
   readonly probability: number
   /** How long the attack lasts. */
@@ -38,15 +38,15 @@ interface Habit<Action> {
 }
 
 /** @param shareOfRuns  the share of runs that have the habit */
-function drawHabit<Action>(random: NemesisRandom, shareOfRuns: number, ways: readonly Action[]): Habit<Action> {
+function drawPolicy<Action>(random: NemesisRandom, shareOfRuns: number, actions: readonly Action[]): Policy<Action> {
   const probability = random.chance(shareOfRuns) ? random.pick([0.3, 0.7, 1]) : 0
-  return { probability, time: random.pick([40, 100, 200, 300]), action: random.pick(ways) }
+  return { probability, time: random.pick([40, 100, 200, 300]), action: random.pick(actions) }
 }
 
 /** A server takes on a role, votes, or, as a leader, appends or commits an entry. */
-type TurningPoint = RaftNode["role"] | "votes" | "writes"
+type StateChange = RaftNode["role"] | "votes" | "writes"
 
-function turningPointOf({ before, after }: Seen): TurningPoint | undefined {
+function stateChangeOf({ before, after }: Seen): StateChange | undefined {
   if (after.role !== before.role) return after.role
   if (after.votedFor !== before.votedFor) return "votes"
   const hasWritten = after.log.entries.length > before.log.entries.length || after.commitIndex > before.commitIndex
@@ -54,19 +54,20 @@ function turningPointOf({ before, after }: Seen): TurningPoint | undefined {
 }
 
 /** Strikes a server that has just done something that the others do not know yet. */
-function atTurningPoints(random: NemesisRandom): Nemesis {
-  // A "blink" is an isolation together with a very short crash.
-  const draw = (shareOfRuns: number) => drawHabit(random, shareOfRuns, ["isolate", "blink", "crash", "both"] as const)
-  const habits = { leader: draw(0.6), writes: draw(0.6), candidate: draw(0.3), follower: draw(0.3), votes: draw(0.3) }
+function onStateChanges(random: NemesisRandom): Nemesis {
+  // A "isolateAndRestart" is an isolation together with a very short crash.
+  const draw = (shareOfRuns: number) =>
+    drawPolicy(random, shareOfRuns, ["isolate", "isolateAndRestart", "crash", "isolateAndCrash"] as const)
+  const policies = { leader: draw(0.6), writes: draw(0.6), candidate: draw(0.3), follower: draw(0.3), votes: draw(0.3) }
 
   return (seen) => {
-    const point = turningPointOf(seen)
-    if (point === undefined || !random.chance(habits[point].probability)) return []
+    const change = stateChangeOf(seen)
+    if (change === undefined || !random.chance(policies[change].probability)) return []
 
     const server = seen.after.id
-    const { action, time } = habits[point]
+    const { action, time } = policies[change]
     const isolate: Attack = { kind: "isolate", server, for: time }
-    const crash: Attack = { kind: "crash", server, for: action === "blink" ? 1 : time }
+    const crash: Attack = { kind: "crash", server, for: action === "isolateAndRestart" ? 1 : time }
     if (action === "isolate") return [isolate]
     if (action === "crash") return [crash]
     return [isolate, crash]
@@ -75,19 +76,19 @@ function atTurningPoints(random: NemesisRandom): Nemesis {
 
 /** Holds back or repeats some types of message. */
 function onMessages(random: NemesisRandom): Nemesis {
-  const habits = new Map<Message["type"], Habit<"delay" | "duplicate">>()
-  const stretch = random.pick([2, 2, 6])
+  const policies = new Map<Message["type"], Policy<"delay" | "duplicate">>()
+  const lagFactor = random.pick([2, 2, 6])
 
   return ({ sent }) =>
     sent.flatMap((message): readonly Attack[] => {
-      const habit =
-        habits.get(message.type) ?? drawHabit(random, 0.5, ["delay", "delay", "delay", "duplicate"] as const)
-      habits.set(message.type, habit)
+      const policy =
+        policies.get(message.type) ?? drawPolicy(random, 0.5, ["delay", "delay", "delay", "duplicate"] as const)
+      policies.set(message.type, policy)
 
-      if (!random.chance(0.7 * habit.probability)) return []
-      const lag = stretch * habit.time * random.next()
+      if (!random.chance(0.7 * policy.probability)) return []
+      const lag = lagFactor * policy.time * random.next()
       return [
-        habit.action === "delay" ? { kind: "delay", message, by: lag } : { kind: "duplicate", message, after: lag },
+        policy.action === "delay" ? { kind: "delay", message, by: lag } : { kind: "duplicate", message, after: lag },
       ]
     })
 }
@@ -112,12 +113,12 @@ function onLinks(random: NemesisRandom): Nemesis {
  * Makes recovery as hard as Raft allows: as many servers as possible stay down, so every one that is left is needed.
  * Some of those have fallen behind, and some have fast clocks.
  */
-function lastBlow(random: NemesisRandom): Nemesis {
+function finalOutage(random: NemesisRandom): Nemesis {
   const windowMs = 800 // the blow comes at most this long before the nemesis has to stop
   let from = random.chance(0.5) ? attackTime - windowMs * random.next() : Infinity
 
   return (seen) => {
-    if (seen.now < from || turningPointOf(seen) !== "writes") return []
+    if (seen.now < from || stateChangeOf(seen) !== "writes") return []
     from = Infinity // it strikes only once
 
     const ids: ServerId[] = [seen.after, ...seen.others].map(({ id }) => id)

@@ -13,7 +13,7 @@ import type {
   Term,
 } from "../../../projects/03-planning/contract.ts"
 import type { Project } from "../../../projects/05-log-replication/contract.ts"
-import { cutAtBase } from "../../../projects/11-the-rest-of-raft/given/trim-to-base.ts"
+import { trimToBase } from "../../../projects/11-the-rest-of-raft/given/trim-to-base.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
 import type { Stepper } from "../any-step.ts"
 import { leader, restarted } from "../build.ts"
@@ -92,7 +92,7 @@ export class WatchedServer {
 
   *receive(arrived: RaftEvent): Generator<WatchedStep> {
     // Only project 11 compacts logs, and this is how it passes a message on.
-    const event = arrived.type === "AppendEntries" ? cutAtBase(arrived, this.node.log) : arrived
+    const event = arrived.type === "AppendEntries" ? trimToBase(arrived, this.node.log) : arrived
 
     // A message from before the base's term now names an entry that its sender never had. Treat it as lost.
     if (event.type === "AppendEntries" && event.prevLogTerm > event.term) return

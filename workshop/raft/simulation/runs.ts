@@ -84,7 +84,7 @@ export function judgeRun(setup: SimulationSetup, plan: RunPlan, seed: number): S
 }
 
 function hunt({ hunting, raft, wanted }: SimulationSetup, { servers }: RunPlan, seed: number): FinishedRun {
-  const options = { seed, servers, raft, nemesis: hunting.allRounder, ...wanted }
+  const options = { seed, servers, raft, nemesis: hunting.swarmNemesis, ...wanted }
   const hunted = hunting.hunt(options)
 
   // Of hundreds of hunts, one is shown. Running it again costs less than keeping the events of all.

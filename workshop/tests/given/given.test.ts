@@ -10,10 +10,10 @@ import { runProgram } from "../../../projects/03-planning/given/terminal.ts"
 import type { Ask, Project as System } from "../../../projects/10-the-system/contract.ts"
 import { openLocked } from "../../../projects/10-the-system/given/lock.ts"
 import { keySlot } from "../../../projects/10-the-system/given/redis-cluster.ts"
-import { Room } from "../../../projects/10-the-system/given/internal/clients/admission-control.ts"
+import { AdmissionControl } from "../../../projects/10-the-system/given/internal/clients/admission-control.ts"
 import { Timers } from "../../../projects/10-the-system/given/timers.ts"
 import { fullCodec, type FullPacket } from "../../../projects/11-the-rest-of-raft/given/internal/server/codec.ts"
-import { worthCompacting } from "../../../projects/11-the-rest-of-raft/given/internal/server/compaction.ts"
+import { defaultCompactAt } from "../../../projects/11-the-rest-of-raft/given/internal/server/compaction.ts"
 import { keysIn, sizeOf } from "../../../projects/11-the-rest-of-raft/given/sizes.ts"
 import { notImplemented } from "../../../projects/not-implemented.ts"
 import { apply, emptyState } from "../../../solutions/01-kv-server/kv.ts"
@@ -136,7 +136,7 @@ test("a log is compacted when it is as large as the snapshot, or too large for m
   const maxEntries = (bytes: { snapshot: number; entry: number }): number => {
     const entries = Array.from({ length: 9 }, () => ({ term: 1, command: "x".repeat(bytes.entry) }))
     const snapshot = { ...snapshotHeader, data: "x".repeat(bytes.snapshot) }
-    return worthCompacting({ snapshot, log: { base: { index: 0, term: 0 }, entries } })
+    return defaultCompactAt({ snapshot, log: { base: { index: 0, term: 0 }, entries } })
   }
 
   expect(maxEntries({ snapshot: 0, entry: 100 })).toBe(2_000)
@@ -146,18 +146,18 @@ test("a log is compacted when it is as large as the snapshot, or too large for m
 })
 
 test("when capacity becomes available, only as many clients are woken as will fit", async () => {
-  // A room shrinks if replies are slow, as they would be on a busy machine.
+  // The limit shrinks if replies are slow, as they would be on a busy machine.
   const now = vi.spyOn(performance, "now").mockReturnValue(0)
   onTestFinished(() => now.mockRestore())
 
-  const room = new Room()
-  const tryToEnter = () => room.enter(1, () => undefined)
+  const admission = new AdmissionControl()
+  const tryToEnter = () => admission.enter(1, () => undefined)
   const leaveFunctions = Array.from({ length: 100 }, tryToEnter)
 
-  // The room is full, so these clients wait. When one is woken, it tries again.
+  // The limit is reached, so these clients wait. When one is woken, it tries again.
   const admitted: boolean[] = []
   const onWake = () => admitted.push(tryToEnter() !== null)
-  for (let i = 0; i < 400; i++) room.enter(1, onWake)
+  for (let i = 0; i < 400; i++) admission.enter(1, onWake)
 
   for (const leave of leaveFunctions.slice(0, 61)) leave?.()
   await new Promise(setImmediate)
@@ -183,8 +183,8 @@ test("a server stays responsive, no matter how much its clients send at once", a
 
     const listener = await listen(address, ask, () => undefined)
     after(() => listener.close())
-    const turns = setInterval(() => (answered = 0), 0)
-    after(() => clearInterval(turns))
+    const readScheduler = setInterval(() => (answered = 0), 0)
+    after(() => clearInterval(readScheduler))
 
     const ping = "*1\r\n$4\r\nPING\r\n"
     const sockets = Array.from({ length: 50 }, () => createConnection(address).setEncoding("utf8"))

@@ -27,12 +27,12 @@ function leaderCommits({ before, after }: Observed): Breach | null {
 }
 
 /** A follower commits up to leaderCommit, but not past the message. */
-function followerCommits({ now, after, fromLeader, merged }: Observed): Breach | null {
+function followerCommits({ during, after, fromLeader, merged }: Observed): Breach | null {
   const proven = fromLeader && merged ? Math.min(fromLeader.leaderCommit, lastNew(fromLeader)) : 0
-  const expected = Math.max(now.commitIndex, proven)
+  const expected = Math.max(during.commitIndex, proven)
   if (after.role === "leader" || after.commitIndex === expected) return null
 
-  if (after.commitIndex < now.commitIndex) return wrongCommitIndex([7], expected, after)
+  if (after.commitIndex < during.commitIndex) return wrongCommitIndex([7], expected, after)
   if (!fromLeader) return wrongCommitIndex([1], expected, after) // only a leader commits by counting
   return wrongCommitIndex(merged ? [5] : [6], expected, after)
 }

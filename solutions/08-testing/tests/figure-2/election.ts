@@ -17,12 +17,12 @@ export const electionRules: readonly Rule[] = [
   resetsTimer,
 ]
 
-const isFromNewerTerm = ({ before, now }: Observed): boolean => now.currentTerm > before.currentTerm
+const isFromNewerTerm = ({ before, during }: Observed): boolean => during.currentTerm > before.currentTerm
 
 /** Only an election or a message from a newer term changes the term. */
 function changesTerm(step: Observed): Breach | null {
-  const { now, after, startsElection } = step
-  const term = now.currentTerm + (startsElection ? 1 : 0)
+  const { during, after, startsElection } = step
+  const term = during.currentTerm + (startsElection ? 1 : 0)
   if (after.currentTerm === term) return null
 
   const differs = (rule: number): Breach =>
@@ -34,39 +34,39 @@ function changesTerm(step: Observed): Breach | null {
 
 /** A timeout makes a candidate, a majority makes a leader, and a leader's message makes a follower. */
 function changesRole(step: Observed): Breach | null {
-  const { now, event, after, startsElection, wins, fromLeader } = step
+  const { during, event, after, startsElection, wins, fromLeader } = step
   const compare = (rules: readonly number[], role: RaftNode["role"]): Breach | null =>
     after.role === role ? null : breach(rules, `role ${role}`, `role ${after.role}`)
 
   const refused = event?.type === "RequestVoteResponse" && !event.voteGranted
   // A candidate may give up after a refusal.
-  if (refused && now.role === "candidate" && after.role === "follower") return null
+  if (refused && during.role === "candidate" && after.role === "follower") return null
 
   const hasOldVotes = startsElection && after.votesGranted.length > 1
   if (hasOldVotes) return breach([10], `votes from ${after.id} only`, `votes from ${after.votesGranted.join(" ")}`)
 
   if (isFromNewerTerm(step)) return compare([1], "follower")
-  if (now.role === "leader") return compare([20], "leader")
+  if (during.role === "leader") return compare([20], "leader")
   if (wins) return compare([15], "leader")
   if (fromLeader) return compare([19], "follower")
   if (startsElection) return compare(after.role === "leader" ? [15] : [10], "candidate")
-  return compare(after.role === "leader" ? [14, 15] : [1, 19], now.role) // the rules for winning, or for yielding
+  return compare(after.role === "leader" ? [14, 15] : [1, 19], during.role) // the rules for winning, or for yielding
 }
 
 /** Whether the event is a request that the server must grant. */
-function mustGrant({ now, event }: Observed): boolean {
-  return event?.type === "RequestVote" && isFreeFor(event, now) && isUpToDate(event, now)
+function mustGrant({ during, event }: Observed): boolean {
+  return event?.type === "RequestVote" && isFreeFor(event, during) && isUpToDate(event, during)
 }
 
 /** A server votes once per term, and only for a log at least as up to date as its own. */
 function answersCandidate(step: Observed): Breach | null {
-  const { now, event, messages } = step
+  const { during, event, messages } = step
   const request = event?.type === "RequestVote" ? event : null
   const grants = mustGrant(step)
 
   const isWrong = sent(messages, "RequestVoteResponse").some(({ voteGranted }) => voteGranted !== grants)
   if (isWrong) {
-    const rules = request ? rulesThatDecide(request, now) : [6]
+    const rules = request ? rulesThatDecide(request, during) : [6]
     return breach(rules, `a reply with voteGranted ${String(grants)}`, `voteGranted ${String(!grants)}`)
   }
 
@@ -84,16 +84,16 @@ function rulesThatDecide(request: RequestVote, node: RaftNode): readonly number[
 }
 
 function recordsVote(step: Observed): Breach | null {
-  const { now, event, after, startsElection, fromLeader } = step
+  const { during, event, after, startsElection, fromLeader } = step
   const compare = (rule: number, vote: ServerId | null): Breach | null =>
     after.votedFor === vote ? null : breach([rule], `votedFor ${String(vote)}`, `votedFor ${String(after.votedFor)}`)
 
   // Voting for an already elected leader is harmless.
-  if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return null
+  if (fromLeader && during.votedFor === null && after.votedFor === fromLeader.from) return null
   if (startsElection) return compare(10, after.id)
 
-  if (event?.type === "RequestVote") return mustGrant(step) ? compare(6, event.from) : compare(9, now.votedFor)
-  return compare(isFromNewerTerm(step) ? 1 : 5, now.votedFor)
+  if (event?.type === "RequestVote") return mustGrant(step) ? compare(6, event.from) : compare(9, during.votedFor)
+  return compare(isFromNewerTerm(step) ? 1 : 5, during.votedFor)
 }
 
 function requestsVotes({ after, messages, startsElection }: Observed): Breach | null {

@@ -34,10 +34,10 @@ export const replicationRules: readonly Rule[] = [
 ]
 
 /** A leader appends commands, and a follower copies the leader's log. */
-function changesLog({ now, event, after, wins, fromLeader, merged }: Observed): Breach | null {
-  const { entries } = now.log
-  if (now.role === "leader" && event?.type === "propose") {
-    return compareLog([3], after, [...entries, { term: now.currentTerm, command: event.command }])
+function changesLog({ during, event, after, wins, fromLeader, merged }: Observed): Breach | null {
+  const { entries } = during.log
+  if (during.role === "leader" && event?.type === "propose") {
+    return compareLog([3], after, [...entries, { term: during.currentTerm, command: event.command }])
   }
   if (fromLeader) return compareLog([10], after, merged ?? entries)
 
@@ -62,7 +62,7 @@ function compareLog(rules: readonly number[], { log }: RaftNode, entries: readon
 }
 
 /** A leader accepts commands, and other servers redirect to the leader. */
-function answersProposal({ now, event, after, effects }: Observed): Breach | null {
+function answersProposal({ during, event, after, effects }: Observed): Breach | null {
   const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
   const [answer] = answers
   const differsFrom = (rule: number, expected: readonly Effect[]): Breach =>
@@ -70,9 +70,9 @@ function answersProposal({ now, event, after, effects }: Observed): Breach | nul
 
   if (event?.type !== "propose") return answer ? differsFrom(3, []) : null
 
-  if (now.role !== "leader") {
-    const isRefused = answers.length === 1 && answer?.type === "refused" && answer.leader === now.leader
-    return isRefused ? null : differsFrom(4, [{ type: "refused", leader: now.leader }])
+  if (during.role !== "leader") {
+    const isRefused = answers.length === 1 && answer?.type === "refused" && answer.leader === during.leader
+    return isRefused ? null : differsFrom(4, [{ type: "refused", leader: during.leader }])
   }
 
   const index = lastIndex(after.log)
@@ -83,7 +83,7 @@ function answersProposal({ now, event, after, effects }: Observed): Breach | nul
 }
 
 /** A follower's reply says whether the message matches its log, and up to which index. */
-function answersLeader({ now, messages, fromLeader, merged }: Observed): Breach | null {
+function answersLeader({ during, messages, fromLeader, merged }: Observed): Breach | null {
   const answers = sent(messages, "AppendEntriesResponse")
   if (!fromLeader) {
     const confirmation = answers.find(({ success }) => success)
@@ -99,24 +99,24 @@ function answersLeader({ now, messages, fromLeader, merged }: Observed): Breach 
 
   // A follower may also report its commitIndex, since every leader has the committed entries.
   const proven = success ? lastNew(fromLeader) : 0
-  const allowed = success ? [proven, Math.max(proven, now.commitIndex)] : [proven]
+  const allowed = success ? [proven, Math.max(proven, during.commitIndex)] : [proven]
   const untrue = answers.find(({ matchIndex }) => !allowed.includes(matchIndex))
   if (!untrue) return null
   return breach([11], `a reply with matchIndex ${String(proven)}`, `matchIndex ${String(untrue.matchIndex)}`)
 }
 
 /** A leader's message tells a server who the leader is. */
-function knowsLeader({ now, after, startsElection, fromLeader }: Observed): Breach | null {
+function knowsLeader({ during, after, startsElection, fromLeader }: Observed): Breach | null {
   const compare = (rule: number, leader: ServerId | null): Breach | null =>
     after.leader === leader ? null : breach([rule], `leader ${String(leader)}`, `leader ${String(after.leader)}`)
 
-  if (after.role === "leader") return compare(now.role === "leader" ? 13 : 1, after.id)
+  if (after.role === "leader") return compare(during.role === "leader" ? 13 : 1, after.id)
   if (fromLeader) return compare(12, fromLeader.from)
-  return compare(20, startsElection ? null : now.leader)
+  return compare(20, startsElection ? null : during.leader)
 }
 
 /** A leader sends AppendEntries to all other servers when it is elected, and on every heartbeat. */
-function sendsHeartbeats({ now, event, after, effects, messages, wins }: Observed): Breach | null {
+function sendsHeartbeats({ during, event, after, effects, messages, wins }: Observed): Breach | null {
   const isDue = after.role === "leader" && (wins || event?.type === "heartbeatTimeout")
   if (after.role === "leader" && !isDue) return null
 
@@ -126,13 +126,13 @@ function sendsHeartbeats({ now, event, after, effects, messages, wins }: Observe
 
   if (!isDue) return reached.length === 0 ? null : differs(7, `no AppendEntries from a ${after.role}`)
   if (wins) {
-    const all = others(now).toSorted()
+    const all = others(during).toSorted()
     return same(reached, all) ? null : differs(2, formatSent("AppendEntries", all))
   }
 
   const needSnapshots = effects.filter((effect) => effect.type === "needSnapshot").map(({ to }) => to)
-  for (const [peer, next] of peersIn(now.nextIndex, now)) {
-    if (next > now.log.base.index) {
+  for (const [peer, next] of peersIn(during.nextIndex, during)) {
+    if (next > during.log.base.index) {
       if (!reached.includes(peer)) return differs(7, `AppendEntries to ${peer}`)
     } else if (!needSnapshots.includes(peer)) {
       return breach([9], `needSnapshot to ${peer}`, formatSent("needSnapshot", needSnapshots))
@@ -150,10 +150,10 @@ function boundsMessages({ messages }: Observed): Breach | null {
 }
 
 /** matchIndex is the highest index that the follower has confirmed. */
-function recordsMatchIndex({ now, after, reply }: Observed): Breach | null {
+function recordsMatchIndex({ during, after, reply }: Observed): Breach | null {
   if (after.role !== "leader") return null
 
-  const known = peersIn(now.matchIndex, now)
+  const known = peersIn(during.matchIndex, during)
   const kept = peersIn(after.matchIndex, after)
   if (kept.length !== known.length) {
     const formatPeers = (peers: typeof known): string => `a matchIndex for ${peers.map(([peer]) => peer).join(" ")}`
@@ -194,12 +194,12 @@ interface Progress {
 
 function forEachFollower(rule: (progress: Progress, step: Observed) => Breach | null): Rule {
   return (step) => {
-    const { now, after, messages, reply } = step
+    const { during, after, messages, reply } = step
     if (after.role !== "leader") return null
 
     for (const [peer, match] of peersIn(after.matchIndex, after)) {
       const requests = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
-      const oldNext = now.nextIndex[peer] ?? 0
+      const oldNext = during.nextIndex[peer] ?? 0
       const next = after.nextIndex[peer] ?? 0
       const broken = rule({ peer, oldNext, next, match, requests, reply: reply?.from === peer ? reply : null }, step)
       if (broken) return broken

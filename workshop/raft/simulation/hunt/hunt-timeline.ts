@@ -96,7 +96,7 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
       return isWanted ? describeTrouble(happening.server, troubles[happening.kind], true) : undefined
     case "ends":
       return describeTrouble(happening.server, troubles[happening.kind], false)
-    case "truce":
+    case "attacksEnd":
       return "the nemesis has to stop"
   }
 }

@@ -48,7 +48,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   let world = testing.begin(raft, servers)
   const actions: Action[] = []
   for (const happening of needed) {
-    if (happening.type === "truce") continue
+    if (happening.type === "attacksEnd") continue
 
     const action: Action =
       happening.type === "step"

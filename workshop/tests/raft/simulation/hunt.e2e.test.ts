@@ -99,7 +99,7 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of our ne
     solution[`nemesis${name}`],
     ...Object.values(otherNemeses[name]),
   ])
-  const nemeses = [...ticketNemeses, flooding, atRandom, atRandom, hunting.allRounder, hunting.allRounder]
+  const nemeses = [...ticketNemeses, flooding, atRandom, atRandom, hunting.swarmNemesis, hunting.swarmNemesis]
   let seed = 0
 
   for (const mixture of mixtures()) {

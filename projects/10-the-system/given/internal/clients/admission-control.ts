@@ -1,4 +1,4 @@
-import { Turns } from "./read-scheduler.ts"
+import { ReadScheduler } from "./read-scheduler.ts"
 
 /** The maximum number of commands awaiting a reply, across all clients. */
 const maxSize = 1_000
@@ -19,9 +19,9 @@ const targetLatencyMs = 40
  * Limits the number of commands in flight. A leader must process everything it has accepted before it can send
  * heartbeats. Further commands wait in the clients' connections.
  */
-export class Room {
+export class AdmissionControl {
   /** The limit on reading from sockets, which all connections to this room share. */
-  readonly turns = new Turns()
+  readonly readScheduler = new ReadScheduler()
   #used = 0
   /** The current limit on commands in flight. */
   #size = initialSize

@@ -8,14 +8,14 @@ import { Handshake } from "../../../../01-kv-server/given/handshake.ts"
 import type { Ask, Command, RespValue } from "../../../contract.ts"
 import { error } from "../../error-reply.ts"
 import { asRedisCluster } from "../../redis-cluster.ts"
-import type { Room } from "./admission-control.ts"
+import type { AdmissionControl } from "./admission-control.ts"
 
 /**
  * The maximum size of a command: the total length of its words, plus one byte per word. A message with a hundred
  * commands must fit in a project 3 frame, even if JSON needs six characters per byte. Otherwise a follower that missed
  * those commands could never catch up.
  */
-export const usualCommandBytes = 12_000
+export const defaultMaxCommandBytes = 12_000
 
 /** The maximum framing overhead (length prefixes and line endings) per command, in bytes. */
 const maxFraming = 1024 * 1024
@@ -60,7 +60,7 @@ export class Connection {
   readonly #number = ++Connection.#opened
   readonly #socket: Socket
   readonly #ask: Ask
-  readonly #room: Room
+  readonly #admission: AdmissionControl
   readonly #maxBytes: number
   readonly #decoder = new RespDecoder()
   readonly #handshake = new Handshake({ isCluster: true })
@@ -85,10 +85,10 @@ export class Connection {
   /** How long this client has waited for its turn, in milliseconds. This does not count towards `maxSeconds`. */
   #waited = 0
 
-  constructor(socket: Socket, ask: Ask, room: Room, maxBytes: number) {
+  constructor(socket: Socket, ask: Ask, admission: AdmissionControl, maxBytes: number) {
     this.#socket = socket
     this.#ask = ask
-    this.#room = room
+    this.#admission = admission
     this.#maxBytes = maxBytes
 
     socket.on("data", (chunk) => {
@@ -112,9 +112,9 @@ export class Connection {
    * time.
    */
   #onData(chunk: Uint8Array): void {
-    const { turns } = this.#room
+    const { readScheduler } = this.#admission
     const isLong = this.#unfinishedBytes >= longBytes
-    if (!isLong && !turns.isOver) {
+    if (!isLong && !readScheduler.isOver) {
       this.#decode(chunk)
       return
     }
@@ -130,13 +130,13 @@ export class Connection {
 
     // A long command that has had a turn already is finished before other long ones start.
     const isInProgress = this.#unfinishedBytes >= 2 * longBytes
-    turns.wait(read, !isLong || isInProgress)
+    readScheduler.wait(read, !isLong || isInProgress)
   }
 
   #decode(chunk: Uint8Array): void {
     this.#unread = null
     const { values, error: protocolError } = this.#decoder.push(chunk)
-    this.#room.turns.count(values.length, chunk.length)
+    this.#admission.readScheduler.count(values.length, chunk.length)
 
     this.#values = [...values.toReversed(), ...this.#values]
     this.#limitUnfinished(values.length > 0 ? 0 : this.#unfinishedBytes + chunk.length)
@@ -241,7 +241,7 @@ export class Connection {
       this.#isWaiting = false
       this.#dispatchCommands()
     }
-    const leave = bypassesRaft(command) ? () => undefined : this.#room.enter(bytes, onRoom)
+    const leave = bypassesRaft(command) ? () => undefined : this.#admission.enter(bytes, onRoom)
     this.#isWaiting = !leave
     if (!leave) return false
 

@@ -5,7 +5,7 @@ const perTurn = 2_000
 const bytesPerCommand = 128
 
 /** Given. Makes clients take turns when they send more than a server can read between two heartbeats. */
-export class Turns {
+export class ReadScheduler {
   /** Waiting clients, as callbacks that read their input. Those in `#first` go before those in `#later`. */
   readonly #first: (() => void)[] = []
   readonly #later: (() => void)[] = []

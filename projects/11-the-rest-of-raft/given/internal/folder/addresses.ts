@@ -9,7 +9,7 @@ import type { FullServerOptions } from "../../../contract.ts"
 import type { Identity } from "../members/identity.ts"
 
 /** The options that say where a server listens. */
-export type Place = Pick<FullServerOptions, "cluster" | "id" | "hasMoved">
+export type ListenOptions = Pick<FullServerOptions, "cluster" | "id" | "hasMoved">
 
 type Addresses = NonNullable<Identity["addresses"]>
 
@@ -18,9 +18,9 @@ type Addresses = NonNullable<Identity["addresses"]>
  * already.
  * @throws Error if they have changed and the operator has not said so, or the other way round
  */
-export function withAddresses(identity: Identity, where: string, place: Place): Identity {
-  const { id, hasMoved = false } = place
-  const addresses = addressesOf(place)
+export function withAddresses(identity: Identity, where: string, options: ListenOptions): Identity {
+  const { id, hasMoved = false } = options
+  const addresses = addressesOf(options)
   if (!identity.addresses) return { ...identity, addresses }
 
   const before = describe(identity.addresses)
@@ -40,7 +40,7 @@ export function withAddresses(identity: Identity, where: string, place: Place): 
   return hasMoved ? { ...identity, addresses } : identity
 }
 
-function addressesOf({ cluster, id }: Place): Addresses {
+function addressesOf({ cluster, id }: ListenOptions): Addresses {
   const own = cluster[id]
   if (!own) throw new Error(`${id} is not in the cluster`)
   return { raft: format(own.raft), client: format(own.client) }

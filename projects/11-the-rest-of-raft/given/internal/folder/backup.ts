@@ -16,7 +16,7 @@ import { limits, read, write } from "../../machine.ts"
 import { hasIdentity } from "../members/identity.ts"
 import { newMember } from "../members/names.ts"
 import { firstSaved, startNode } from "../../node.ts"
-import { readOwnDisk, type Beginning } from "./own-disk.ts"
+import { readOwnDisk, type FirstStart } from "./own-disk.ts"
 
 const heading = (data: string): string => `raft backup ${createHash("sha256").update(data).digest("hex")}\n`
 
@@ -52,7 +52,7 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
  * Returns the beginning of a cluster that has the state in `file`, and this server as its only voter.
  * @throws Error if another server is still running or has its folder, or the file is not a complete backup
  */
-export async function restoreFrom(file: string, options: ServerOptions): Promise<Beginning> {
+export async function restoreFrom(file: string, options: ServerOptions): Promise<FirstStart> {
   const { data: folders, id } = options
   // `openOwnDisk` refuses a used folder, with advice that suits a command that was repeated by mistake.
   if (!hasIdentity(join(folders, id))) await requireOldClusterGone(options)

@@ -3,7 +3,7 @@
 import type { Cluster, ServerId } from "../../../../03-planning/contract.ts"
 import type { FullNode } from "../../../contract.ts"
 import type { Gate, Stamp, Stamped } from "./gate.ts"
-import { areStrangers } from "./identity.ts"
+import { areInDifferentClusters } from "./identity.ts"
 import { nameOf } from "./names.ts"
 
 interface DirectoryOptions {
@@ -53,7 +53,7 @@ export class Directory {
   find(word: string): ServerId | undefined {
     const { gate, node } = this.#options
     const { member, cluster } = gate.identity
-    const heard = [...this.#heard.values()].filter((stamp) => !areStrangers(cluster, stamp.cluster))
+    const heard = [...this.#heard.values()].filter((stamp) => !areInDifferentClusters(cluster, stamp.cluster))
     const known = [member, ...heard.map(({ from }) => from), ...node().voters]
 
     const found = known.find((each) => each === word || nameOf(each) === word)
@@ -92,8 +92,8 @@ export class Directory {
     this.#heard.set(from, stamp)
     this.#addAddress(stamp.from)
 
-    if (areStrangers(cluster, stamp.cluster)) {
-      this.report(describeStrangers(to, from))
+    if (areInDifferentClusters(cluster, stamp.cluster)) {
+      this.report(describeDifferentClusters(to, from))
     } else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member)) {
       this.report(describeNonVoter(to, packet.voters.map(nameOf)))
     }
@@ -129,7 +129,7 @@ function describeNonVoter(name: string, voters: readonly string[]): string {
 }
 
 /** Only the operator knows which of the two clusters is the right one, so neither server stops. */
-function describeStrangers(name: string, other: string): string {
+function describeDifferentClusters(name: string, other: string): string {
   return (
     `${name} and ${other} are from different clusters, so they ignore each other, but clients can reach both. ` +
     "Check the --data of both, and stop the one on the wrong folder. " +

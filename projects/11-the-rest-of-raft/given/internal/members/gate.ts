@@ -3,7 +3,7 @@
 import type { ServerId } from "../../../../03-planning/contract.ts"
 import type { Addressed } from "../../../../10-the-system/contract.ts"
 import type { FullMessage } from "../../../contract.ts"
-import { areStrangers, type ClusterId, type Identity } from "./identity.ts"
+import { areInDifferentClusters, type ClusterId, type Identity } from "./identity.ts"
 import { nameOf } from "./names.ts"
 
 /** The network delivers a packet by the names in its `from` and `to`. The stamp has the ids that Raft uses. */
@@ -65,7 +65,7 @@ export class Gate {
   /** @returns the message for Raft, if there is one */
   receive({ stamp, ...message }: Stamped): FullMessage | null {
     const { member, cluster } = this.#identity
-    if (message.type === "Hello" || stamp.to !== member || areStrangers(cluster, stamp.cluster)) return null
+    if (message.type === "Hello" || stamp.to !== member || areInDifferentClusters(cluster, stamp.cluster)) return null
 
     // A member that is in no cluster yet joins that of the first leader that sends it a log.
     const bringsLog = message.type === "AppendEntries" || message.type === "InstallSnapshot"

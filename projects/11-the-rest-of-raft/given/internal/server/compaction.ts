@@ -18,7 +18,7 @@ const sampleSize = 8
  * always contains the whole state, so compaction waits until the log is as long as the snapshot. This way, the total
  * cost of snapshots is at most twice the data that would be written anyway (section 7).
  */
-export function worthCompacting({ snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
+export function defaultCompactAt({ snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
   const sample = log.entries.slice(-sampleSize)
   const sampleLength = sample.reduce((length, entry) => length + entryText(entry).length, 1) // never 0
   const entryLength = sampleLength / Math.max(1, sample.length)
