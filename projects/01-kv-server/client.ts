@@ -3,12 +3,12 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Client, ClientOptions } from "./contract.ts"
 
-/** Given. Indicates that the command was never sent. */
+/** Provided. Indicates that the command was never sent. */
 export class NotConnected extends Error {
   override readonly name = "NotConnected"
 }
 
-/** Given. Indicates that the command was sent but no reply arrived. It may or may not have been executed. */
+/** Provided. Indicates that the command was sent but no reply arrived. It may or may not have been executed. */
 export class ConnectionLost extends Error {
   override readonly name = "ConnectionLost"
 }

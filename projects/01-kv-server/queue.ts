@@ -3,7 +3,7 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { AsyncQueue as Contract } from "./contract.ts"
 
-/** Given: once the queue is closed, `push` throws this error and `shift` rejects with it. */
+/** Provided: once the queue is closed, `push` throws this error and `shift` rejects with it. */
 export class QueueClosed extends Error {
   override readonly name = "QueueClosed"
 }
@@ -25,7 +25,7 @@ export class AsyncQueue<T> implements Contract<T> {
     return notImplemented("AsyncQueue.shift", "1, rules 12 to 17")
   }
 
-  // ---- The rest is given. ----
+  // ---- The rest is provided. ----
 
   get size(): number {
     return this.#items.length

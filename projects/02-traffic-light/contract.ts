@@ -46,7 +46,7 @@ export interface Controller {
   close(): Promise<void>
 }
 
-// ---- You can stop reading here: the rest is for the explorer (2c). ----
+// ---- You can stop reading here: the rest is for `explore`, the model checker (2c). ----
 
 /** The state machine to explore. Its `step` must be pure. In project 8, the state machine is a whole Raft cluster. */
 export interface Exploration<State, Event> {

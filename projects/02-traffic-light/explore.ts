@@ -1,4 +1,4 @@
-// 2c. Finds all reachable states of any state machine.
+// 2c. A model checker: it visits all reachable states of any state machine, and checks the invariants in each.
 
 import { notImplemented } from "../not-implemented.ts"
 import type { Exploration, Explored } from "./contract.ts"

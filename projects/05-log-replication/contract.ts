@@ -17,7 +17,7 @@ export type ReplicationEvent = Propose | HeartbeatTimeout | AppendEntries | Appe
 
 /** What `projects/05-log-replication/index.ts` exports. */
 export interface Project {
-  /** Given: the maximum number of entries in one AppendEntries message (100). */
+  /** Provided: the maximum number of entries in one AppendEntries message (100). */
   readonly maxEntries: number
 
   /**

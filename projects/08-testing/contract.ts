@@ -59,7 +59,7 @@ export interface Schedule {
 
 // ---- Properties. ----
 
-/** What the properties need to know about the past. */
+/** History variables: what the properties need to know about the past. Raft itself never reads them. */
 export interface HistoryVariables {
   /** For each term, the first server seen as its leader. */
   readonly leaders: Readonly<Record<Term, ServerId>>
@@ -95,7 +95,7 @@ export type Scope =
    */
   | "state"
 
-/** A property that must hold after every transition. */
+/** An invariant: a property that must hold after every transition. */
 export interface Always {
   readonly kind: "always"
   readonly name: string
@@ -124,7 +124,7 @@ export interface Violation {
   readonly what: string
 }
 
-// ---- Searching. ----
+// ---- The fuzzer (`search`) and the model checker (`exhaust`). ----
 
 export interface Acted {
   readonly world: World
@@ -176,7 +176,7 @@ export interface Found {
   readonly violation: Violation
 }
 
-/** The limits of an exhaustive search. */
+/** The limits within which the model checker, `exhaust`, tries every schedule. */
 export interface Bounds {
   readonly servers: number
   /** The election timer does not fire on a server whose `currentTerm` has reached this value. */
@@ -266,6 +266,7 @@ export interface Project {
   /** Applies a schedule's actions up to the first violation, skipping impossible ones. */
   replay(raft: Raft, schedule: Schedule, properties?: readonly Property[]): Replayed
 
+  /** The fuzzer: runs random schedules until one violates a property. */
   search(options: SearchOptions): Searched
 
   /**
@@ -277,7 +278,7 @@ export interface Project {
   /** Describes a schedule in plain English. */
   explain(raft: Raft, schedule: Schedule, properties?: readonly Property[]): string
 
-  /** Tries all schedules within the bounds. */
+  /** The model checker: tries all schedules within the bounds. */
   exhaust(options: ExhaustOptions): Exhausted
 
   readonly tests: readonly Test[]

@@ -4,6 +4,6 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Network, NetworkOptions, Random } from "./contract.ts"
 
 export function createNetwork(options: NetworkOptions, random: Random): Network {
-  // Given: `requireLink` in check.ts. What must each directed link remember from one message to the next?
+  // Provided: `requireLink` in check.ts. What must each directed link remember from one message to the next?
   return notImplemented("createNetwork", "9, rules 14 to 20")
 }

@@ -4,8 +4,8 @@ import { notImplemented } from "../not-implemented.ts"
 import type { SimulateOptions, Simulated } from "./contract.ts"
 
 export function simulate(options: SimulateOptions): Simulated {
-  // Given: `resolveOptions` in options.ts checks the options and fills in the defaults; clients are in client.ts, the trace and
-  // its hash in trace.ts. What must happen at time 0? What has to be scheduled for later? What happens if a property is
-  // broken?
+  // Provided: `resolveOptions` in options.ts checks the options and fills in the defaults; clients are in client.ts,
+  // the trace and its hash in trace.ts. What must happen at time 0? What has to be scheduled for later? What happens if
+  // a property is broken?
   return notImplemented("simulate", "9, rules 39 to 44 and 49 to 56")
 }

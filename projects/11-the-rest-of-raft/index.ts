@@ -11,7 +11,7 @@ import { snapshots } from "./snapshots.ts"
 import { openStorage } from "./storage.ts"
 import { transfer } from "./transfer.ts"
 
-// This file hands the chapters to the given code, which imports none of them.
+// This file hands the chapters to the provided code, which imports none of them.
 
 export const stepWith: Project["stepWith"] = (chapters, lease = null) =>
   combine({ backtracking, withConflicts, snapshots, membership, reads, prevote, transfer, flow }, chapters, lease)

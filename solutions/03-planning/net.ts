@@ -97,7 +97,7 @@ export async function startRaftNet<M extends { readonly from: ServerId; readonly
   }
 }
 
-/** An error in our own handler is not the sender's fault, so the connection stays open. */
+/** An error in this server's own handler is not the sender's fault, so the connection stays open. */
 function deliver<M extends { readonly from: ServerId }>(message: M, options: NetOptions<M>): void {
   try {
     options.onMessage(message)
@@ -144,7 +144,7 @@ function read(
       socket.setTimeout(frames.hasPartialFrame ? unfinishedMs : 0)
     } catch (error) {
       socket.destroy()
-      log(`cut off ${who}: ${reason(error)}`)
+      log(`closed the connection from ${who}: ${reason(error)}`)
     }
   })
 }
@@ -267,7 +267,7 @@ class Peer {
       socket.write(next)
       // After a network failure, TCP retransmits at growing intervals of up to two minutes, whereas a new connection
       // works immediately. Reconnect on a timer rather than on the next `send`, because by then a message from the peer
-      // could hide the fact that ours are not arriving.
+      // could hide the fact that this server's messages are not arriving.
       this.#silenceTimer ??= setTimeout(() => this.#socket?.destroy(), this.#silence)
     }
   }

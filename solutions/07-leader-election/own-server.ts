@@ -19,7 +19,8 @@ export function startServer({ id, ports, socket, clock, folder, print }: ServerO
     if (hasChanged) print(`${state.role} in term ${String(state.currentTerm)}`)
     node = state
 
-    // A message is a promise that must survive a crash, so the disk comes first (Figure 2, "State").
+    // Other servers rely on what a message says, even after this one crashes, so save before sending (Figure 2,
+    // "State").
     save(file, node)
     for (const effect of effects) execute(effect)
   }

@@ -1,5 +1,5 @@
-// Tries every schedule within some bounds. To fit millions of cluster states in memory, each is stored as a *row*: a
-// short array of numbers, which `exhaust/space.ts` defines.
+// The model checker: tries every schedule within some bounds. To fit millions of cluster states in memory, each is
+// stored as a *row*: a short array of numbers, which `exhaust/space.ts` defines.
 
 import type { Action, Exhausted, ExhaustOptions, Violation } from "../../projects/08-testing/contract.ts"
 import { properties as figure3 } from "./properties.ts"
@@ -61,7 +61,7 @@ class BreadthFirstSearch implements Visitor {
   readonly #row: Int32Array
   /** The canonical form of its most recent successor. */
   readonly #form: Int32Array
-  /** The position in the arena of the state being expanded. */
+  /** The position in `#visited` of the state being expanded. */
   #current = 0
 
   constructor(moves: Moves, canonical: Canonical, checker: PropertyChecker, first: Int32Array, maxStates: number) {

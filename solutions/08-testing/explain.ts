@@ -83,7 +83,7 @@ function formatCell(node: RaftNode, index: Index, wording: Wording): string {
 /** A log up to this length is shown in full. */
 const maxFullLength = 50
 
-/** The indexes that a table shows. In a long log, those are only the ends of each stretch in which no row changes. */
+/** The indexes that a table shows. In a long log, those are only the ends of each range in which no row changes. */
 function columnsFor(nodes: World["nodes"]): readonly number[] {
   const longest = Math.max(...nodes.map(({ log }) => lastIndex(log)))
   const all = Array.from({ length: longest }, (_, i) => i + 1)

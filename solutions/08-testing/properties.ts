@@ -3,7 +3,10 @@ import type { Always, Transition, Property, Sometimes, Violation } from "../../p
 import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
 import { formatLog } from "./format.ts"
 
-/** Reports whether a property's inputs are unchanged. Used only by `inspect`, as an optimization. */
+/**
+ * Reports whether a step has left the fields that a property reads unchanged. Used only by `inspect`, as an
+ * optimization.
+ */
 interface Unchanged {
   hasSameInputs(was: RaftNode, is: RaftNode): boolean
 }

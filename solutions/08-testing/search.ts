@@ -15,7 +15,7 @@ import { lastIndex } from "./log.ts"
 import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
 import { attempt, begin } from "./world.ts"
 
-/** Runs random schedules, one for each seed from `seed` on, until one of them violates a property. */
+/** The fuzzer: runs random schedules, one for each seed from `seed` on, until one of them violates a property. */
 export function search({
   raft,
   servers,
@@ -82,8 +82,8 @@ export function runRandomSchedule(
 }
 
 /**
- * The probability of each kind of action. Each schedule has its own set of probabilities (its "weather"), because some
- * bugs appear only under certain conditions.
+ * The probability of each kind of action. Each schedule draws its own mix (this is swarm testing), because some bugs
+ * appear only under certain conditions.
  */
 interface FaultMix {
   /** The next four are rates per 100 actions. The remaining actions involve messages. */
@@ -97,11 +97,11 @@ interface FaultMix {
   readonly duplicate: number
   /** The probability that an AppendEntriesResponse is held back in favour of another message. */
   readonly replyDelayed: number
-  /** The last server is cut off until it is this many entries behind: all messages to and from it are lost. */
+  /** A network partition cuts off the last server while it is fewer than this many entries behind. 0 means never. */
   readonly partitionUntilLag: number
 }
 
-/** Half of the schedules are restless, and the others slow. In one of ten, a server is also absent for a while. */
+/** Half of the schedules have frequent elections, and the others diverging logs. One in ten also has a partition. */
 function drawFaultMix(next: Random): FaultMix {
   const roll = next()
   return roll < 0.5 ? frequentElectionsMix(next) : { ...divergingLogsMix(next), partitionUntilLag: roll < 0.9 ? 0 : 10 }
@@ -140,7 +140,7 @@ function divergingLogsMix(next: Random): FaultMix {
   }
 }
 
-/** Returns a random action for a cluster that the caller controls. The weather changes with the term. */
+/** Returns a random action for a cluster that the caller controls. The fault mix changes with the term. */
 export function suggest(world: World, next: Random): Action {
   const term = Math.max(...world.nodes.map(({ currentTerm }) => currentTerm))
   return choose(world, drawFaultMix(random(term)), next, Math.floor(next() * 1_000))
@@ -153,7 +153,7 @@ function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: 
   const oldest = inFlight[0]
   if (oldest && inFlight.length > maxInFlight) return { type: "drop", message: oldest }
 
-  // Each kind of action has its own stretch of the numbers from 0 to 100.
+  // Each kind of action has its own range of the numbers from 0 to 100.
   const timeoutsEnd = mix.timeout
   const heartbeatsEnd = timeoutsEnd + mix.heartbeat
   const proposalsEnd = heartbeatsEnd + mix.propose
@@ -188,7 +188,10 @@ function commandFor(count: number): Json {
 
 const maxRedraws = 3
 
-/** Picks a message. In slow weather, a reply to a leader is usually put back, and another message is drawn. */
+/**
+ * Picks a message. A reply to a leader is put back with the probability `replyDelayed`, and then another message is
+ * drawn.
+ */
 function chooseMessage(inFlight: readonly Message[], { replyDelayed }: FaultMix, next: Random): Message {
   let message = pick(inFlight, next)
   for (let redraws = 0; redraws < maxRedraws; redraws++) {
@@ -199,7 +202,7 @@ function chooseMessage(inFlight: readonly Message[], { replyDelayed }: FaultMix,
   return message
 }
 
-/** Whether a message is to or from the server that is cut off: see `FaultMix.partitionUntilLag`. */
+/** Whether a message is to or from the partitioned server: see `FaultMix.partitionUntilLag`. */
 function isPartitioned(nodes: readonly RaftNode[], { partitionUntilLag }: FaultMix, { from, to }: Message): boolean {
   const last = nodes.at(-1)
   if (partitionUntilLag === 0 || nodes.length < 3 || !last || ![from, to].includes(last.id)) return false

@@ -1,4 +1,5 @@
-// Checks that a Raft implementation is correct. Each rule is stated once and tested on thousands of generated cases.
+// Property-based tests for any Raft implementation. Each rule is stated once and tested on thousands of generated
+// cases.
 
 import type { Test } from "../../projects/08-testing/contract.ts"
 import { clusterTests } from "./tests/clusters.ts"

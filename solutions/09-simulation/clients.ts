@@ -3,10 +3,10 @@ import { Client } from "../../projects/09-simulation/given/client.ts"
 import type { LivenessJudge } from "./judge.ts"
 import type { Cluster, Parts } from "./simulated-cluster.ts"
 
-/** Is told how each request ends. */
+/** The callbacks that report whether each request was answered or given up. */
 export type Listener = Pick<LivenessJudge, "answered" | "gaveUp">
 
-/** A cluster's clients, and the history of their requests. */
+/** A cluster's clients, and the client history: every request and its outcome. */
 export class Clients {
   readonly #parts: Parts
   readonly #cluster: Cluster

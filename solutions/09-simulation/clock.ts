@@ -103,7 +103,9 @@ class Heap {
     items[index] = item
   }
 
-  /** Of two neighbouring places, returns the one whose item is due first. If the second is empty, returns the first. */
+  /**
+   * Of two neighbouring positions, returns the one whose item is due first. If the second is empty, returns the first.
+   */
   #earlierOf(left: number, right: number): number {
     const a = this.#items[left]
     const b = this.#items[right]

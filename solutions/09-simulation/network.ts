@@ -76,8 +76,8 @@ class Channel {
     const arrivals = this.#arrivals(now)
     if (this.partitions === 0) return arrivals
 
-    // The random numbers are drawn anyway, so that a partition does not change what happens to later messages. A lost message
-    // must not delay them either, so `#last` is restored.
+    // The random numbers are drawn anyway, so that a partition does not change what happens to later messages. A lost
+    // message must not delay them either, so `#last` is restored.
     this.#last = last
     return []
   }

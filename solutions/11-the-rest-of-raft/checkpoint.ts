@@ -5,9 +5,9 @@ import { limited } from "./limits.ts"
 type Checkpoint = FullReplica<unknown>["checkpoint"]
 
 /**
- * Returns the state from which the next snapshot is made. It lags behind the machine, so that `compactAt / 4` entries
- * stay in the log. Followers that are slightly behind need these entries, and sending them a snapshot would cost much
- * more. Keeping the earlier state is cheap, since states are immutable.
+ * Returns the *checkpoint*: an earlier state of the state machine, from which the next snapshot is made. It lags behind
+ * the machine, so that `compactAt / 4` entries stay in the log. Followers that are slightly behind need these entries,
+ * and sending them a snapshot would cost much more. Keeping the earlier state is cheap, since states are immutable.
  */
 export function nextCheckpoint<C>(options: ReplicaOptions, replica: FullReplica<C>): Checkpoint {
   const { node, checkpoint, service } = replica

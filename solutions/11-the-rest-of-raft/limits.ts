@@ -11,8 +11,9 @@ const tooMany = (most: number): RespValue =>
   error(`ERR KEYS searches at most ${String(most)} keys, and the store has more than that`)
 
 /**
- * The machine, with limits. They are checked when an entry is applied, not when it is proposed: only then is it known
- * what earlier commands have deleted, and whether this command is a repeated one that has already been executed.
+ * The state machine, with limits on the store's size and on the cost of `KEYS`. They are checked when an entry is
+ * applied, not when it is proposed: only then is it known what earlier commands have deleted, and whether this command
+ * is a repeated one that has already been executed.
  */
 export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineState, RespValue | null> {
   return {

@@ -30,13 +30,14 @@ export const prevote: Part<PreVoteEvent> = {
   name: "prevote",
   guards: {
     /**
-     * Section 6: a server that has recently heard from a leader ignores vote requests and does not adopt their terms.
+     * Leader stickiness (section 6): a server that has recently heard from a leader ignores vote requests and does not
+     * adopt their terms.
      */
     leaderStickiness: (node, event) =>
       isVoteRequest(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined,
 
     /**
-     * Refuses a PreVote from an older term and tells the sender the current term. Project 7's guard does not handle this
+     * Refuses a PreVote with a stale term and tells the sender the current term. Project 7's guard does not handle this
      * message type.
      */
     refuseStalePreVote: (node, event) =>

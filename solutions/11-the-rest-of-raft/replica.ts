@@ -247,7 +247,7 @@ function concernsMachine(effect: FullEffect): effect is ServedEffect {
   return effect.type === "accepted" || effect.type === "refused" || effect.type === "apply"
 }
 
-/** The snapshot does not record the outcome of its entries, so clients waiting for them get `unknown`. */
+/** The snapshot does not record the outcome of its entries, so clients waiting for them get `UNKNOWN`. */
 function restore<C>(replica: FullReplica<C>, { lastIncludedIndex, data }: Snapshot): FullHandled<C> {
   const machine = read(data)
   const isPast = ({ index }: { readonly index: number }): boolean => index <= lastIncludedIndex

@@ -20,7 +20,7 @@ export const snapshots: Part<SnapshotEvent> = {
   name: "snapshots",
   guards: {
     /**
-     * Replies with the current term if the message is from an older one; otherwise, the sender would retry forever.
+     * Replies with the current term if the message has a stale one; otherwise, the sender would retry forever.
      * Project 7's guard does not handle snapshot messages.
      */
     refuseStaleTerm: (node, event) =>

@@ -69,7 +69,8 @@ func elect(node Node, event Event) (Node, []Effect) {
 	return node, effects
 }
 
-// isUpToDate compares logs: the log that ends with the higher term wins; on a tie, the longer log wins (section 5.4.1).
+// isUpToDate implements the election restriction (section 5.4.1): the log that ends with the higher term wins; on a
+// tie, the longer log wins.
 func isUpToDate(log Log, request Event) bool {
 	if request.LastLogTerm != lastTerm(log) {
 		return request.LastLogTerm > lastTerm(log)

@@ -66,7 +66,7 @@ def elect(node, event):
 
 
 def vote(node, request):
-    # Section 5.4.1: the log that ends with the higher term is more up to date; on a tie, the longer log is.
+    # The election restriction (section 5.4.1): compare the last terms, and on a tie the lengths.
     log = node["log"]
     isUpToDate = (request["lastLogTerm"], request["lastLogIndex"]) >= (lastTerm(log), lastIndex(log))
     if not isUpToDate or node["votedFor"] not in (None, request["from"]):

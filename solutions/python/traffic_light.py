@@ -1,4 +1,4 @@
-"""Project 2: a crossing, a search through all of its states, and the loop that runs the lights."""
+"""Project 2: a crossing, a model checker that visits all of its states, and the loop that runs the lights."""
 
 import json
 import queue

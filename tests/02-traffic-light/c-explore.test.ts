@@ -54,7 +54,7 @@ function withDeadline<Event>(exploration: Exploration<number, Event>): Explorati
   return { ...exploration, step }
 }
 
-group("2c", "The explorer", () => {
+group("2c", "The model checker", () => {
   test("2c.1", [13], "`explore` counts the states of a counter", () => {
     for (const n of [1, 2, 7, 100]) {
       const expected = { states: n, complete: true, violation: null }

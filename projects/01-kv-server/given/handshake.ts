@@ -37,7 +37,7 @@ const neverRefused = ["QUIT", "RESET", "POST", "HOST:"]
 const maxNameBytes = 1_000
 
 /**
- * Given. Handles the setup commands that Redis clients send on connecting, as well as queries about the server. Each
+ * Provided. Handles the setup commands that Redis clients send on connecting, as well as queries about the server. Each
  * connection has its own `Handshake`. These commands concern databases, passwords and protocol versions, none
  * of which a key-value server needs.
  */

@@ -1,5 +1,6 @@
 /**
- * Given: runs your server (`--serve`) or your client in a terminal. `npx workshop cli` runs this file on our client.
+ * Provided: runs your server (`--serve`) or your client in a terminal. `npx workshop cli` runs this file with the
+ * reference client.
  */
 import { connect, startServer, type Client, type RespValue } from "#01-kv-server"
 import { createInterface } from "node:readline/promises"

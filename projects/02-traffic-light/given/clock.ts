@@ -1,7 +1,7 @@
 import type { Clock } from "../contract.ts"
 
 /**
- * Given: a clock made of Node's timers.
+ * Provided: a clock made of Node's timers.
  * @param speed  2 makes it run twice as fast
  */
 export function realClock(speed = 1): Clock {

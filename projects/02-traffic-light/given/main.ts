@@ -1,4 +1,4 @@
-/** Given: runs your controller with a real clock. */
+/** Provided: runs your controller with a real clock. */
 import { startController } from "#02-traffic-light"
 import { parseArgs } from "node:util"
 import { realClock } from "./clock.ts"

@@ -1,4 +1,4 @@
-/** Given: a console for one server. */
+/** Provided: a console for one server. */
 import {
   decodeMessage,
   encodeMessage,

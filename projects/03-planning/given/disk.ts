@@ -1,5 +1,5 @@
 /**
- * Given: stores a console server's persistent state in the simplest possible way. Project 11 does it
+ * Provided: stores a console server's persistent state in the simplest possible way. Project 11 does it
  * properly.
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"

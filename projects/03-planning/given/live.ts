@@ -1,5 +1,5 @@
 /**
- * Given: runs one server in a cluster, using any later project's `step`. The consoles for projects 5 to 7 use it.
+ * Provided: runs one server in a cluster, using any later project's `step`. The consoles for projects 5 to 7 use it.
  */
 import {
   decodeMessage,
@@ -21,7 +21,7 @@ import { Disk } from "./disk.ts"
 import { formatCommand, formatLog } from "./format-log.ts"
 import { openTerminal, readCluster, readFlags, runProgram, type Flags, type FlagTypes } from "./terminal.ts"
 
-/** The parts that a project provides to the console. */
+/** What a project supplies to the console. */
 export interface Raft {
   /** The project's `step`, which need not handle every kind of event. */
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>

@@ -1,4 +1,4 @@
-/** Given: the types of the roll call, and its question. */
+/** Provided: the types of the roll call, and its question. */
 import type { Feature, RaftNode, ServerId } from "../contract.ts"
 
 export interface CallNode extends RaftNode {

@@ -1,4 +1,4 @@
-/** Given: code shared by all the projects' consoles. Later projects only add commands. */
+/** Provided: code shared by all the projects' consoles. Later projects only add commands. */
 import { parseCluster, runLine, type Cluster, type ConsoleCommands, type ServerId } from "#03-planning"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -116,14 +116,16 @@ export async function runProgram(program: () => Promise<void>): Promise<void> {
   }
 }
 
-/** Prints the command that runs this program with our code in place of whatever is not written yet. */
+/**
+ * Prints the command that runs this program so that whatever is not written yet falls back to the reference solution.
+ */
 function suggestReference(): void {
   const [, program = "", ...words] = process.argv
   const project = /projects.(\d+)/.exec(program)?.[1]
-  if (project === undefined) return // `cluster` started this server, and has used all the code of ours that there is
+  if (project === undefined) return // `cluster` started this server, and has already used every fallback
 
   const command = ["npx workshop run", Number(project), ...words].join(" ")
-  console.error(`To use our code, if your copy has it: ${command}`)
+  console.error(`To use the reference solution, if your copy has it: ${command}`)
 }
 
 function messageOf(error: unknown): string {

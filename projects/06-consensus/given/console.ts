@@ -1,4 +1,4 @@
-/** Given: a console for one server. You choose the leader with `--leader`. */
+/** Provided: a console for one server. You choose the leader with `--leader`. */
 import { lead } from "#05-log-replication"
 import { step } from "#06-consensus"
 import { withFixedLeader, runConsole } from "../../03-planning/given/live.ts"

@@ -1,4 +1,6 @@
-/** Given: a console for one server. With `--manual`, there are no timers: the user types `elect` and `tick` instead. */
+/**
+ * Provided: a console for one server. With `--manual`, there are no timers: the user types `elect` and `tick` instead.
+ */
 import { step } from "#07-leader-election"
 import { eventCommands, runConsole } from "../../03-planning/given/live.ts"
 

@@ -1,4 +1,4 @@
-/** Given: the types of your own server, and the program that starts it. */
+/** Provided: the types of your own server, and the program that starts it. */
 import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
 import { mkdirSync, rmSync } from "node:fs"

@@ -1,6 +1,7 @@
 /**
- * Given, and not needed for your project. A Raft that is built differently from project 7's can replace some defaults
- * of the reference solution. Project 11's Raft does so, as do those in other programs (`npx workshop search --program`).
+ * Provided, and not needed for your project. A Raft that is built differently from project 7's can replace some
+ * defaults of the reference solution. Project 11's Raft does so, as do those in other programs (`npx workshop search
+ * --program`).
  */
 import type { Index, Json, Message, RaftNode, ServerId } from "../../03-planning/contract.ts"
 import type { Action, Transition, Raft, World } from "../contract.ts"
@@ -8,7 +9,7 @@ import type { Action, Transition, Raft, World } from "../contract.ts"
 export interface ExtendedRaft extends Raft {
   /** Returns a server's state after a crash. By default, Figure 2's persistent state survives. */
   readonly restart?: (node: RaftNode) => RaftNode
-  /** Called for each random schedule. The result chooses the next action, or leaves that to the search with `null`. */
+  /** Called for each random schedule. The result chooses the next action, or leaves that to the fuzzer with `null`. */
   readonly moreActions?: (seed: number) => (world: World) => Action | null
   /** Whether two messages that are not equal still mean the same. `shrink` then uses one in place of the other. */
   readonly isEquivalent?: (a: Message, b: Message) => boolean

@@ -1,4 +1,4 @@
-/** Given. A seeded random number generator (mulberry32). The same seed gives the same numbers on every machine. */
+/** Provided. A seeded random number generator (mulberry32). The same seed gives the same numbers on every machine. */
 export type Random = () => number
 
 /** @returns a function that returns the next number on each call, between 0 (inclusive) and 1 (exclusive) */

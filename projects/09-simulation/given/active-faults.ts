@@ -1,4 +1,4 @@
-/** Given. Holds the active faults of one kind. They may overlap and may end in any order. */
+/** Provided. Holds the active faults of one kind. They may overlap and may end in any order. */
 export class ActiveFaults<T> {
   #items: readonly { readonly value: T }[] = []
 

@@ -1,6 +1,6 @@
 import type { Violation } from "../../08-testing/contract.ts"
 
-/** Given. Thrown on a violation to end the simulation. */
+/** Provided. Thrown on a violation to end the simulation. */
 export class Broken extends Error {
   override readonly name = "Broken"
   readonly violation: Violation
@@ -11,7 +11,7 @@ export class Broken extends Error {
   }
 }
 
-/** Given. Formats an error's name and message for display. */
+/** Provided. Formats an error's name and message for display. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${error.message}` : String(error)
 }

@@ -1,5 +1,5 @@
-// Given. Rejects invalid options before the simulation starts. Each `require…` function throws a RangeError that begins
-// with `name`, which is what the caller calls the option.
+// Provided. Rejects invalid options before the simulation starts. Each `require…` function throws a RangeError that
+// begins with `name`, which is what the caller calls the option.
 
 import type { ServerId } from "../../03-planning/contract.ts"
 import type { Distribution, Fault, FaultPlan, Link, Millis, Workload } from "../contract.ts"

@@ -32,8 +32,8 @@ interface Pending {
 }
 
 /**
- * Given. Sends one request after another. A request that was refused, or whose entry was overwritten, was not executed,
- * so it is retried. A request with no reply may have been executed, or may be executed later, so it is never
+ * Provided. Sends one request after another. A request that was refused, or whose entry was overwritten, was not
+ * executed, so it is retried. A request with no reply may have been executed, or may be executed later, so it is never
  * retried.
  */
 export class Client {

@@ -1,4 +1,7 @@
-/** Given. Types for our code that runs a nemesis. You do not need them to write one. */
+/**
+ * Provided. Types for the code that runs a *hunt*: a short simulation in which a nemesis (see `attack.ts`) injects the
+ * faults. You do not need them to write a nemesis.
+ */
 
 import type { RaftNode, ServerId } from "../../03-planning/contract.ts"
 import type { Raft } from "../../08-testing/contract.ts"
@@ -30,14 +33,14 @@ export type Happening = {
   | { readonly type: "step"; readonly seen: Seen; readonly attacks: readonly Attack[] }
   /** A server enters or leaves the state that such attacks cause. An attack that overlaps another does neither. */
   | { readonly type: "begins" | "ends"; readonly kind: ServerAttack["kind"]; readonly server: ServerId }
-  /** The nemesis has to stop. */
+  /** The time for attacks is over, and the cluster must now recover. */
   | { readonly type: "attacksEnd" }
 )
 
-/** What our project 9 exports besides the contract's `Project`. */
+/** What the reference solution of project 9 exports besides the contract's `Project`. */
 export interface Hunting {
   /** Runs a cluster in which nothing goes wrong but what the nemesis asks for. Then waits for it to recover. */
   hunt(options: HuntOptions): Hunted
-  /** A nemesis for any Raft. */
+  /** A nemesis that is aimed at no particular bug. It draws a different subset of attacks for each run. */
   readonly swarmNemesis: CreateNemesis
 }

@@ -1,4 +1,4 @@
-/** Given. The types of what goes into a simulated server, and of what it reports. */
+/** Provided. The types of what goes into a simulated server, and of what it reports. */
 
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../03-planning/contract.ts"
 import type { Answer } from "../../06-consensus/contract.ts"

@@ -8,7 +8,7 @@ import { Broken } from "./broken.ts"
 const maxMessages = 10_000
 
 /**
- * Given. Detects message storms. A cluster must calm down, that is, stop sending messages when there are no external
+ * Provided. Detects message storms. A cluster must stop sending messages when there are no external
  * events (project 5). Otherwise a run might never end.
  */
 export class MessageStormDetector {

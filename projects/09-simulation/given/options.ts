@@ -39,7 +39,7 @@ export interface Settings {
   readonly onTrace: ((line: string) => void) | undefined
 }
 
-/** Given. Checks the options and fills in the defaults. */
+/** Provided. Checks the options and fills in the defaults. */
 export function resolveOptions(options: SimulateOptions): Settings {
   const { seed, servers, duration, node, network, workload } = options
   requireNatural("seed", seed)

@@ -1,6 +1,6 @@
 import type { Millis, Statistics } from "../contract.ts"
 
-/** Given. Collects a run's statistics. */
+/** Provided. Collects a run's statistics. */
 export class Tally {
   steps = 0
   sent = 0

@@ -16,7 +16,7 @@ export type Values = Readonly<Record<string, string>>
 /** For a read, the value; for a cas, whether it succeeded; for a write, `null`. */
 export type Result = string | boolean | null
 
-/** Given. A small version of project 1's key-value store. */
+/** Provided. A small version of project 1's key-value store. */
 export const store: StateMachine<Values, Result> = {
   initial: {},
   apply: (values, command) => {

@@ -5,7 +5,7 @@ import type { Summary, TraceEvent } from "../contract.ts"
 
 const linesPerBatch = 256
 
-/** Given. Writes one line per event and hashes the lines. */
+/** Provided. Writes one line per event and hashes the lines. */
 export class Trace {
   readonly #onLine: ((line: string) => void) | undefined
   readonly #hash = createHash("sha256")
@@ -36,7 +36,7 @@ export class Trace {
   }
 }
 
-/** Given. Returns the most important fields of a server's state. */
+/** Provided. Returns the most important fields of a server's state. */
 export function summary({ role, currentTerm, votedFor, log, commitIndex }: RaftNode): Summary {
   return {
     role,
@@ -48,7 +48,10 @@ export function summary({ role, currentTerm, votedFor, log, commitIndex }: RaftN
   }
 }
 
-/** Given. Whether a step changed anything. Heartbeats and their replies usually do not. */
+/**
+ * Provided. Whether a step changed the server's state, and so needs a line in the trace. Heartbeats and their replies
+ * usually do not.
+ */
 export function isWorthALine(before: RaftNode, after: RaftNode): boolean {
   if (before === after) return false
   return (Object.keys(after) as (keyof RaftNode)[]).some((field) => before[field] !== after[field])

@@ -10,8 +10,8 @@ export interface ProposeMore extends Propose {
 }
 
 /**
- * Given. Follows project 5's handler, which has appended or refused the first command. The others are appended
- * together, because each append copies the log. The rules run afterwards, so all the new entries are sent in one
+ * Provided. Follows project 5's handler, which has appended or refused the first command. The others are appended
+ * together, because each append copies the log. The triggers run afterwards, so all the new entries are sent in one
  * message.
  */
 export const batches: Feature<RaftNode, ProposeMore, Effect> = {

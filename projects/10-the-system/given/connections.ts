@@ -1,5 +1,6 @@
 /**
- * Given: a client's connections to the servers. It sends a command once, and says what became of it. It never retries.
+ * Provided: a client's connections to the servers. It sends a command once, and says what became of it. It never
+ * retries.
  */
 import { connect } from "#01-kv-server"
 import type { Address } from "../../03-planning/contract.ts"

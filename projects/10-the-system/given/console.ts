@@ -3,7 +3,7 @@ import type { ConsoleCommands, RaftNode } from "../../03-planning/contract.ts"
 import { formatLog } from "../../03-planning/given/format-log.ts"
 import type { Operated } from "../contract.ts"
 
-/** Given. Returns the operator commands. They are also available through `redis-cli`, as in `RAFT state`. */
+/** Provided. Returns the operator commands. They are also available through `redis-cli`, as in `RAFT state`. */
 export function consoleCommands(engine: Operated): ConsoleCommands {
   return {
     state: {

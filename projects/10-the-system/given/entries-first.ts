@@ -5,7 +5,7 @@ import type { Output } from "../contract.ts"
 type AnyOutput = Output<unknown, RaftNode, { readonly type: string }> | { readonly type: "tell" }
 
 /**
- * Given. Reorders the outputs for execution. A leader may send entries before it has saved them, so that all
+ * Provided. Reorders the outputs for execution. A leader may send entries before it has saved them, so that all
  * servers write at the same time (section 10.2.1 of the dissertation). These messages must not depend on anything that
  * is not yet on the leader's own disk, so they may be sent early only if the leader has already saved every entry it
  * has committed.

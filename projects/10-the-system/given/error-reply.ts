@@ -1,6 +1,6 @@
 import type { RespValue } from "../contract.ts"
 
-/** Given. Makes an error reply. Clients act on its first word, such as `ERR` or `MOVED`. */
+/** Provided. Makes an error reply. Clients act on its first word, such as `ERR` or `MOVED`. */
 export function error(value: string): RespValue & { readonly type: "error" } {
   return { type: "error", value }
 }

@@ -27,7 +27,7 @@ export interface Listeners {
 }
 
 /**
- * Given. Opens a folder on a real disk, and creates it if it is missing. The calls are synchronous, which is faster
+ * Provided. Opens a folder on a real disk, and creates it if it is missing. The calls are synchronous, which is faster
  * than using promises.
  */
 export function openFolder(path: string, { onFsync, onDrop }: Listeners = {}): Folder {

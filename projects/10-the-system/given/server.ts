@@ -1,4 +1,4 @@
-/** Given: runs one of the cluster's servers as a process. */
+/** Provided: runs one of the cluster's servers as a process. */
 import { startServer } from "#10-the-system"
 import { existsSync, statSync } from "node:fs"
 import { join } from "node:path"

@@ -16,7 +16,7 @@ interface TimerHooks {
 const checkIntervalMs = 10
 
 /**
- * Given. Raft's two timers. Each timer restarts when it fires. Neither fires after `stop`.
+ * Provided. Raft's two timers. Each timer restarts when it fires. Neither fires after `stop`.
  *
  * The election timer counts only the time during which this process is able to read messages. After a long disk write,
  * for example, the leader's heartbeats are still unread, and the leader must not be considered dead.

@@ -1,4 +1,4 @@
-/** Given. Small pieces that several chapters use. */
+/** Provided. Small pieces that several chapters use. */
 
 import { lastIndex, lastTerm, appendNewCommand } from "#04-the-log"
 import type { Feature, Typed } from "../../03-planning/contract.ts"
@@ -27,7 +27,7 @@ export function send(message: FullMessage): FullEffect {
   return { type: "send", message }
 }
 
-/** Section 5.4.1: whether a candidate's log is at least as up to date as this server's. */
+/** The election restriction (section 5.4.1): whether a candidate's log is at least as up to date as this server's. */
 export function isUpToDate(
   { log }: FullNode,
   { lastLogIndex, lastLogTerm }: { readonly lastLogIndex: number; readonly lastLogTerm: number },

@@ -1,16 +1,19 @@
-/** Given, for chapter 7: a follower's two states, and refusals that say what they refuse. */
+/**
+ * Provided, for chapter 7: a follower's probe and replicate states, and refusals that say which message they refuse.
+ */
 import type { Index, ServerId, Typed } from "../../03-planning/contract.ts"
 import type { FullAppendEntriesResponse, FullEffect, FullNode, FullStep } from "../contract.ts"
 
 /**
- * A *replicating* follower is sent entries without waiting for each reply. Any other is *probing*: it is sent AppendEntries
- * without entries, until the leader knows where its log ends. In a new term, all are probing.
+ * Whether a follower is in the *replicate state*, in which the leader sends it entries without waiting for each reply.
+ * Otherwise it is in the *probe state*: the leader sends it AppendEntries without entries, until it knows where their
+ * logs match. In a new term, all followers are in the probe state.
  */
 export function isReplicating({ replicating, currentTerm }: FullNode, peer: ServerId): boolean {
   return replicating.term === currentTerm && replicating.peers.includes(peer)
 }
 
-/** Returns the node's `replicating`, changed so that `peer` is replicating, or probing. */
+/** Returns the node's `replicating`, changed so that `peer` is in the replicate state or else in the probe state. */
 export function replicatingWith(node: FullNode, peer: ServerId, replicates: boolean): FullNode["replicating"] {
   const others = node.replicating.peers.filter((other) => other !== peer && isReplicating(node, other))
   return { term: node.currentTerm, peers: replicates ? [...others, peer] : others }
@@ -18,7 +21,7 @@ export function replicatingWith(node: FullNode, peer: ServerId, replicates: bool
 
 export interface Refusal {
   readonly from: ServerId
-  /** The `prevLogIndex` of the message that was refused. It is 0 if the message was refused for its old term. */
+  /** The `prevLogIndex` of the message that was refused. It is 0 if the message was refused for its stale term. */
   readonly refusedIndex: Index
 }
 

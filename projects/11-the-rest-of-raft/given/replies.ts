@@ -5,7 +5,7 @@ import { error } from "../../10-the-system/given/error-reply.ts"
 
 export { error }
 
-/** Returns the reply to a client, as in project 10. */
+/** Turns an answer from `serve` into the reply to its client, as in project 10. */
 export function tell<C>(cluster: Cluster, node: RaftNode, answer: Answer<C, RespValue | null>): RespValue {
   switch (answer.type) {
     case "applied":

@@ -1,4 +1,4 @@
-/** Given: runs one of the cluster's servers as a process. */
+/** Provided: runs one of the cluster's servers as a process. */
 import * as code from "#11-the-rest-of-raft"
 import { UsageError, type Flags } from "../../03-planning/given/terminal.ts"
 import { requireFreeAddresses } from "../../10-the-system/given/internal/free-addresses.ts"

@@ -1,7 +1,7 @@
 /**
- * Given. Measures a store, whatever its structure. A state never changes, and a new state shares most of its parts with
- * the one before. So each function here looks only at what differs from the value that it measured last, and measuring
- * after a write costs less than the write.
+ * Provided. Measures a store, whatever its structure. A state never changes, and a new state shares most of its parts
+ * with the one before. So each function here looks only at what differs from the value that it measured last, and
+ * measuring after a write costs less than the write.
  */
 import { machine } from "#10-the-system"
 import type { Command, MachineState } from "../../10-the-system/contract.ts"

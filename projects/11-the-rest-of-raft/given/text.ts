@@ -1,4 +1,4 @@
-/** Given. Turns entries into JSON and bytes, with as little copying as possible. */
+/** Provided. Turns entries into JSON and bytes, with as little copying as possible. */
 
 import type { Entry } from "../../03-planning/contract.ts"
 

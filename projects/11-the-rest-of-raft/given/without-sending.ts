@@ -2,7 +2,7 @@ import { replication } from "#05-log-replication"
 import type { Change, Effect, RaftNode } from "../../03-planning/contract.ts"
 
 /**
- * Given. Project 5's `replication`, as it runs with chapter 7 (`flow.ts`). It still appends commands, answers the
+ * Provided. Project 5's `replication`, as it runs with chapter 7 (`flow.ts`). It still appends commands, answers the
  * leader and keeps `matchIndex`. Chapter 7 sends a leader's messages and moves `nextIndex`.
  */
 export const withoutSending: typeof replication = {

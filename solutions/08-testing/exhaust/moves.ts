@@ -1,4 +1,5 @@
-// How the exhaustive search gets from one cluster state to the next. `space.ts` explains rows and transitions.
+// A *move* takes the model checker from one cluster state to the next. A *row* is such a state as an array of numbers,
+// and a *server step* is the result of one event on one server: see `space.ts`.
 
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { at, copy } from "./row-set.ts"
@@ -10,10 +11,10 @@ import { insert } from "./symmetry.ts"
  * overwrites them.
  */
 export interface Visitor {
-  /** Called for each transition in a longer move, with the resulting row. */
+  /** Called for each server step in a move that has several, with the resulting row. */
   onStep(row: Int32Array, serverStep: number): boolean
   /**
-   * Called when a move ends. `serverStep` is its only transition, or `none` if it has none or they were reported to
+   * Called when a move ends. `serverStep` is its only server step, or `none` if it has none or they were reported to
    * `onStep`.
    */
   onMoveEnd(row: Int32Array, serverStep: number): boolean
@@ -45,7 +46,7 @@ export class SingleActions implements Moves {
       }
     }
 
-    // A row ends with the messages in flight. It stores each id plus one, so that 0 can mark an empty place.
+    // A row ends with the messages in flight. It stores each id plus one, so that 0 can mark an empty slot.
     for (let position = this.#space.inFlight; position < row.length && at(row, position) !== 0; position++) {
       if (this.#expandMessage(row, position, visitor)) return true
     }
@@ -69,9 +70,9 @@ export class SingleActions implements Moves {
   }
 
   /**
-   * Applies a server's transition. Returns true if the visitor stops the expansion.
-   * @param place  the position in the row of a message that is delivered, and leaves the network
-   * @param kept   the id of a message that is delivered, and stays in flight
+   * Applies a server step. Returns true if the visitor stops the expansion.
+   * @param position  where the row has a message that is delivered and leaves the network
+   * @param kept      the id of a message that is delivered and stays in flight
    */
   #take(row: Int32Array, server: number, serverStep: number, position: number, visitor: Visitor, kept = none): boolean {
     const space = this.#space

@@ -1,4 +1,5 @@
-// `space.ts` explains rows and transitions. In this file, a `number` parameter is the number of a transition.
+// A *row* is a cluster's state as an array of numbers, and a *server step* is the result of one event on one server:
+// see `space.ts`. In this file, a parameter called `number` identifies a server step.
 
 import type { Transition, Property, Violation } from "../../../projects/08-testing/contract.ts"
 import { inspect } from "../properties.ts"
@@ -30,7 +31,7 @@ export class PropertyChecker {
   }
 
   /**
-   * Returns the violation in the state after a server's transition, if any. Assumes that the previous state had none.
+   * Returns the violation in the state after a server step, if any. Assumes that the previous state had none.
    */
   state(row: Int32Array, number: number): Violation | null {
     const transition = this.#transition(row, number)

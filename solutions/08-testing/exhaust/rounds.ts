@@ -1,4 +1,5 @@
-// `space.ts` explains rows and transitions. The boolean that a method returns says whether the visitor wants to stop.
+// A *row* is a cluster's state as an array of numbers, and a *server step* is the result of one event on one server:
+// see `space.ts`. The boolean that a method returns says whether the visitor wants to stop.
 
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
@@ -47,7 +48,7 @@ export class Rounds implements Moves {
     return subsets(others).some((reached) => this.#round(row, server, serverStep, reached, visitor))
   }
 
-  /** Takes the transition `first`, then delivers the messages that follow from it, among `server` and `reached`. */
+  /** Takes the server step `first`, then delivers the messages that follow from it, among `server` and `reached`. */
   #round(row: Int32Array, server: number, first: number, reached: readonly number[], visitor: Visitor): boolean {
     const space = this.#space
     const { action, sent } = space.serverStep(first)

@@ -19,9 +19,9 @@ export interface ServerStep {
   readonly effects: readonly Effect[]
   /** The ids of the messages sent, in ascending order and without duplicates. */
   readonly sent: readonly number[]
-  /** The step property violated here, or the error thrown by the step. */
+  /** The violation of a property with the scope `step`, or the error thrown by the step. */
   readonly violation: Violation | null
-  /** The `sometimes` step properties that come true here. */
+  /** The `sometimes` properties with the scope `step` that come true here. */
   readonly happens: readonly Property[]
 }
 
@@ -32,8 +32,8 @@ export const command = "x"
 export const none = -1
 
 /**
- * The server states, messages and histories found so far, indexed by id, and the transitions between states. Each step
- * is computed only once.
+ * The server states, messages and histories found so far, indexed by id, and the server steps between those states.
+ * Each step is computed only once.
  */
 export class StateSpace {
   readonly ids: readonly ServerId[]
@@ -49,7 +49,7 @@ export class StateSpace {
   readonly serverSteps: ServerStep[] = []
   /** The `sometimes` properties that come true in steps that change nothing. */
   readonly heldInIdleSteps = new Set<Property>()
-  /** The transition made by a server in state `node` when it receives `message`. */
+  /** The number of the step taken by a server in state `node` when it receives `message`. */
   readonly delivery: (node: number, message: number) => number
   /** The history after a server reaches state `node`. */
   readonly historyAfter: (history: number, node: number) => number
@@ -106,7 +106,7 @@ export class StateSpace {
   }
 
   /**
-   * Applies a server's transition to a row, ignoring its messages. Returns false if it is a crash and no crashes are
+   * Applies a server step to a row, ignoring its messages. Returns false if it is a crash and no crashes are
    * left.
    */
   take(row: Int32Array, server: number, serverStep: number): boolean {
@@ -123,7 +123,7 @@ export class StateSpace {
   }
 
   /**
-   * The transitions that a server in state `node` can make without a message, excluding any that exceed the bounds or
+   * The steps that a server in state `node` can take without a message, excluding any that exceed the bounds or
    * do nothing.
    */
   localSteps(node: number): readonly number[] {
@@ -144,7 +144,7 @@ export class StateSpace {
   }
 
   /**
-   * Whether a transition changes or sends anything. Transitions that do neither are not followed, but their
+   * Whether a server step changes or sends anything. Steps that do neither are not followed, but their
    * `sometimes` properties still count.
    */
   hasEffect(serverStep: number): boolean {
@@ -156,7 +156,7 @@ export class StateSpace {
 
   serverStep(number: number): ServerStep {
     const serverStep = this.serverSteps[number]
-    if (!serverStep) throw new RangeError(`unknown transition ${String(number)}`)
+    if (!serverStep) throw new RangeError(`unknown server step ${String(number)}`)
     return serverStep
   }
 
@@ -173,7 +173,7 @@ export class StateSpace {
     return this.#record(id, action, stepped.state, stepped.effects)
   }
 
-  /** Records a step from the state with this id, and checks the step properties. Returns the transition's number. */
+  /** Records a step from the state with this id, and checks the step properties. Returns the step's number. */
   #record(id: number, action: ServerStep["action"], state: RaftNode, effects: readonly Effect[]): number {
     const sent = effects.filter((effect) => effect.type === "send").map(({ message }) => this.messageId(message))
     const after = this.nodeId(state)

@@ -1,4 +1,4 @@
-// Checks on whole clusters: the Figure 3 properties always hold, and the cluster recovers once messages get through
+// Tests of whole clusters: the Figure 3 properties always hold, and the cluster recovers once messages get through
 // again.
 
 import { isDeepStrictEqual } from "node:util"

@@ -1,6 +1,6 @@
-// What Figure 2 requires of a server for each event. `invariants.ts` says what no step may do; the rules in `figure-2/` say
-// only what a step must do. The suites for projects 5 to 7 also check every step against them, so they must not depend
-// on those projects.
+// What Figure 2 requires of a server for each event. `invariants.ts` says what no step may do; the rules in `figure-2/`
+// say only what a step must do. The suites for projects 5 to 7 also check every step against them, so they must not
+// depend on those projects.
 
 import type { Effect, RaftEvent, RaftNode, Step } from "../../../projects/03-planning/contract.ts"
 import { brokenInvariant } from "../invariants.ts"

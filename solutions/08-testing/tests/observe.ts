@@ -23,7 +23,7 @@ export interface Observed {
    * follower in that term. If the event makes it the leader, nextIndex and matchIndex are already initialized.
    */
   readonly during: RaftNode
-  /** `null` for a message from an older term, which must change nothing. */
+  /** `null` for a message with a stale term, which must change nothing. */
   readonly event: RaftEvent | null
   readonly after: RaftNode
   readonly effects: readonly Effect[]

@@ -43,7 +43,7 @@ function whyNotSent(server: RaftNode, message: AppendEntries): string | null {
   const { role, currentTerm, leader, log, commitIndex } = server
   const { term, from, prevLogIndex, prevLogTerm, entries } = message
   if ((entries.at(-1)?.term ?? prevLogTerm) > term) return "a leader has an entry from a later term"
-  if (prevLogIndex < log.base.index) return "a message starts below the base, although project 11 cuts it there"
+  if (prevLogIndex < log.base.index) return "a message starts below the base, although project 11 trims it to the base"
   if (term < currentTerm) return null
   if (term === currentTerm && role === "leader") return twoLeaders
 

@@ -6,7 +6,7 @@ import type { Cluster, Parts } from "../simulated-cluster.ts"
 /** Every copy of a refusal causes another request. Without a limit, copies could flood a correct Raft. */
 const maxCopies = 300
 
-/** Is told when a server enters or leaves the state that an attack causes. */
+/** A callback for when a server enters or leaves the state that an attack causes. */
 type Report = (type: "begins" | "ends", attack: ServerAttack) => void
 
 /** Carries out a nemesis's attacks, as faults of the cluster and as changes to arrival times. */

@@ -1,6 +1,6 @@
 /**
- * A short simulation whose faults come from a nemesis: a function that watches every step, and strikes at the right
- * moment.
+ * A *hunt* is a short simulation whose faults come from a nemesis: a function that watches every step, and injects a
+ * fault at the right moment.
  */
 
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"

@@ -1,6 +1,6 @@
 /**
- * Raft promises progress as long as a majority is up and connected (section 2). These are the things that must then
- * happen.
+ * Raft promises progress as long as a majority is up and connected (section 2). After a nemesis has stopped its
+ * attacks, this file checks that a leader is elected and stays, that clients get replies, and that followers catch up.
  */
 
 import type { Millis, Workload } from "../../../projects/09-simulation/contract.ts"
@@ -23,7 +23,7 @@ const pollInterval: Millis = 20
 const despiteHealthyMajority = "although a majority is up and connected"
 
 /**
- * Runs the clock until the cluster is well again.
+ * Runs the clock until the cluster has recovered.
  * @throws Broken if that takes too long
  */
 export function awaitRecovery(parts: Parts, cluster: Cluster, clients: Clients): void {
@@ -40,7 +40,10 @@ function awaitLeader(parts: Parts): void {
   throw new Broken("Recovery", `no leader for ${String(recovery)} ms, ${despiteHealthyMajority}`)
 }
 
-/** One client after another sends a single request. After the reply all is quiet, which is when some bugs show. */
+/**
+ * One client after another sends a single request. No requests follow the first reply, because some bugs show only in
+ * an idle cluster.
+ */
 function awaitReply(parts: Parts, clients: Clients): void {
   let isAnswered = false
   let requests = 0

@@ -1,7 +1,7 @@
 /**
  * A nemesis (a function that sees every step, and returns attacks) that is not aimed at any particular bug. Each run
- * draws a few habits, such as "crash every server that has just voted", and keeps to them. Most bugs need the same rare
- * thing to happen several times, and a run that does a little of everything seldom repeats anything. This is swarm
+ * draws a few policies, such as "crash every server that has just voted", and keeps to them. Most bugs need the same
+ * rare thing to happen several times, and a run that does a little of everything seldom repeats anything. This is swarm
  * testing (Groce and others, 2012: https://doi.org/10.1145/2338965.2336763).
  */
 
@@ -28,16 +28,16 @@ function fastClocks(random: NemesisRandom): Nemesis {
   }
 }
 
-/** What a run does whenever one kind of thing happens. */
+/** How a run reacts to one kind of state change, or to one type of message. */
 interface Policy<Action> {
-  /** How often the run acts on the habit; 0 if it does not have the habit. */
+  /** The probability of an attack on each occasion; 0 if this run does not use the policy. */
   readonly probability: number
   /** How long the attack lasts. */
   readonly time: Millis
   readonly action: Action
 }
 
-/** @param shareOfRuns  the share of runs that have the habit */
+/** @param shareOfRuns  the share of runs that use the policy */
 function drawPolicy<Action>(random: NemesisRandom, shareOfRuns: number, actions: readonly Action[]): Policy<Action> {
   const probability = random.chance(shareOfRuns) ? random.pick([0.3, 0.7, 1]) : 0
   return { probability, time: random.pick([40, 100, 200, 300]), action: random.pick(actions) }
@@ -53,9 +53,9 @@ function stateChangeOf({ before, after }: Seen): StateChange | undefined {
   return after.role === "leader" && hasWritten ? "writes" : undefined
 }
 
-/** Strikes a server that has just done something that the others do not know yet. */
+/** Attacks a server that has just done something that the others do not know yet. */
 function onStateChanges(random: NemesisRandom): Nemesis {
-  // A "isolateAndRestart" is an isolation together with a very short crash.
+  // With "isolateAndRestart", the crash lasts only a millisecond, but the isolation goes on.
   const draw = (shareOfRuns: number) =>
     drawPolicy(random, shareOfRuns, ["isolate", "isolateAndRestart", "crash", "isolateAndCrash"] as const)
   const policies = { leader: draw(0.6), writes: draw(0.6), candidate: draw(0.3), follower: draw(0.3), votes: draw(0.3) }
@@ -114,12 +114,12 @@ function onLinks(random: NemesisRandom): Nemesis {
  * Some of those have fallen behind, and some have fast clocks.
  */
 function finalOutage(random: NemesisRandom): Nemesis {
-  const windowMs = 800 // the blow comes at most this long before the nemesis has to stop
+  const windowMs = 800 // the outage begins at most this long before the nemesis has to stop
   let from = random.chance(0.5) ? attackTime - windowMs * random.next() : Infinity
 
   return (seen) => {
     if (seen.now < from || stateChangeOf(seen) !== "writes") return []
-    from = Infinity // it strikes only once
+    from = Infinity // there is only one such outage
 
     const ids: ServerId[] = [seen.after, ...seen.others].map(({ id }) => id)
     const minority = Math.floor((ids.length - 1) / 2)

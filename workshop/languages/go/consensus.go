@@ -7,7 +7,7 @@ func isMajority(servers []ServerID, agrees func(ServerID) bool) bool {
 	panic(NotImplemented("isMajority: 6, and project 3, rule 3"))
 }
 
-// Given: whether enough servers agree to make a decision. While servers are added or removed, two lists count.
+// Provided: whether enough servers agree to make a decision. While servers are added or removed, two lists count.
 func isQuorum(node Node, agrees func(ServerID) bool) bool {
 	return isMajority(node.Voters, agrees) && (len(node.OldVoters) == 0 || isMajority(node.OldVoters, agrees))
 }

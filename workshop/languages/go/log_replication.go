@@ -4,7 +4,7 @@ package main
 
 const maxEntries = 100 // per AppendEntries
 
-// Given: all servers except this one.
+// Provided: all servers except this one.
 func others(node Node) (servers []ServerID) {
 	seen := map[ServerID]bool{node.ID: true}
 	for _, voters := range [][]ServerID{node.Voters, node.OldVoters} {

@@ -1,5 +1,5 @@
-// Given. Dispatches calls to the functions in this folder. docs/reference/language-protocol.md describes the lines it
-// reads and writes.
+// Provided. Dispatches calls to the functions in this folder. docs/reference/language-protocol.md describes the lines
+// it reads and writes.
 package main
 
 import (
@@ -46,7 +46,7 @@ func write(line map[string]any) {
 // running is the id of the call in progress, or 0. Setting a timer for each call would be much slower.
 var running atomic.Int64
 
-// watch says where a slow call is. The workshop decides whether it has taken too long.
+// watch reports the stack of a slow call. The workshop decides whether it has taken too long.
 func watch() {
 	stacks := make([]byte, 1<<16)
 	for {

@@ -17,7 +17,8 @@ func appendNewCommand(log Log, term int, command JSON) Log {
 	panic(NotImplemented("appendNewCommand: 4, rule 4"))
 }
 
-// The follower's side. When may the log accept the new entries? Which existing entries must it then remove, and which must it keep?
+// The follower's side. When may the log accept the new entries? Which existing entries must it then remove, and which
+// must it keep?
 func appendEntries(log Log, prevIndex, prevTerm int, entries []Entry) (success bool, after Log) {
 	panic(NotImplemented("appendEntries: 4, rules 7 to 16"))
 }

@@ -5,9 +5,10 @@ import (
 	"fmt"
 )
 
-// Given: the types for projects 3 to 7. Each contract.ts explains their fields.
+// Provided: the types for projects 3 to 7. Each contract.ts explains their fields.
 
-// JSON is an opaque value that you pass along unchanged: commands and, in project 6, proposals and the machine's states and results.
+// JSON is an opaque value that you pass along unchanged: commands and, in project 6, proposals and the machine's states
+// and results.
 type JSON = json.RawMessage
 
 // RangeError is for code that chooses to validate its arguments. Example: panic(RangeError("index is below 0")).
@@ -55,7 +56,8 @@ type Node struct {
 	MatchIndex   map[ServerID]int `json:"matchIndex"`
 }
 
-// Event has the fields of all events and messages, and of the effects that project 6 receives. Type determines which fields are used.
+// Event has the fields of all events and messages, and of the effects that project 6 receives. Type determines which
+// fields are used.
 type Event struct {
 	Type                                    string
 	From, To, Leader                        ServerID

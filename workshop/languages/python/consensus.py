@@ -5,11 +5,12 @@ from log_replication import step as replicate
 # Whether agrees(server) is true for a majority of `servers`. How many servers out of four form a majority?
 def isMajority(servers, agrees): raise NotImplementedError("isMajority: 6, and project 3, rule 3")
 
-# Given: whether enough servers agree to make a decision. While servers are added or removed, two lists count.
+# Provided: whether enough servers agree to make a decision. While servers are added or removed, two lists count.
 def isQuorum(node, agrees):
     return isMajority(node["voters"], agrees) and (not node["oldVoters"] or isMajority(node["oldVoters"], agrees))
 
-# Start with replicate(node, event). Up to which index does a follower's log match the leader's? Why does a leader compare terms?
+# Start with replicate(node, event). Up to which index does a follower's log match the leader's? Why does a leader
+# compare terms?
 def step(node, event): raise NotImplementedError("step: 6, rules 1 to 10")
 
 # Return {"machine": machine["initial"], …}. Pass the machine's states through unchanged.

@@ -1,4 +1,4 @@
-"""Given. Runs project 10's server, and lets the workshop stop and pause it by writing a line to its standard input."""
+"""Provided. Runs project 10's server, which the workshop can stop and pause through standard input."""
 
 import ctypes
 import os
@@ -22,7 +22,7 @@ def readCommands():
 
 
 def freezeWhileExists(file):
-    """Only one thread runs Python at a time. This one keeps its turn: functions called through PyDLL do not give it up."""
+    """Stops all other threads by holding the global interpreter lock, which calls through PyDLL do not release."""
     if os.name == "nt":
         system = ctypes.PyDLL("kernel32")
         exists = lambda: system.GetFileAttributesW(file) != -1

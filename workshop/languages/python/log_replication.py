@@ -4,7 +4,7 @@ from the_log import appendEntries, appendNewCommand, entriesFrom, lastIndex, ter
 
 maxEntries = 100  # per AppendEntries
 
-# Given: all servers except this one.
+# Provided: all servers except this one.
 def others(node):
     servers = dict.fromkeys(node["voters"] + node["oldVoters"])  # like a set, but it keeps the order
     return [server for server in servers if server != node["id"]]
@@ -12,5 +12,6 @@ def others(node):
 # What does a new leader know about the other servers? What must it send them, and how soon? Return (node, effects).
 def lead(node): raise NotImplementedError("lead: 5, rules 1 and 2")
 
-# Try one function per event type. When is a follower missing an entry that you have not sent yet? Return (node, effects).
+# Try one function per event type. When is a follower missing an entry that you have not sent yet? Return (node,
+# effects).
 def step(node, event): raise NotImplementedError("step: 5, rules 3 to 18")

@@ -1,4 +1,4 @@
-"""Given. Dispatches calls to the functions in this folder.
+"""Provided. Dispatches calls to the functions in this folder.
 
 docs/reference/language-protocol.md describes the lines it reads and writes.
 """
@@ -48,7 +48,7 @@ def write(**message):
 
 
 def watch():
-    """Says where a slow call is. The workshop decides whether it has taken too long."""
+    """Reports the stack of a slow call. The workshop decides whether it has taken too long."""
     while True:
         before = running
         time.sleep(0.2)

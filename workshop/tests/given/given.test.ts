@@ -113,7 +113,10 @@ test("an election timeout never fires early, since leases rely on it", async () 
 })
 
 test.each([
-  ["projects/03-planning/given/console.ts", /not written yet.*\nTo use our code.*: npx workshop run 3 --id n1$/],
+  [
+    "projects/03-planning/given/console.ts",
+    /not written yet.*\nTo use the reference solution.*: npx workshop run 3 --id n1$/,
+  ],
   ["bundles/server.mjs", /not written yet.*$/],
 ])("if %s calls an unwritten function, it suggests only a command that exists", async (program, expected) => {
   const printError = vi.spyOn(console, "error").mockImplementation(() => undefined)

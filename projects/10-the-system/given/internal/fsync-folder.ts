@@ -2,8 +2,8 @@ import { closeSync, fsyncSync, mkdirSync, openSync } from "node:fs"
 import { dirname, resolve } from "node:path"
 
 /**
- * Given. Puts a folder's list of names on disk. Fsyncing a file saves only its contents: after a power failure, a new
- * file may be gone unless its folder was fsynced too.
+ * Provided. Puts a folder's list of names on disk. Fsyncing a file saves only its contents: after a power failure, a
+ * new file may be gone unless its folder was fsynced too.
  */
 export function fsyncFolder(path: string): void {
   if (process.platform === "win32") return // Windows cannot fsync a folder
@@ -16,7 +16,7 @@ export function fsyncFolder(path: string): void {
   }
 }
 
-/** Given. Creates a folder and any missing folders above it, so that they survive a power failure. */
+/** Provided. Creates a folder and any missing folders above it, so that they survive a power failure. */
 export function makeFolder(path: string): void {
   const whole = resolve(path)
   const outermostNew = mkdirSync(whole, { recursive: true })
@@ -27,7 +27,8 @@ export function makeFolder(path: string): void {
 }
 
 /**
- * Given. Node names the file only if opening it fails. This adds it to errors from reading, writing and fsyncing too.
+ * Provided. Node names the file only if opening it fails. This adds it to errors from reading, writing and fsyncing
+ * too.
  */
 export function withPathInErrors<T>(path: string, work: () => T): T {
   try {

@@ -1,5 +1,5 @@
 /**
- * Given: Raft with snapshots, membership changes and reads, wrapped as a project 8 `Raft` for the lab. An operator's
+ * Provided: Raft with snapshots, membership changes and reads, wrapped as a project 8 `Raft` for the lab. An operator's
  * requests and a client's reads arrive as client commands: `members n1 n2 n3`, `compact` and `read 1`.
  */
 import { stepWith } from "#11-the-rest-of-raft"

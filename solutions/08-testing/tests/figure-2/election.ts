@@ -75,7 +75,10 @@ function answersCandidate(step: Observed): Breach | null {
   return breach(grants ? [6] : [9], `a reply to ${request.from}`, formatSent("reply", answered))
 }
 
-/** The rules that give the answer to a request. A refusal has one reason, but a vote needs two. */
+/**
+ * The rules that give the answer to a request. One rule is enough to refuse a vote, but granting it takes both the rule
+ * of one vote per term and the election restriction.
+ */
 function rulesThatDecide(request: RequestVote, node: RaftNode): readonly number[] {
   if (!isFreeFor(request, node)) return [6]
 
@@ -121,7 +124,7 @@ const isFreeFor = ({ from }: RequestVote, { votedFor }: RaftNode): boolean => vo
 
 const lastTermOf = ({ log }: RaftNode): number => termAt(log, lastIndex(log)) ?? 0
 
-/** Section 5.4.1. */
+/** The election restriction (section 5.4.1). */
 function isUpToDate({ lastLogIndex, lastLogTerm }: RequestVote, node: RaftNode): boolean {
   const lastTerm = lastTermOf(node)
   return lastLogTerm === lastTerm ? lastLogIndex >= lastIndex(node.log) : lastLogTerm > lastTerm

@@ -41,7 +41,7 @@ function changesLog({ during, event, after, wins, fromLeader, merged }: Observed
   }
   if (fromLeader) return compareLog([10], after, merged ?? entries)
 
-  // A new leader may append an empty entry (section 8).
+  // A new leader may append a no-op entry (section 8).
   const addsNoOp = wins && sameEntries(after.log.entries, [...entries, { term: after.currentTerm, command: null }])
   if (addsNoOp) return null
 

@@ -14,7 +14,7 @@ export interface Breach {
 
 /**
  * Returns `null` if a step obeys the rule. A rule is no stricter than the paper, so it also holds for a correct Raft
- * that differs from ours.
+ * that differs from the reference.
  */
 export type Rule = (step: Observed) => Breach | null
 

@@ -19,7 +19,7 @@ import type { ReplicationEvent } from "../../../../projects/05-log-replication/c
 
 export type { ReplicationEvent } from "../../../../projects/05-log-replication/contract.ts"
 
-/** Given: the maximum number of entries in one AppendEntries. */
+/** Provided: the maximum number of entries in one AppendEntries. */
 export const maxEntries = 100
 
 /**
@@ -181,5 +181,5 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
   },
 }
 
-/** Given: one server's reaction to one event. */
+/** Provided: one server's reaction to one event. */
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication)

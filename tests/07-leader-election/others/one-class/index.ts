@@ -172,5 +172,5 @@ export const election: Feature<RaftNode, ElectionEvent, Effect> = {
   triggers: { win: (node) => new Elector(node).win() },
 }
 
-/** Given: one server's reaction to one event. Terms are compared before anything else sees a message. */
+/** Provided: one server's reaction to one event. Terms are compared before anything else sees a message. */
 export const step: Step<RaftNode, RaftEvent, Effect> = compose(election, replication, commitment)

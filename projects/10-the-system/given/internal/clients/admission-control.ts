@@ -16,11 +16,11 @@ const minSize = 20
 const targetLatencyMs = 40
 
 /**
- * Limits the number of commands in flight. A leader must process everything it has accepted before it can send
- * heartbeats. Further commands wait in the clients' connections.
+ * Applies backpressure to clients by limiting the number of commands in flight. A leader must process everything it has
+ * accepted before it can send heartbeats. Further commands wait in the clients' connections.
  */
 export class AdmissionControl {
-  /** The limit on reading from sockets, which all connections to this room share. */
+  /** The limit on reading from sockets, which all of the server's client connections share. */
   readonly readScheduler = new ReadScheduler()
   #used = 0
   /** The current limit on commands in flight. */

@@ -1,5 +1,6 @@
 /**
- * Given. Reads one client's commands and writes its replies, within limits that keep a client from stalling the server.
+ * Provided. Reads one client's commands and writes its replies, within limits that keep a client from stalling the
+ * server.
  */
 
 import { RespDecoder } from "#01-kv-server"
@@ -78,7 +79,7 @@ export class Connection {
   /** The number of bytes received so far for an incomplete command. */
   #unfinishedBytes = 0
   #deadline: NodeJS.Timeout | undefined
-  /** Received bytes that will be decoded on this client's next turn. */
+  /** Received bytes that will be decoded when the `ReadScheduler` gives this client its next turn. */
   #unread: Uint8Array | null = null
   /** Whether the next command is waiting because too many commands are in flight. */
   #isWaiting = false

@@ -4,7 +4,7 @@ const perTurn = 2_000
 /** A long command counts as several commands, one for each block of this many bytes. */
 const bytesPerCommand = 128
 
-/** Given. Makes clients take turns when they send more than a server can read between two heartbeats. */
+/** Provided. Makes clients take turns when they send more than a server can read between two heartbeats. */
 export class ReadScheduler {
   /** Waiting clients, as callbacks that read their input. Those in `#first` go before those in `#later`. */
   readonly #first: (() => void)[] = []

@@ -1,5 +1,5 @@
 /**
- * Given. A server's folder records the addresses that the server listens on, and may be used only with those. This
+ * Provided. A server's folder records the addresses that the server listens on, and may be used only with those. This
  * catches a server that was started on a folder of another cluster. Other servers would ignore it (see
  * `../members/gate.ts`), but clients would not: if it is that cluster's only voter, it would answer their reads and
  * acknowledge their writes.

@@ -1,4 +1,4 @@
-/** Given. What to do about a server that cannot use its folder. */
+/** Provided. What to do about a server that cannot use its folder. */
 export function adviceFor(name: string): string {
   return (
     `Move the folder of ${name} out of the way and keep it, start ${name} with --join, ` +

@@ -1,6 +1,6 @@
 /**
- * Given. A backup is one file: a line with a checksum, then the state machine's state. It has no votes and no log, so
- * it cannot be mistaken for a server's folder. Restoring it begins another cluster.
+ * Provided. A backup is one file: a line with a checksum, then the state machine's state. It has no votes and no log,
+ * so it cannot be mistaken for a server's folder. Restoring it begins another cluster.
  */
 import { lastIndex, lastTerm } from "#04-the-log"
 import { createHash } from "node:crypto"
@@ -49,7 +49,8 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
 }
 
 /**
- * Returns the beginning of a cluster that has the state in `file`, and this server as its only voter.
+ * Returns what this server needs to start a new cluster that has the state in `file`, and this server as its only
+ * voter.
  * @throws Error if another server is still running or has its folder, or the file is not a complete backup
  */
 export async function restoreFrom(file: string, options: ServerOptions): Promise<FirstStart> {

@@ -1,4 +1,4 @@
-/** Given: files that are read and written in one go. Errors name the file. */
+/** Provided: files that are read and written in one go. Errors name the file. */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
 import { withPathInErrors, fsyncFolder } from "../../../../10-the-system/given/internal/fsync-folder.ts"

@@ -1,6 +1,7 @@
 /**
- * Given. Damage to the end of a log looks like a save that a crash interrupted, and is dropped (rule 5). A server that
- * stops cleanly has no such save, so it notes where its log ends. The note is in a file that a `Folder` does not list.
+ * Provided. Damage to the end of a log looks like a save that a crash interrupted, and is dropped (rule 5). A server
+ * that stops cleanly has no such save, so it notes where its log ends. The note is in a file that a `Folder` does not
+ * list.
  */
 import { lastIndex, lastTerm } from "#04-the-log"
 import { existsSync, rmSync } from "node:fs"

@@ -15,12 +15,12 @@ interface DirectoryOptions {
 }
 
 /**
- * Given. Knows which member runs under each name in the cluster file, so that an operator can type names, and tells the
- * operator about servers that run on the wrong folder. Raft's messages do not depend on it.
+ * Provided. Knows which member runs under each name in the cluster file, so that an operator can type names, and tells
+ * the operator about servers that run on the wrong folder. Raft's messages do not depend on it.
  */
 export class Directory {
   readonly #options: DirectoryOptions
-  /** For each name, the stamp of its last packet, which has the sender's id and cluster. */
+  /** For each name, the header (`Stamp`) of its last packet, which has the sender's id and cluster. */
   readonly #heard = new Map<string, Stamp>()
   readonly #reported = new Set<string>()
   #addresses: Cluster = {}

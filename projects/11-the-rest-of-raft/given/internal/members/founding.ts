@@ -1,7 +1,7 @@
 /**
- * Given. How a cluster begins. Its first voters, the founders, do not know each other's ids until they run. So the
- * first founder by name collects the ids, and writes them into its log as entry 1. It is then the only server that can
- * be elected, and Raft copies the entry like any other.
+ * Provided. Bootstraps a new cluster. Its first voters, the founders, do not know each other's ids until they run. So
+ * the first founder by name collects the ids, and writes them into its log as entry 1. It is then the only server that
+ * can be elected, and Raft copies the entry like any other.
  *
  * It waits until every founder has said that it is in no cluster. A majority would not do: a founder that has lost its
  * folder and one that has never started would begin a second cluster.
@@ -13,8 +13,8 @@ import type { Identity } from "./identity.ts"
 import { nameOf } from "./names.ts"
 
 /**
- * Begins a cluster, if that is up to this server and the time has come.
- * @returns what it must save, and then start from
+ * Bootstraps the cluster, if this server is the first founder by name and all other founders have reported.
+ * @returns the state that this server must save and restart from, or null if there is nothing to do
  */
 export function tryToFound(gate: Gate, directory: Directory, node: FullNode): Saved | null {
   const { member, founders } = gate.identity

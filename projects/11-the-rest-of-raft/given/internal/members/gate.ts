@@ -6,7 +6,10 @@ import type { FullMessage } from "../../../contract.ts"
 import { areInDifferentClusters, type ClusterId, type Identity } from "./identity.ts"
 import { nameOf } from "./names.ts"
 
-/** The network delivers a packet by the names in its `from` and `to`. The stamp has the ids that Raft uses. */
+/**
+ * A header that is added to every packet. The network delivers a packet by the server names in its `from` and `to`,
+ * whereas the stamp has the member ids that Raft uses.
+ */
 export interface Stamp {
   readonly cluster: ClusterId | null
   readonly from: ServerId
@@ -29,9 +32,9 @@ interface GateOptions {
 }
 
 /**
- * Given. Raft assumes that a server never forgets what it has saved. So a server that has lost its folder comes back as
- * another member, which is in no configuration, and whose vote nobody asks for. It still has the old member's name and
- * address. The gate therefore passes a packet to Raft only if it is for this member and from its cluster.
+ * Provided. Raft assumes that a server never forgets what it has saved. So a server that has lost its folder comes back
+ * as another member, which is in no configuration, and whose vote nobody asks for. It still has the old member's name
+ * and address. The gate therefore passes a packet to Raft only if it is for this member and from its cluster.
  */
 export class Gate {
   readonly #options: GateOptions
@@ -46,7 +49,7 @@ export class Gate {
     return this.#identity
   }
 
-  /** Makes this member part of a cluster, for good. */
+  /** Makes this member part of a cluster, permanently. */
   enter(cluster: ClusterId): void {
     const identity = { ...this.#identity, cluster }
     this.#options.save(identity)

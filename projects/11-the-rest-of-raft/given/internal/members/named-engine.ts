@@ -5,7 +5,9 @@ import { formatMember, nameOf } from "./names.ts"
 
 export type Closable = Operated & { close(): void }
 
-/** Given. Returns an engine for project 10's console and `CLUSTER` commands, which know servers only by their names. */
+/**
+ * Provided. Returns an engine for project 10's console and `CLUSTER` commands, which know servers only by their names.
+ */
 export function namedEngine(engine: Closable): Closable {
   let last = { node: engine.node, named: namedNode(engine.node) }
   return {

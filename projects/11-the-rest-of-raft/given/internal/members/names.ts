@@ -1,5 +1,5 @@
 /**
- * Given. People and the cluster file call a server by its name, such as `n3`. Raft uses a member's id, such as
+ * Provided. People and the cluster file call a server by its name, such as `n3`. Raft uses a member's id, such as
  * `n3@5f0c2a91`, which is made with the server's folder and is never used again. These functions turn ids into names.
  */
 import { randomBytes } from "node:crypto"

@@ -14,9 +14,9 @@ const mostEntries = 20_000
 const sampleSize = 8
 
 /**
- * Given. Returns the default for `compactAt`, the number of applied entries at which the log is compacted. A snapshot
- * always contains the whole state, so compaction waits until the log is as long as the snapshot. This way, the total
- * cost of snapshots is at most twice the data that would be written anyway (section 7).
+ * Provided. Returns the default for `compactAt`, the number of applied entries at which the log is compacted. A
+ * snapshot always contains the whole state, so compaction waits until the log is as long as the snapshot. This way, the
+ * total cost of snapshots is at most twice the data that would be written anyway (section 7).
  */
 export function defaultCompactAt({ snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
   const sample = log.entries.slice(-sampleSize)

@@ -14,8 +14,8 @@ export interface Operated {
 }
 
 /**
- * Given. Returns the operator commands that this project adds to project 10's. The replica decides on those that change
- * something.
+ * Provided. Returns the operator commands that this project adds to project 10's. The replica decides on those that
+ * change something.
  */
 export function fullCommands(engine: Operated, directory: Directory): ConsoleCommands {
   const sendAdminCommand = (subcommand: string, ...servers: readonly string[]): Promise<string> | string => {
