@@ -21,8 +21,8 @@ export interface Invariant extends Always {
 /**
  * The invariants that no step may break, on any server, for any event, and with any set of project 11 chapters. The
  * fuzzer, the model checker and the simulator check them, as do the suites for projects 5 to 7 and 11. The Figure 3
- * properties cover the whole cluster, and a lot may have to go wrong before one is violated. An invariant, by contrast,
- * is broken as soon as the faulty step occurs. Those that matter most for safety come first.
+ * properties cover the whole cluster, and a lot may have to go wrong before one is violated. These invariants, by
+ * contrast, are broken as soon as the faulty step occurs. Those that matter most for safety come first.
  */
 export const invariants: readonly Invariant[] = [
   // Section 5.1.

@@ -1,4 +1,4 @@
-"""Project 10: a standalone server for the replicated database. It can join a cluster of the TypeScript servers."""
+"""Project 10: a standalone server for the replicated database. It can join a cluster of TypeScript servers."""
 
 import argparse
 import itertools

@@ -1,7 +1,6 @@
 /**
  * Provided, and not needed for your project. A Raft that is built differently from project 7's can replace some
- * defaults of the reference solution. Project 11's Raft does so, as do those in other programs (`npx workshop search
- * --program`).
+ * defaults of the reference solution. Project 11's Raft does so, as do the Rafts that `search --program` runs.
  */
 import type { Index, Json, Message, RaftNode, ServerId } from "../../03-planning/contract.ts"
 import type { Action, Transition, Raft, World } from "../contract.ts"
