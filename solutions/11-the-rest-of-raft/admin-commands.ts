@@ -52,12 +52,14 @@ export function decide<C>(
       : refuse(`this cannot succeed while there is no response from ${silent}`)
   }
 
-  if (adminCommand.type === "transferLeadership")
+  if (adminCommand.type === "transferLeadership") {
     return start(adminCommand, "started; run `leader` to see the current leader")
+  }
 
   const staying = adminCommand.voters.filter((server) => node.voters.includes(server))
-  if (staying.length === 0 || staying.includes(node.id))
+  if (staying.length === 0 || staying.includes(node.id)) {
     return start(adminCommand, "started; run `members` to check progress")
+  }
 
   // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
   const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
