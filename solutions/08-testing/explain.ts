@@ -4,7 +4,7 @@ import type { Property, Raft, Schedule, World } from "../../projects/08-testing/
 import type { ExtendedRaft, Wording } from "../../projects/08-testing/given/extensions.ts"
 import { entryAt } from "./log.ts"
 import { properties as figure3 } from "./properties.ts"
-import { formatAction, formatReaction } from "./words.ts"
+import { formatAction, formatReaction } from "./format.ts"
 import { attempt, begin, replay } from "./world.ts"
 
 export function explain(raft: Raft, schedule: Schedule, properties: readonly Property[] = figure3): string {
@@ -83,7 +83,7 @@ function formatCell(node: RaftNode, index: Index, wording: Wording): string {
 /** A log up to this length is shown in full. */
 const maxFullLength = 50
 
-/** The indexes that a table shows. In a long log, those are only the ends of each stretch in which no row changes. */
+/** The indexes that a table shows. In a long log, those are only the ends of each range in which no row changes. */
 function columnsFor(nodes: World["nodes"]): readonly number[] {
   const longest = Math.max(...nodes.map(({ log }) => lastIndex(log)))
   const all = Array.from({ length: longest }, (_, i) => i + 1)

@@ -2,7 +2,7 @@ import type { Effect, Index, RaftNode } from "../../projects/03-planning/contrac
 import type { Always, Violation } from "../../projects/08-testing/contract.ts"
 import { findInconsistency } from "./inconsistency.ts"
 import { entryAt, lastDifference, lastIndex, sameEntry } from "./log.ts"
-import { formatLog, formatMessage } from "./words.ts"
+import { formatLog, formatMessage } from "./format.ts"
 
 /** One server before and after a step. In project 11, a state machine may also be restored from a snapshot. */
 export interface Stepped {
@@ -19,10 +19,10 @@ export interface Invariant extends Always {
 }
 
 /**
- * Rules that no step may break, on any server, for any event, and with any set of project 11 chapters. All the tools
- * check these invariants, as do the suites for projects 5 to 7 and 11. The Figure 3 properties cover the whole cluster, and a
- * lot may have to go wrong before one is violated. An invariant, by contrast, is broken as soon as the faulty step occurs.
- * The most dangerous to break come first.
+ * The invariants that no step may break, on any server, for any event, and with any set of project 11 chapters. The
+ * fuzzer, the model checker and the simulator check them, as do the suites for projects 5 to 7 and 11. The Figure 3
+ * properties cover the whole cluster, and a lot may have to go wrong before one is violated. These invariants, by
+ * contrast, are broken as soon as the faulty step occurs. Those that matter most for safety come first.
  */
 export const invariants: readonly Invariant[] = [
   // Section 5.1.

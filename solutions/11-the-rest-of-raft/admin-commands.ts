@@ -52,12 +52,14 @@ export function decide<C>(
       : refuse(`this cannot succeed while there is no response from ${silent}`)
   }
 
-  if (adminCommand.type === "transferLeadership")
+  if (adminCommand.type === "transferLeadership") {
     return start(adminCommand, "started; run `leader` to see the current leader")
+  }
 
   const staying = adminCommand.voters.filter((server) => node.voters.includes(server))
-  if (staying.length === 0 || staying.includes(node.id))
+  if (staying.length === 0 || staying.includes(node.id)) {
     return start(adminCommand, "started; run `members` to check progress")
+  }
 
   // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
   const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
@@ -82,10 +84,10 @@ function whyNot<C>(
   adminCommand: AdminCommand,
 ): string | undefined {
   const named = adminCommand.type === "transferLeadership" ? [adminCommand.to] : adminCommand.voters
-  const stranger = named.find((server) => !Object.hasOwn(cluster, server))
-  if (stranger !== undefined) {
+  const unknownServer = named.find((server) => !Object.hasOwn(cluster, server))
+  if (unknownServer !== undefined) {
     return (
-      `${stranger} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} ` +
+      `${unknownServer} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} ` +
       `when ${node.id} started. After editing the file, restart every server`
     )
   }

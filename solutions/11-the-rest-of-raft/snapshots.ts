@@ -20,7 +20,7 @@ export const snapshots: Part<SnapshotEvent> = {
   name: "snapshots",
   guards: {
     /**
-     * Replies with the current term if the message is from an older one; otherwise, the sender would retry forever.
+     * Replies with the current term if the message has a stale one; otherwise, the sender would retry forever.
      * Project 7's guard does not handle snapshot messages.
      */
     refuseStaleTerm: (node, event) =>
@@ -50,9 +50,9 @@ export const snapshots: Part<SnapshotEvent> = {
 
       // A probe is an empty chunk, sent with each heartbeat and numbered like the last real chunk (`sent`). It travels
       // behind that chunk, so if its reply says that the chunk is missing, the chunk was lost (rule 76).
-      const isNews =
+      const needsChunk =
         answer.probe === undefined ? answer.received !== installing.offset : answer.probe === installing.sent
-      if (!isNews) return undefined
+      if (!needsChunk) return undefined
       return sendChunk(node, answer.from, answer.received)
     },
 

@@ -1,8 +1,9 @@
-// How the exhaustive search gets from one cluster state to the next. `space.ts` explains rows and transitions.
+// A *move* takes the model checker from one cluster state to the next. A *row* is such a state as an array of numbers,
+// and a *server step* is the result of one event on one server: see `space.ts`.
 
 import type { Action } from "../../../projects/08-testing/contract.ts"
-import { at, copy } from "./arena.ts"
-import { command, none, type Space } from "./space.ts"
+import { at, copy } from "./row-set.ts"
+import { command, none, type StateSpace } from "./space.ts"
 import { insert } from "./symmetry.ts"
 
 /**
@@ -10,13 +11,13 @@ import { insert } from "./symmetry.ts"
  * overwrites them.
  */
 export interface Visitor {
-  /** Called for each transition in a longer move, with the resulting row. */
-  passing(row: Int32Array, serverStep: number): boolean
+  /** Called for each server step in a move that has several, with the resulting row. */
+  onStep(row: Int32Array, serverStep: number): boolean
   /**
-   * Called when a move ends. `serverStep` is its only transition, or `none` if it has none or they were reported to
-   * `passing`.
+   * Called when a move ends. `serverStep` is its only server step, or `none` if it has none or they were reported to
+   * `onStep`.
    */
-  arrived(row: Int32Array, serverStep: number): boolean
+  onMoveEnd(row: Int32Array, serverStep: number): boolean
 }
 
 /** Generates the moves that are possible in a state. */
@@ -29,23 +30,23 @@ export interface Moves {
 
 /** Fine-grained moves, each consisting of a single action. */
 export class SingleActions implements Moves {
-  readonly #space: Space
+  readonly #space: StateSpace
   readonly #next: Int32Array
   #last: { readonly type: Action["type"]; readonly server: number; readonly message: number } | undefined
 
-  constructor(space: Space) {
+  constructor(space: StateSpace) {
     this.#space = space
     this.#next = space.begin()
   }
 
   expand(row: Int32Array, visitor: Visitor): boolean {
     for (let server = 0; server < this.#space.ids.length; server++) {
-      for (const serverStep of this.#space.local(at(row, server))) {
+      for (const serverStep of this.#space.localSteps(at(row, server))) {
         if (this.#take(row, server, serverStep, none, visitor)) return true
       }
     }
 
-    // A row ends with the messages in flight. It stores each id plus one, so that 0 can mark an empty place.
+    // A row ends with the messages in flight. It stores each id plus one, so that 0 can mark an empty slot.
     for (let position = this.#space.inFlight; position < row.length && at(row, position) !== 0; position++) {
       if (this.#expandMessage(row, position, visitor)) return true
     }
@@ -63,15 +64,15 @@ export class SingleActions implements Moves {
     if (server === none) return false
 
     const serverStep = this.#space.delivery(at(row, server), message)
-    if (!this.#space.matters(serverStep)) return false // equivalent to losing the message
+    if (!this.#space.hasEffect(serverStep)) return false // equivalent to losing the message
     if (this.#take(row, server, serverStep, position, visitor)) return true
     return this.#take(row, server, serverStep, none, visitor, message)
   }
 
   /**
-   * Applies a server's transition. Returns true if the visitor stops the expansion.
-   * @param place  the position in the row of a message that is delivered, and leaves the network
-   * @param kept   the id of a message that is delivered, and stays in flight
+   * Applies a server step. Returns true if the visitor stops the expansion.
+   * @param position  where the row has a message that is delivered and leaves the network
+   * @param kept      the id of a message that is delivered and stays in flight
    */
   #take(row: Int32Array, server: number, serverStep: number, position: number, visitor: Visitor, kept = none): boolean {
     const space = this.#space
@@ -92,7 +93,7 @@ export class SingleActions implements Moves {
 
   #visit(type: Action["type"], server: number, message: number, serverStep: number, visitor: Visitor): boolean {
     this.#last = { type, server, message }
-    return visitor.arrived(this.#next, serverStep)
+    return visitor.onMoveEnd(this.#next, serverStep)
   }
 
   actions(): readonly Action[] {

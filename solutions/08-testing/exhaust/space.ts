@@ -4,9 +4,9 @@ import { lastIndex } from "../log.ts"
 import { emptyHistory, remember } from "../history.ts"
 import { inspect } from "../properties.ts"
 import { begin, messageOf, restart } from "../world.ts"
-import { at } from "./arena.ts"
+import { at } from "./row-set.ts"
 import { Interned, memo } from "./intern.ts"
-import { normal } from "./normal.ts"
+import { normalize } from "./normalize.ts"
 
 /**
  * The result of one event on one server. It is deterministic because `step` is pure. States and messages are
@@ -19,9 +19,9 @@ export interface ServerStep {
   readonly effects: readonly Effect[]
   /** The ids of the messages sent, in ascending order and without duplicates. */
   readonly sent: readonly number[]
-  /** The step property violated here, or the error thrown by the step. */
+  /** The violation of a property with the scope `step`, or the error thrown by the step. */
   readonly violation: Violation | null
-  /** The `sometimes` step properties that come true here. */
+  /** The `sometimes` properties with the scope `step` that come true here. */
   readonly happens: readonly Property[]
 }
 
@@ -32,10 +32,10 @@ export const command = "x"
 export const none = -1
 
 /**
- * The server states, messages and histories found so far, indexed by id, and the transitions between states. Each step
- * is computed only once.
+ * The server states, messages and histories found so far, indexed by id, and the server steps between those states.
+ * Each step is computed only once.
  */
-export class Space {
+export class StateSpace {
   readonly ids: readonly ServerId[]
   /** Positions in a row, which is the state of a whole cluster as an array of numbers. `begin` has the layout. */
   readonly history: number
@@ -48,11 +48,11 @@ export class Space {
   readonly receivers: number[] = []
   readonly serverSteps: ServerStep[] = []
   /** The `sometimes` properties that come true in steps that change nothing. */
-  readonly idle = new Set<Property>()
-  /** The transition made by a server in state `node` when it receives `message`. */
+  readonly heldInIdleSteps = new Set<Property>()
+  /** The number of the step taken by a server in state `node` when it receives `message`. */
   readonly delivery: (node: number, message: number) => number
   /** The history after a server reaches state `node`. */
-  readonly remembered: (history: number, node: number) => number
+  readonly historyAfter: (history: number, node: number) => number
 
   readonly #raft: Raft
   readonly #bounds: Bounds
@@ -73,25 +73,25 @@ export class Space {
 
     this.#names = new Map(this.ids.map((id) => [id, id]))
     this.delivery = memo((node, message) => this.#step(node, "deliver", this.messages.value(message)))
-    this.remembered = memo((history, node) =>
+    this.historyAfter = memo((history, node) =>
       this.historyId(remember(this.histories.value(history), this.nodes.value(node))),
     )
   }
 
   /** Equal logs are stored as a single object, so that properties can detect a changed log by comparing references. */
   nodeId(node: RaftNode, names = this.#names): number {
-    const named = normal(node, names)
+    const named = normalize(node, names)
     return this.nodes.id({ ...named, log: this.#logs.value(this.#logs.id(named.log)) })
   }
 
   messageId(message: Message, names = this.#names): number {
-    const id = this.messages.id(normal(message, names))
+    const id = this.messages.id(normalize(message, names))
     this.receivers[id] ??= this.ids.indexOf(this.messages.value(id).to)
     return id
   }
 
   historyId(history: HistoryVariables, names = this.#names): number {
-    return this.histories.id(normal(history, names))
+    return this.histories.id(normalize(history, names))
   }
 
   /**
@@ -106,7 +106,7 @@ export class Space {
   }
 
   /**
-   * Applies a server's transition to a row, ignoring its messages. Returns false if it is a crash and no crashes are
+   * Applies a server step to a row, ignoring its messages. Returns false if it is a crash and no crashes are
    * left.
    */
   take(row: Int32Array, server: number, serverStep: number): boolean {
@@ -118,20 +118,20 @@ export class Space {
     }
 
     row[server] = after
-    row[history] = this.remembered(at(row, history), after)
+    row[history] = this.historyAfter(at(row, history), after)
     return true
   }
 
   /**
-   * The transitions that a server in state `node` can make without a message, excluding any that exceed the bounds or
+   * The steps that a server in state `node` can take without a message, excluding any that exceed the bounds or
    * do nothing.
    */
-  local(node: number): readonly number[] {
-    this.#locals[node] ??= this.#localTransitions(node)
+  localSteps(node: number): readonly number[] {
+    this.#locals[node] ??= this.#computeLocalSteps(node)
     return this.#locals[node]
   }
 
-  #localTransitions(id: number): readonly number[] {
+  #computeLocalSteps(id: number): readonly number[] {
     const node = this.nodes.value(id)
     const { terms, entries } = this.#bounds
 
@@ -140,23 +140,23 @@ export class Space {
     serverSteps.push(this.#step(id, "heartbeat", { type: "heartbeatTimeout" }))
     if (lastIndex(node.log) < entries) serverSteps.push(this.#step(id, "propose", { type: "propose", command }))
     serverSteps.push(this.#record(id, "crash", restart(this.#raft, node), []))
-    return serverSteps.filter((each) => this.matters(each))
+    return serverSteps.filter((each) => this.hasEffect(each))
   }
 
   /**
-   * Whether a transition changes or sends anything. Transitions that do neither are not followed, but their
+   * Whether a server step changes or sends anything. Steps that do neither are not followed, but their
    * `sometimes` properties still count.
    */
-  matters(serverStep: number): boolean {
+  hasEffect(serverStep: number): boolean {
     const { before, after, sent, violation, happens } = this.serverStep(serverStep)
     if (after !== before || sent.length > 0 || violation !== null) return true
-    for (const property of happens) this.idle.add(property)
+    for (const property of happens) this.heldInIdleSteps.add(property)
     return false
   }
 
   serverStep(number: number): ServerStep {
     const serverStep = this.serverSteps[number]
-    if (!serverStep) throw new RangeError(`unknown transition ${String(number)}`)
+    if (!serverStep) throw new RangeError(`unknown server step ${String(number)}`)
     return serverStep
   }
 
@@ -173,7 +173,7 @@ export class Space {
     return this.#record(id, action, stepped.state, stepped.effects)
   }
 
-  /** Records a step from the state with this id, and checks the step properties. Returns the transition's number. */
+  /** Records a step from the state with this id, and checks the step properties. Returns the step's number. */
   #record(id: number, action: ServerStep["action"], state: RaftNode, effects: readonly Effect[]): number {
     const sent = effects.filter((effect) => effect.type === "send").map(({ message }) => this.messageId(message))
     const after = this.nodeId(state)

@@ -1,5 +1,5 @@
 /**
- * Given. A server's folder records the addresses that the server listens on, and may be used only with those. This
+ * Provided. A server's folder records the addresses that the server listens on, and may be used only with those. This
  * catches a server that was started on a folder of another cluster. Other servers would ignore it (see
  * `../members/gate.ts`), but clients would not: if it is that cluster's only voter, it would answer their reads and
  * acknowledge their writes.
@@ -9,7 +9,7 @@ import type { FullServerOptions } from "../../../contract.ts"
 import type { Identity } from "../members/identity.ts"
 
 /** The options that say where a server listens. */
-export type Place = Pick<FullServerOptions, "cluster" | "id" | "hasMoved">
+export type ListenOptions = Pick<FullServerOptions, "cluster" | "id" | "hasMoved">
 
 type Addresses = NonNullable<Identity["addresses"]>
 
@@ -18,9 +18,9 @@ type Addresses = NonNullable<Identity["addresses"]>
  * already.
  * @throws Error if they have changed and the operator has not said so, or the other way round
  */
-export function withAddresses(identity: Identity, where: string, place: Place): Identity {
-  const { id, hasMoved = false } = place
-  const addresses = addressesOf(place)
+export function withAddresses(identity: Identity, where: string, options: ListenOptions): Identity {
+  const { id, hasMoved = false } = options
+  const addresses = addressesOf(options)
   if (!identity.addresses) return { ...identity, addresses }
 
   const before = describe(identity.addresses)
@@ -40,7 +40,7 @@ export function withAddresses(identity: Identity, where: string, place: Place): 
   return hasMoved ? { ...identity, addresses } : identity
 }
 
-function addressesOf({ cluster, id }: Place): Addresses {
+function addressesOf({ cluster, id }: ListenOptions): Addresses {
   const own = cluster[id]
   if (!own) throw new Error(`${id} is not in the cluster`)
   return { raft: format(own.raft), client: format(own.client) }

@@ -3,10 +3,13 @@
 import type { ServerId } from "../../../../03-planning/contract.ts"
 import type { Addressed } from "../../../../10-the-system/contract.ts"
 import type { FullMessage } from "../../../contract.ts"
-import { areStrangers, type ClusterId, type Identity } from "./identity.ts"
+import { areInDifferentClusters, type ClusterId, type Identity } from "./identity.ts"
 import { nameOf } from "./names.ts"
 
-/** The network delivers a packet by the names in its `from` and `to`. The stamp has the ids that Raft uses. */
+/**
+ * A header that is added to every packet. The network delivers a packet by the server names in its `from` and `to`,
+ * whereas the stamp has the member ids that Raft uses.
+ */
 export interface Stamp {
   readonly cluster: ClusterId | null
   readonly from: ServerId
@@ -29,9 +32,9 @@ interface GateOptions {
 }
 
 /**
- * Given. Raft assumes that a server never forgets what it has saved. So a server that has lost its folder comes back as
- * another member, which is in no configuration, and whose vote nobody asks for. It still has the old member's name and
- * address. The gate therefore passes a packet to Raft only if it is for this member and from its cluster.
+ * Provided. Raft assumes that a server never forgets what it has saved. So a server that has lost its folder comes back
+ * as another member, which is in no configuration, and whose vote nobody asks for. It still has the old member's name
+ * and address. The gate therefore passes a packet to Raft only if it is for this member and from its cluster.
  */
 export class Gate {
   readonly #options: GateOptions
@@ -46,7 +49,7 @@ export class Gate {
     return this.#identity
   }
 
-  /** Makes this member part of a cluster, for good. */
+  /** Makes this member part of a cluster, permanently. */
   enter(cluster: ClusterId): void {
     const identity = { ...this.#identity, cluster }
     this.#options.save(identity)
@@ -65,7 +68,7 @@ export class Gate {
   /** @returns the message for Raft, if there is one */
   receive({ stamp, ...message }: Stamped): FullMessage | null {
     const { member, cluster } = this.#identity
-    if (message.type === "Hello" || stamp.to !== member || areStrangers(cluster, stamp.cluster)) return null
+    if (message.type === "Hello" || stamp.to !== member || areInDifferentClusters(cluster, stamp.cluster)) return null
 
     // A member that is in no cluster yet joins that of the first leader that sends it a log.
     const bringsLog = message.type === "AppendEntries" || message.type === "InstallSnapshot"
