@@ -42,6 +42,7 @@ export const renamedInProjects: ReadonlyMap<Stage, NewNames> = new Map<Stage, Ne
       isFlowing: "isReplicating",
       flowingWith: "replicatingWith",
       maxPart: "maxChunk",
+      cutAtBase: "trimToBase",
       ownEntry: "noOpEntry",
     },
   ],
@@ -52,6 +53,7 @@ export const renamedImports: NewNames = {
   "checks.ts": "tests.ts",
   "given/pile.ts": "given/active-faults.ts",
   "given/calm.ts": "given/message-storm.ts",
+  "given/cut-at-base.ts": "given/trim-to-base.ts",
   "given/flowing.ts": "given/progress.ts",
 }
 

@@ -5,6 +5,7 @@ import { format, resolveConfig } from "prettier"
 import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"
 import { describeBrokenCode } from "../../verify/broken-code.ts"
+import { stubImport } from "../../verify/required-work.ts"
 import { applyRenames, findRenames } from "./renames.ts"
 
 /** Three versions of a file. */
@@ -32,7 +33,9 @@ export async function merge(original: Versions): Promise<Merged> {
   if (text === undefined) return { problem: "it changes code that has been changed" }
   if (text === after) return { problem: "it no longer changes anything" }
 
-  const problem = describeBrokenCode(text)
+  // A lesson step puts stubs into the reference solution, and relies on `verify` to import `notImplemented` there.
+  const importsStub = text.includes("not-implemented.ts")
+  const problem = describeBrokenCode(importsStub ? text : stubImport + text)
   return problem === undefined ? { text } : { problem: `the merged file ${problem}` }
 }
 
