@@ -19,7 +19,7 @@ class Vote:
 
 
 @dataclass
-class Fsync:
+class Sync:
     epoch: int
     start: int  # the position of the first entry
     before: int  # the epoch of the entry before it
@@ -28,7 +28,7 @@ class Fsync:
 
 
 @dataclass
-class Fsynced:
+class Synced:
     epoch: int
     ok: bool
     length: int  # how many entries match or, if not ok, where to try next
@@ -92,14 +92,14 @@ class Peer:
 
     def on_pulse(self):
         for other in self.others:
-            self.fsync(other)
+            self.sync(other)
 
     def submit(self, command):
         self.write(len(self.history), [self.epoch, command])
         self.count_copies()
         for other in self.others:
             if self.role.guess[other] == len(self.history) - 1:
-                self.fsync(other)
+                self.sync(other)
 
     def on_message(self, sender, message):
         if message.epoch > self.epoch:
@@ -124,42 +124,42 @@ class Peer:
             self.role = Leader(self.others, len(self.history))
             self.on_pulse()
 
-    def fsync(self, other):
+    def sync(self, other):
         start = self.role.guess[other]
         entries = self.history[start : start + self.batch]
-        self.world.send(other, Fsync(self.epoch, start, self.epoch_before(start), entries, self.decided))
+        self.world.send(other, Sync(self.epoch, start, self.epoch_before(start), entries, self.decided))
 
-    def on_sync(self, sender, fsync):
-        if fsync.epoch < self.epoch:
-            return self.world.send(sender, Fsynced(self.epoch, False, fsync.start))
+    def on_sync(self, sender, sync):
+        if sync.epoch < self.epoch:
+            return self.world.send(sender, Synced(self.epoch, False, sync.start))
 
         self.role = Follower()
         self.world.restart_timer()
-        if fsync.start > len(self.history) or self.epoch_before(fsync.start) != fsync.before:
-            return self.world.send(sender, Fsynced(self.epoch, False, min(fsync.start - 1, len(self.history))))
+        if sync.start > len(self.history) or self.epoch_before(sync.start) != sync.before:
+            return self.world.send(sender, Synced(self.epoch, False, min(sync.start - 1, len(self.history))))
 
-        for at, entry in enumerate(fsync.entries, fsync.start):
+        for at, entry in enumerate(sync.entries, sync.start):
             if at == len(self.history) or self.history[at][0] != entry[0]:
                 self.write(at, entry)
 
-        length = fsync.start + len(fsync.entries)
-        self.decide(min(fsync.decided, length - 1))
-        self.world.send(sender, Fsynced(self.epoch, True, length))
+        length = sync.start + len(sync.entries)
+        self.decide(min(sync.decided, length - 1))
+        self.world.send(sender, Synced(self.epoch, True, length))
 
-    def on_synced(self, sender, fsynced):
-        if not isinstance(self.role, Leader) or fsynced.epoch != self.epoch:
+    def on_synced(self, sender, synced):
+        if not isinstance(self.role, Leader) or synced.epoch != self.epoch:
             return
 
         known, guess = self.role.known, self.role.guess
-        if fsynced.ok:
-            known[sender] = max(known[sender], fsynced.length)
+        if synced.ok:
+            known[sender] = max(known[sender], synced.length)
             self.count_copies()
 
-        better = max(known[sender], guess[sender] if fsynced.ok else min(guess[sender], fsynced.length))
+        better = max(known[sender], guess[sender] if synced.ok else min(guess[sender], synced.length))
         if better != guess[sender]:
             guess[sender] = better
             if better < len(self.history):
-                self.fsync(sender)
+                self.sync(sender)
 
     def count_copies(self):
         length = sorted([len(self.history), *self.role.known.values()])[-self.majority]

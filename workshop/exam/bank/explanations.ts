@@ -14,7 +14,7 @@ export const explanations: readonly Explanation[] = [
     text: "A follower checks only one entry before it accepts new ones: the previous entry, by its index and term. Explain why it then knows that its whole log up to there is the same as the leader's.",
     rubric: [
       "An index and a term identify one entry, because a term has at most one leader, and that leader creates only one entry for each index.",
-      "The follower passed the same test when it stored the previous entry, and so on back to the start of the log.",
+      "The follower made the same check when it stored the previous entry, and so on back to the start of the log.",
       "The argument has a start and nothing undoes it: empty logs are the same, and a follower that replaces an entry also deletes all entries after it.",
     ],
   },

@@ -82,7 +82,7 @@ function serversView({ servers, end, answered, checked }: ClusterData): Markup {
   const isHarmed = typeof end === "object"
   const progress = checked === answered ? "all are checked" : `${checked.toLocaleString("en")} are checked so far`
   const words = isHarmed
-    ? html`<b>✘ got answers that failed the test</b>`
+    ? html`<b>✘ got answers that failed the check</b>`
     : html`got ${answered.toLocaleString("en")} answers; ${progress}`
 
   return boardView(rows, {

@@ -334,7 +334,7 @@ browserTest(
     }
 
     await page.locator("#server-n2").click()
-    await waitForText(page, "Deliver “Fsync”")
+    await waitForText(page, "Deliver “Sync”")
     await waitForText(page, /the program python3/)
     await page.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
 

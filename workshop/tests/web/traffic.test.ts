@@ -3,7 +3,7 @@ import { columnsFor } from "../../web/board/draw-row.ts"
 import type { ShownMessage } from "../../web/board/message.ts"
 import { layOutTraffic } from "../../web/board/traffic.ts"
 
-function subjectFromFiles(servers: number, ...messages: readonly ShownMessage[]) {
+function layOut(servers: number, ...messages: readonly ShownMessage[]) {
   const rows = Array.from({ length: servers }, (_, i) => ({ id: `n${i + 1}` }))
   return layOutTraffic(rows, messages, columnsFor(rows))
 }
@@ -18,26 +18,26 @@ const messages = [
 ]
 
 test("each gutter shows its first message, and the others are counted at their receivers", () => {
-  const { drawn, rows } = subjectFromFiles(3, ...messages)
+  const { drawn, rows } = layOut(3, ...messages)
 
   expect(drawn).toEqual([message("n1", "n2"), message("n1", "n3")])
   expect(rows.map(({ tag }) => tag)).toEqual(["2 messages for n1", "1 more for n2", undefined])
 })
 
 test("five servers share one gutter", () => {
-  const { drawn, rows } = subjectFromFiles(5, ...messages)
+  const { drawn, rows } = layOut(5, ...messages)
 
   expect(drawn).toEqual([message("n1", "n2")])
   expect(rows[2]?.tag).toBe("1 message for n3")
 })
 
 test.each([3, 5])("no message moves any of %i servers", (servers) => {
-  const { gap, height } = subjectFromFiles(servers)
-  expect(subjectFromFiles(servers, ...messages)).toMatchObject({ gap, height })
+  const { gap, height } = layOut(servers)
+  expect(layOut(servers, ...messages)).toMatchObject({ gap, height })
 })
 
 test("a heartbeat says in words what it is", () => {
-  const { drawing } = subjectFromFiles(3, {
+  const { drawing } = layOut(3, {
     ...message("n1", "n2"),
     carries: { prevIndex: 2, prevTerm: 1, entries: [] },
   })
@@ -45,13 +45,13 @@ test("a heartbeat says in words what it is", () => {
 })
 
 test("a bubble names its sender if it lies beside another server", () => {
-  expect(subjectFromFiles(3, message("n3", "n1")).drawing).toContain("from n3")
-  expect(subjectFromFiles(3, message("n2", "n1")).drawing).not.toContain("from n2")
+  expect(layOut(3, message("n3", "n1")).drawing).toContain("from n3")
+  expect(layOut(3, message("n2", "n1")).drawing).not.toContain("from n2")
 })
 
 test("entries are drawn if the board has columns for them, and otherwise the words, escaped", () => {
   const drawingAfter = (prevIndex: number): string =>
-    subjectFromFiles(3, { ...message("n1", "n2"), carries: { prevIndex, entries: [{ label: "x=1" }] } }).drawing
+    layOut(3, { ...message("n1", "n2"), carries: { prevIndex, entries: [{ label: "x=1" }] } }).drawing
 
   expect(drawingAfter(3)).toContain("x=1")
   expect(drawingAfter(4)).toContain("&#60;Hello")

@@ -44,20 +44,20 @@ class Peer(raft.Peer):
     def compact(self):
         self.discard(self.decided + 1, self.epoch_before(self.decided + 1), self.commands)
 
-    def fsync(self, other):
+    def sync(self, other):
         if self.role.guess[other] < self.base:
             return self.world.send(other, Image(self.epoch, *self.image))
-        super().fsync(other)
+        super().sync(other)
 
-    def on_sync(self, sender, fsync):
-        if fsync.epoch == self.epoch and fsync.start < self.base:
+    def on_sync(self, sender, sync):
+        if sync.epoch == self.epoch and sync.start < self.base:
             self.role = raft.Follower()
-            return self.world.send(sender, raft.Fsynced(self.epoch, True, self.base))
-        super().on_sync(sender, fsync)
+            return self.world.send(sender, raft.Synced(self.epoch, True, self.base))
+        super().on_sync(sender, sync)
 
     def on_image(self, sender, image):
         if image.epoch < self.epoch:
-            return self.world.send(sender, raft.Fsynced(self.epoch, False, image.length))
+            return self.world.send(sender, raft.Synced(self.epoch, False, image.length))
         self.role = raft.Follower()
         self.world.restart_timer()
         if image.length > self.decided + 1:
@@ -65,7 +65,7 @@ class Peer(raft.Peer):
                 self.history = []
             self.discard(image.length, image.last, image.commands)
             self.restore()
-        self.world.send(sender, raft.Fsynced(self.epoch, True, image.length))
+        self.world.send(sender, raft.Synced(self.epoch, True, image.length))
 
     def count_copies(self):
         if sorted([len(self.history), *self.role.known.values()])[-self.majority] > self.base:

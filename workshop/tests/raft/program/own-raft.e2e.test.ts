@@ -94,7 +94,7 @@ const pythonBugs = [
     what: "throws",
     options: "--schedules 3",
     trace: /never throws an exception: broken.* AssertionError\(\) \(at .*raft\.py:\d+\)/,
-    edits: [inRaft("        if fsynced.ok:\n", "        assert fsynced.ok\n        if True:\n")],
+    edits: [inRaft("        if synced.ok:\n", "        assert synced.ok\n        if True:\n")],
   },
 ]
 

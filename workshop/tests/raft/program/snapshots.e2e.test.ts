@@ -134,8 +134,8 @@ const compactsAtOnce = inCompacting(
 
 /** A follower that has an entry of the leader's own term knows that two of three servers have it. */
 const followerCommits = inRaft(
-  "min(fsync.decided, length - 1)",
-  "length - 1 if self.epoch_before(length) == self.epoch else min(fsync.decided, length - 1)",
+  "min(sync.decided, length - 1)",
+  "length - 1 if self.epoch_before(length) == self.epoch else min(sync.decided, length - 1)",
 )
 
 const handlesMessagesInPairs = inAdapter(

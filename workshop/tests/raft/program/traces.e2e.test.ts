@@ -173,7 +173,7 @@ describe("--keep-going", () => {
     const program = pythonAdapter(
       context,
       onVote("assert vote.epoch >= self.epoch"),
-      inRaft("        if fsynced.ok:\n", "        1 / fsynced.ok\n        if fsynced.ok:\n"),
+      inRaft("        if synced.ok:\n", "        1 / synced.ok\n        if synced.ok:\n"),
       inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])"),
     )
 
