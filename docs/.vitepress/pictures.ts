@@ -1,7 +1,7 @@
 /** Puts a document's drawings into its page, and lets those of a scene play: in their place, and in an answer. */
 import { targetOf } from "../../workshop/book/pages.ts"
 import { drawingView, playerView, stillView, type Placement } from "../../workshop/book/picture-view.ts"
-import { pictureSources, type PictureSource, type Play } from "../../workshop/book/series.ts"
+import { pictureSources, type PictureSource, type PictureAnimation } from "../../workshop/book/scene-pictures.ts"
 import { escape, type Markup } from "../../workshop/web/markup.ts"
 import { ownHtml, type State, type Token } from "./tokens.ts"
 
@@ -23,13 +23,13 @@ export function inlinePictures(state: State, from: string): void {
   for (const [i, image] of images.entries()) replace(image, pictureView(image, { from, id: `picture-${i + 1}` }))
 
   for (const [i, { source, paragraph }] of images.entries()) {
-    const play = findPlay(source, from, "answer")
-    if (!source || !play) continue
+    const animation = findAnimation(source, from, "answer")
+    if (!source || !animation) continue
 
     // If the answer has a picture of how the scene ends, the play takes its place. If not, it follows the first words.
     const answer = answerAfter(state.tokens, paragraph)
     const ending = images.find((image) => answer.includes(image.paragraph) && image.source?.scene === source.scene)
-    const player = playerView(source, play, ending?.drawing, { from, id: `answer-${i + 1}` })
+    const player = playerView(source, animation, ending?.drawing, { from, id: `answer-${i + 1}` })
 
     if (ending) replace(ending, player)
     else answer.find(({ children }) => children)?.children?.push(pictureToken(state, player))
@@ -48,16 +48,20 @@ function imagesIn(paragraph: Token, from: string): readonly Image[] {
   })
 }
 
-const findPlay = (source: PictureSource | undefined, from: string, where: Play["in"][number]): Play | undefined =>
-  source?.plays?.find((play) => from.startsWith(play.page) && play.in.includes(where))
+const findAnimation = (
+  source: PictureSource | undefined,
+  from: string,
+  where: PictureAnimation["in"][number],
+): PictureAnimation | undefined =>
+  source?.animations?.find((animation) => from.startsWith(animation.page) && animation.in.includes(where))
 
 function pictureView({ source, drawing }: Image, placement: Placement): Markup {
   if (!source) return drawing
 
-  const play = findPlay(source, placement.from, "picture")
-  if (!play) return stillView(source, drawing, placement)
+  const animation = findAnimation(source, placement.from, "picture")
+  if (!animation) return stillView(source, drawing, placement)
 
-  return playerView(source, play, drawing, { ...placement, isBeforeQuestion: play.in.includes("answer") })
+  return playerView(source, animation, drawing, { ...placement, isBeforeQuestion: animation.in.includes("answer") })
 }
 
 /** The tokens in the answer to the next "Predict" of a paragraph's section; none if there is no such question. */

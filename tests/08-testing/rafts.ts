@@ -5,14 +5,14 @@
  */
 import { referenceSource } from "../../workshop/run/code-source.ts"
 import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
-import { linkRaft, linkMutant } from "../../workshop/raft/link/link.ts"
+import { loadRaft, loadMutantRaft } from "../../workshop/raft/loader/loader.ts"
 import { raftMutants } from "../../workshop/run/load-mutants.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 
 const mutants = raftMutants()
 
-export const correct: RaftUnderTest = watched(await linkRaft(referenceSource), keepAlive)
+export const correct: RaftUnderTest = watched(await loadRaft(referenceSource), keepAlive)
 
 /** Returns one version of the reference Raft for each of the given planted bugs from projects 4 to 7. */
 export const withBugs = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("bugs", id)))
@@ -28,7 +28,7 @@ async function loadMutant(kind: "bugs" | "variants", id: string) {
     const mutant = lists[kind].find((candidate) => candidate.id === id)
     if (!mutant) continue
 
-    const raft = await linkMutant(stage, mutant)
+    const raft = await loadMutantRaft(stage, mutant)
     return { id, what: mutant.what, raft: watched(raft, keepAlive) }
   }
   throw new Error(`"${id}" is not among the ${kind} of projects 4 to 7`)

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import * as z from "zod"
 import { deepFreeze, fail, perProject, show, type Bug } from "#suite"
 import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
-import { linkMixture, linkMutant, linkRaft } from "../../workshop/raft/link/link.ts"
+import { loadMixture, loadMutantRaft, loadRaft } from "../../workshop/raft/loader/loader.ts"
 import { mixtures, privateBugs, raftMutants } from "../../workshop/run/load-mutants.ts"
 import type { Stage } from "../../workshop/course/stages.ts"
 import { root } from "../../workshop/lib/root.ts"
@@ -24,7 +24,7 @@ export interface MutantRaft {
   readonly raft: () => Promise<RaftUnderTest>
 }
 
-export const referenceRaft = linkOnce(() => linkRaft(referenceSource))
+export const referenceRaft = loadOnce(() => loadRaft(referenceSource))
 const mutants = raftMutants()
 
 /** Correct Rafts that differ from ours. */
@@ -32,7 +32,7 @@ export const correctVariants: readonly (MutantRaft & { readonly why: string })[]
   ({ stage, variants }) =>
     variants.map((variant) => {
       const { id, what, why } = variant
-      return { stage: stage.n, id, what, why, raft: linkOnce(() => linkMutant(stage, variant)) }
+      return { stage: stage.n, id, what, why, raft: loadOnce(() => loadMutantRaft(stage, variant)) }
     }),
 )
 
@@ -40,7 +40,7 @@ export const correctVariants: readonly (MutantRaft & { readonly why: string })[]
  * Rafts that each combine several variants. A test that passes on such a Raft most likely also passes on each variant
  * in it. Trying these first cuts the running time to a third.
  */
-const mixedRafts = mixtures().map((mixture) => ({ ...mixture, raft: linkOnce(() => linkMixture(mixture)) }))
+const mixedRafts = mixtures().map((mixture) => ({ ...mixture, raft: loadOnce(() => loadMixture(mixture)) }))
 const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
 
 /** The first of the student's tests that throws on the given correct Raft. */
@@ -148,15 +148,15 @@ export const instructorBugs: readonly MutantRaft[] = privateBugs().map(({ stage,
 
 function planted(stage: Stage, bug: Bug): MutantRaft {
   const { id, what } = bug
-  return { stage: stage.n, id, what, raft: linkOnce(() => linkMutant(stage, bug)) }
+  return { stage: stage.n, id, what, raft: loadOnce(() => loadMutantRaft(stage, bug)) }
 }
 
 /** Links a Raft only once. Each of its steps tells the watchdog that the test has not hung. */
-function linkOnce(link: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
-  let linked: Promise<RaftUnderTest> | undefined
+function loadOnce(load: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
+  let loaded: Promise<RaftUnderTest> | undefined
   return () => {
-    linked ??= link().then((raft) => deepFreeze(watched(raft, keepAlive)))
-    return linked
+    loaded ??= load().then((raft) => deepFreeze(watched(raft, keepAlive)))
+    return loaded
   }
 }
 
@@ -187,9 +187,9 @@ const timeLimitMs = 2_000
  * next.
  */
 export async function runTestsOn(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
-  const linked = await mutant.raft()
+  const loaded = await mutant.raft()
   await reloadProject()
-  const raft = revocable(linked)
+  const raft = revocable(loaded)
   const tests = allTests()
 
   let running = ""

@@ -7,7 +7,7 @@
 import type { Message, ServerId } from "../../projects/03-planning/contract.ts"
 import type { CreateNemesis } from "../../projects/09-simulation/contract.ts"
 import type { Attack } from "../../projects/09-simulation/given/attack.ts"
-import type { TicketName } from "../../workshop/raft/link/ticket.ts"
+import type { TicketName } from "../../workshop/raft/loader/ticket.ts"
 
 /**
  * Loses all messages but the vote requests to n3 and the votes that are granted. A server restarts as soon as it votes.

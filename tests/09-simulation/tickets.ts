@@ -6,7 +6,7 @@
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Seen } from "../../projects/09-simulation/given/attack.ts"
 import type { Happening } from "../../projects/09-simulation/given/hunt.ts"
-import type { Lead, Ticket, TicketName } from "../../workshop/raft/link/ticket.ts"
+import type { Precondition, Ticket, TicketName } from "../../workshop/raft/loader/ticket.ts"
 
 type Step = Extract<Happening, { readonly type: "step" }>
 
@@ -16,7 +16,7 @@ function findStep(run: readonly Happening[], predicate: (seen: Seen) => boolean)
   return stepsOf(run).find(({ seen }) => predicate(seen))
 }
 
-function firstStep(predicate: (seen: Seen) => boolean): Lead["find"] {
+function firstStep(predicate: (seen: Seen) => boolean): Precondition["find"] {
   return (run) => findStep(run, predicate)
 }
 
@@ -55,7 +55,7 @@ function askedAgain(run: readonly Happening[]): readonly Step[] {
 
 const ticketA: Ticket = {
   bug: "ticket-a",
-  leads: [
+  preconditions: [
     {
       what: "two servers were candidates in the same term",
       hint: "Both leaders were candidates in that term first. Usually the first candidate's request arrives before anybody else times out. What was it like that night?",
@@ -81,7 +81,7 @@ const ticketA: Ticket = {
       },
     },
   ],
-  rule: {
+  invariant: {
     kind: "always",
     of: "step",
     name: "A vote survives a restart",
@@ -117,7 +117,7 @@ function afterLeadersDeath(run: readonly Happening[]): readonly Happening[] {
 
 const ticketB: Ticket = {
   bug: "timer-reset-on-refusal",
-  leads: [
+  preconditions: [
     {
       what: "a leader crashed for good, and the other two were up in the end",
       hint: "The ticket says that the machine died. How long must the crash last? And the other two must not meet the same fate.",
@@ -141,7 +141,7 @@ const ticketB: Ticket = {
       },
     },
   ],
-  rule: {
+  invariant: {
     kind: "always",
     of: "step",
     name: "A refusal leaves the timer alone",
@@ -176,7 +176,7 @@ function isRival(server: RaftNode, holder: RaftNode, index: number): boolean {
 
 const ticketC: Ticket = {
   bug: "commit-old-term",
-  leads: [
+  preconditions: [
     {
       what: "a leader was elected with an entry that no other server had",
       hint: "The write must have been in some log, and not in all of them. When does only one server have an entry? How can you keep it that way?",
@@ -208,7 +208,7 @@ const ticketC: Ticket = {
       }),
     },
   ],
-  rule: {
+  invariant: {
     kind: "always",
     of: "step",
     name: "A leader counts copies only of its own term's entries",

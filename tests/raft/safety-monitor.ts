@@ -1,7 +1,7 @@
 import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
-import { figure3Meanings } from "../../workshop/raft/link/meanings.ts"
+import { figure3Descriptions } from "../../workshop/raft/loader/safety-properties.ts"
 import { brokenInvariant, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
@@ -63,7 +63,7 @@ export function checkInvariants(step: Stepped): void {
 }
 
 function requireNone(violation: Violation | null): void {
-  if (violation) failProperty(figure3Meanings.get(violation.property) ?? violation.property, violation.what)
+  if (violation) failProperty(figure3Descriptions.get(violation.property) ?? violation.property, violation.what)
 }
 
 /** Fails the test, reporting that `what` breaks `property`. */

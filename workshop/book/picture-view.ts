@@ -5,7 +5,7 @@ import * as z from "zod"
 import { root } from "../lib/root.ts"
 import { html, inlinePicture, Markup } from "../web/markup.ts"
 import { pathToRoot, rewrite } from "./pages.ts"
-import { playsPathOf, stepsOf, type PictureSource, type Play } from "./series.ts"
+import { animationsPathOf, stepsOf, type PictureSource, type PictureAnimation } from "./scene-pictures.ts"
 
 /** Where a picture stands. */
 export interface Placement {
@@ -34,14 +34,19 @@ const labLinkView = (source: PictureSource, placement: Placement): Markup =>
 export const stillView = (source: PictureSource, drawing: Markup, placement: Placement): Markup =>
   html`<span class="picture" id="${placement.id}">${drawing}${labLinkView(source, placement)}</span>`
 
-const drawnPlays = z.array(z.array(z.string()))
+const drawnAnimations = z.array(z.array(z.string()))
 
 /** @param still  the drawing that takes the player's place on paper, and without scripts */
-export function playerView(source: PictureSource, play: Play, still: Markup | undefined, placement: Placement): Markup {
-  const allPlays = drawnPlays.parse(JSON.parse(read(playsPathOf(source.name))))
-  const drawings = allPlays[source.plays?.indexOf(play) ?? 0] ?? []
+export function playerView(
+  source: PictureSource,
+  animation: PictureAnimation,
+  still: Markup | undefined,
+  placement: Placement,
+): Markup {
+  const allAnimations = drawnAnimations.parse(JSON.parse(read(animationsPathOf(source.name))))
+  const drawings = allAnimations[source.animations?.indexOf(animation) ?? 0] ?? []
 
-  const steps = stepsOf(source, play).map(({ at, caption }, i) => {
+  const steps = stepsOf(source, animation).map(({ at, caption }, i) => {
     const drawing = new Markup(inlinePicture(drawings[i] ?? "", caption))
     return html`<span data-time="${i === 0 ? "now" : "future"}" data-lab="${labAddress(source, at, placement)}"
       >${drawing}</span
@@ -49,7 +54,7 @@ export function playerView(source: PictureSource, play: Play, still: Markup | un
   })
 
   const invitation = placement.isBeforeQuestion ? "Answer the question below, then play" : "What happens next?"
-  const isInLab = play.whatIf === undefined
+  const isInLab = animation.whatIf === undefined
   return html`<span class="picture player" id="${placement.id}" role="group" aria-label="A picture with steps">
     <span class="still">${still}</span>
     <span class="steps">${steps}</span>

@@ -14,7 +14,7 @@ import { currentBook, type Book } from "./build.ts"
  * @param book  by default, it is built when a reader first asks for it, so that the lab and the game start at once
  * @returns the front page's URL
  */
-export async function serveCourse(after: After, place: ListenOptions, lab: Lab, book?: Book): Promise<string> {
+export async function serveCourse(after: After, listenOptions: ListenOptions, lab: Lab, book?: Book): Promise<string> {
   let building = book && Promise.resolve(book)
 
   const find: FindFile = async (path) => {
@@ -30,7 +30,7 @@ export async function serveCourse(after: After, place: ListenOptions, lab: Lab, 
     return building && (await findInBook(building, path))
   }
 
-  return await serveLab(after, place, lab, { ...(await gameOnServer()), find })
+  return await serveLab(after, listenOptions, lab, { ...(await gameOnServer()), find })
 }
 
 /** What the book links to in `lab/`, and the lab's server does not have. */

@@ -2,7 +2,7 @@
  * Plays random moves on a correct Raft. The positions in "Break this Raft" are made this way, so each can really occur.
  */
 import type { Random } from "../lib/random.ts"
-import { toolOf, type Move, type Tool } from "../game/moves.ts"
+import { moveTypeOf, type Move, type MoveType } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
 import { play } from "../game/play.ts"
 import { newPosition, nodeIn, type GameRaft, type Position } from "../game/position.ts"
@@ -17,7 +17,17 @@ const minMoves = 10
 const maxExtraMoves = 14
 
 /** The more often a kind of move is listed, the more often it is drawn. */
-const weightedTools: readonly Tool[] = ["elect", "elect", "write", "write", "write", "copy", "copy", "copy", "restart"]
+const weightedMoveTypes: readonly MoveType[] = [
+  "elect",
+  "elect",
+  "write",
+  "write",
+  "write",
+  "copy",
+  "copy",
+  "copy",
+  "restart",
+]
 
 interface History {
   readonly moves: readonly Move[]
@@ -29,7 +39,7 @@ interface History {
  * @param opening  the kinds of move to make after that
  * @returns `null` if one of those is not possible
  */
-export function randomHistory(raft: GameRaft, opening: readonly Tool[], random: Random): History | null {
+export function randomHistory(raft: GameRaft, opening: readonly MoveType[], random: Random): History | null {
   let history: History = { moves: [], position: newPosition(raft, serverIds.length) }
 
   const isUseful = (move: Move): boolean =>
@@ -37,16 +47,16 @@ export function randomHistory(raft: GameRaft, opening: readonly Tool[], random: 
 
   const length = minMoves + random.next() * maxExtraMoves
   for (let i = 0; i < length; i++) {
-    const tool = random.pick(weightedTools)
-    history = withRandomMove(raft, history, tool, random, isUseful) ?? history
+    const moveType = random.pick(weightedMoveTypes)
+    history = withRandomMove(raft, history, moveType, random, isUseful) ?? history
   }
 
   for (const { id } of history.position.nodes) {
     history = withMove(raft, history, { kind: "restart", server: id }) ?? history
   }
 
-  for (const tool of opening) {
-    const longer = withRandomMove(raft, history, tool, random)
+  for (const moveType of opening) {
+    const longer = withRandomMove(raft, history, moveType, random)
     if (!longer) return null
     history = longer
   }
@@ -58,11 +68,13 @@ export function randomHistory(raft: GameRaft, opening: readonly Tool[], random: 
 function withRandomMove(
   raft: GameRaft,
   history: History,
-  tool: Tool,
+  moveType: MoveType,
   random: Random,
   isUseful: (move: Move) => boolean = () => true,
 ): History | null {
-  const moves = offeredMoves(history.position, [tool]).filter((move) => toolOf(move) === tool && isUseful(move))
+  const moves = offeredMoves(history.position, [moveType]).filter(
+    (move) => moveTypeOf(move) === moveType && isUseful(move),
+  )
   for (const move of random.shuffled(moves)) {
     const longer = withMove(raft, history, move)
     if (longer) return longer

@@ -38,11 +38,11 @@ export type Fate =
   /** `rival` lacks the entry and can win now. As the leader, it can replace the entry everywhere. */
   | { readonly kind: "can be lost"; readonly rival: ServerId }
   /**
-   * `shield` is the entry itself or one after it. A majority has it, and every log without it is less up to date than
+   * `protectedBy` is the entry itself or one after it. A majority has it, and every log without it is less up to date than
    * one that ends with it. So the next leader has it. That leader can only bring the other logs nearer to its own, so
    * the same holds ever after.
    */
-  | { readonly kind: "safe"; readonly shield: string }
+  | { readonly kind: "safe"; readonly protectedBy: string }
   /** Neither proof applies. No paper has such an entry. */
   | { readonly kind: "unclear" }
 
@@ -55,7 +55,7 @@ export function fateOf(logs: Logs, name: string): Fate {
     if (!has(prefix, name) || !isMajority(holdersOf(logs, last))) continue
 
     const beatsLogsWithoutIt = logs.every((other) => has(other, last) || compareLogs(other, prefix) < 0)
-    if (beatsLogsWithoutIt) return { kind: "safe", shield: last }
+    if (beatsLogsWithoutIt) return { kind: "safe", protectedBy: last }
   }
 
   return { kind: "unclear" }

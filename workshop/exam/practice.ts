@@ -1,11 +1,11 @@
 /** A paper to practise on. It is a form, and its address holds the answers, so the page needs no script. */
 import { html, titleView, type Markup } from "../web/markup.ts"
-import { markQuestion } from "./marking.ts"
-import { createPaperMaker, planExam, type ExamChoice } from "./paper.ts"
-import { answerFieldsOf, pointsFor, type ExamAnswers, type ExamQuestion, type Marked } from "./questions.ts"
+import { gradeQuestion } from "./grading.ts"
+import { createPaperMaker, planExam, type ExamChoice } from "./exam-paper.ts"
+import { answerFieldsOf, pointsFor, type ExamAnswers, type ExamQuestion, type Graded } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { formatExamPage } from "./views/page.ts"
-import { markedView, modelAnswerView, examQuestionView, type Blank } from "./views/question-view.ts"
+import { gradedView, modelAnswerView, examQuestionView, type AnswerFieldView } from "./views/question-view.ts"
 import { replayView } from "./views/replay-view.ts"
 import { sheetView } from "./views/sheet.ts"
 
@@ -15,13 +15,18 @@ export function practicePaper(number: number, choice: ExamChoice, rafts: ExamRaf
   return createPaperMaker(seed, planExam(seed, choice), rafts)("")
 }
 
-function markIfAnswered(question: ExamQuestion, n: number, answers: ExamAnswers, rafts: ExamRafts): Marked | undefined {
+function gradeIfAnswered(
+  question: ExamQuestion,
+  n: number,
+  answers: ExamAnswers,
+  rafts: ExamRafts,
+): Graded | undefined {
   const isAnswered = answerFieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
-  return isAnswered && question.kind !== "explain" ? markQuestion(question, n, answers, rafts) : undefined
+  return isAnswered && question.kind !== "explain" ? gradeQuestion(question, n, answers, rafts) : undefined
 }
 
 /** "Check" leads back to the top of its question, so the result stands there, in short. */
-function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Marked): Markup {
+function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Graded): Markup {
   const most = pointsFor[kind]
   return html`<p class="result">
     <b class="${points === most ? "good" : "bad"}">You get ${points} of ${most}.</b>
@@ -30,12 +35,12 @@ function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Mark
 }
 
 /** The "Check" button, and the marks once the question has an answer. */
-function checkView(question: ExamQuestion, n: number, marked: Marked | undefined, rafts: ExamRafts): Markup | false {
+function checkView(question: ExamQuestion, n: number, graded: Graded | undefined, rafts: ExamRafts): Markup | false {
   if (question.kind === "explain") return false // only a person can mark it
 
-  const replay = marked && question.kind === "break" ? replayView(question, n, marked, rafts) : undefined
+  const replay = graded && question.kind === "break" ? replayView(question, n, graded, rafts) : undefined
   return html`<button id="check-${n}" class="next" formaction="#q${n}">Check</button>
-    ${marked && markedView(question, marked, replay)}`
+    ${graded && gradedView(question, graded, replay)}`
 }
 
 const exampleMoves = `One move on each line, such as:
@@ -62,7 +67,7 @@ export function formatPractice(
   answers: ExamAnswers,
   rafts: ExamRafts,
 ): string {
-  const blank: Blank = (field, lines) =>
+  const fieldView: AnswerFieldView = (field, lines) =>
     lines === 1
       ? html`<input name="${field}" value="${answers[field]}" aria-label="Answer to ${field}" autocomplete="off" />`
       : html`<textarea
@@ -75,9 +80,9 @@ ${answers[field]}</textarea>`
 
   const views = questions.map((question, i) => {
     const n = i + 1
-    const marked = markIfAnswered(question, n, answers, rafts)
-    const footer = html`${checkView(question, n, marked, rafts)} ${hiddenAnswerView(question)}`
-    return examQuestionView(question, n, rafts, blank, footer, marked && resultView(question, n, marked))
+    const graded = gradeIfAnswered(question, n, answers, rafts)
+    const footer = html`${checkView(question, n, graded, rafts)} ${hiddenAnswerView(question)}`
+    return examQuestionView(question, n, rafts, fieldView, footer, graded && resultView(question, n, graded))
   })
 
   const title = `Practice paper ${number}`

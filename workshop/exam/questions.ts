@@ -92,11 +92,11 @@ export const pointsField = (number: number): string => `${number} points`
 export type ExamAnswers = Readonly<Record<string, string>>
 
 /** The result for one question. */
-export interface Marked {
+export interface Graded {
   /** `null` until a person has marked an explanation. */
   readonly points: number | null
   /** Why, for the student. A remark may be about one of the student's moves. */
   readonly remarks: readonly { readonly move?: string; readonly text: string }[]
   /** What may be a slip of the pen, for a person to look at. */
-  readonly slips: readonly string[]
+  readonly reviewNotes: readonly string[]
 }

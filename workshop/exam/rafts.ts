@@ -1,6 +1,6 @@
 /** The Rafts on which questions are made, and answers replayed. */
 import type { GameRaft } from "../game/position.ts"
-import { raftText } from "../raft/link/changed-rafts.ts"
+import { raftText } from "../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 

@@ -3,7 +3,7 @@ import type { Note, Scene } from "../raft/scenes/scene.ts"
 import { flawIn } from "./flaw.ts"
 import { harmIn, type Goal, type Harm } from "./harm.ts"
 import { startOf, type GameSetup } from "./level.ts"
-import { formatMove, parseMoves, serversIn, toolOf, type Move, type Tool } from "./moves.ts"
+import { formatMove, parseMoves, serversIn, moveTypeOf, type Move, type MoveType } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
 import { offeredMoves } from "./offers.ts"
 import { isEffective, play, playAll, type Played, type Step } from "./play.ts"
@@ -51,25 +51,25 @@ export function playGame(level: Playable, rafts: Rafts, moves: readonly Move[]):
 }
 
 /** Refuses a move that the level does not offer. A URL can hold any move, and could otherwise beat the shortest win. */
-function playInLevel({ tools }: GameSetup, raft: GameRaft, before: Position, move: Move): Played {
+function playInLevel({ moveTypes }: GameSetup, raft: GameRaft, before: Position, move: Move): Played {
   const refused: Played = { move, before, steps: [], after: before, failure: { kind: "not in this level" } }
-  const hasTool = move.kind === "deliver" || tools.includes(toolOf(move))
-  if (!hasTool) return refused
+  const isAllowed = move.kind === "deliver" || moveTypes.includes(moveTypeOf(move))
+  if (!isAllowed) return refused
 
   const played = play(raft, before, move)
   // The reason for a failure says more than "not in this level".
   if (played.failure !== null) return played
-  return isOffered(move, before, tools) ? played : refused
+  return isOffered(move, before, moveTypes) ? played : refused
 }
 
-function isOffered(move: Move, position: Position, tools: readonly Tool[]): boolean {
-  return offeredMoves(position, tools).map(moveKey).includes(moveKey(move))
+function isOffered(move: Move, position: Position, moveTypes: readonly MoveType[]): boolean {
+  return offeredMoves(position, moveTypes).map(moveKey).includes(moveKey(move))
 }
 
 /** A text by which moves are compared. The order in which a move names its voters does not matter. */
 function moveKey(move: Move): string {
   const [server, ...others] = serversIn(move)
-  return [toolOf(move), server, ...others.toSorted()].join(" ")
+  return [moveTypeOf(move), server, ...others.toSorted()].join(" ")
 }
 
 function narrateInLevel({ goal }: Playable, { real }: Rafts, played: Played): Narration {

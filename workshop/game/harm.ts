@@ -1,8 +1,8 @@
 /** The four kinds of harm that a player can aim for. */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
-import { markMissing, markRivals } from "../web/board/damage.ts"
-import type { Mark } from "../web/board/row.ts"
+import { highlightMissingEntry, highlightTwoLeaders } from "../web/board/highlights.ts"
+import type { Highlight } from "../web/board/row.ts"
 import type { Position, SavedWrite } from "./position.ts"
 
 export const goals = ["two leaders", "lost write", "disagreement", "stale read"] as const
@@ -12,7 +12,7 @@ export type Goal = (typeof goals)[number]
 export interface Harm {
   readonly sentence: string
   /** What to point at on the board. */
-  readonly marks: readonly Mark[]
+  readonly highlights: readonly Highlight[]
 }
 
 export function harmIn(position: Position, goal: Goal): Harm | null {
@@ -50,7 +50,7 @@ function twoLeaders(position: Position): Harm | null {
     if (rival) {
       return {
         sentence: `${id} and ${rival.id} both lead term ${currentTerm}.`,
-        marks: markRivals(leader, rival, currentTerm),
+        highlights: highlightTwoLeaders(leader, rival, currentTerm),
       }
     }
   }
@@ -66,8 +66,8 @@ function lostWrite(position: Position): Harm | null {
 
     const sentence = `${lost.by} said that ${lost.entry.command} was saved. Now ${leader.id} leads a later term without it.`
     const client = { on: "client", words: `${lost.entry.command} is lost once the others copy ${leader.id}'s log` }
-    const servers = markMissing(position.nodes, leader.id, lost, "leads without", "saved")
-    return { sentence, marks: [client, ...servers] }
+    const servers = highlightMissingEntry(position.nodes, leader.id, lost, "leads without", "saved")
+    return { sentence, highlights: [client, ...servers] }
   }
   return null
 }
@@ -80,12 +80,12 @@ function disagreement({ saved }: Position): Harm | null {
 
     const who = second.by === first.by ? "later" : second.by
     const sentence = `${first.by} saved ${first.entry.command} as entry ${first.index}, and ${who} saved ${second.entry.command} as entry ${first.index}.`
-    return { sentence, marks: [markConflict(second, first), markConflict(first, second)] }
+    return { sentence, highlights: [highlightConflict(second, first), highlightConflict(first, second)] }
   }
   return null
 }
 
-const markConflict = ({ by, index, entry }: SavedWrite, other: SavedWrite): Mark => ({
+const highlightConflict = ({ by, index, entry }: SavedWrite, other: SavedWrite): Highlight => ({
   on: by,
   index,
   words: `saved ${entry.command}, not ${other.entry.command}`,
@@ -101,8 +101,8 @@ function staleRead({ nodes, saved, reads }: Position): Harm | null {
 
     const sentence = `${missed.by} said that ${missed.entry.command} was saved. After that, a client read from ${server}, and did not get it.`
     const client = { on: "client", words: `its read did not get ${missed.entry.command}` }
-    const servers = markMissing(nodes, server, missed, "answered without", "saved")
-    return { sentence, marks: [client, ...servers] }
+    const servers = highlightMissingEntry(nodes, server, missed, "answered without", "saved")
+    return { sentence, highlights: [client, ...servers] }
   }
   return null
 }

@@ -1,6 +1,6 @@
 /** What a level consists of. The levels themselves are in `levels/`. */
 import type { Goal } from "./harm.ts"
-import { parseMoves, type Tool } from "./moves.ts"
+import { parseMoves, type MoveType } from "./moves.ts"
 import { playAll } from "./play.ts"
 import { newPosition, type GameRaft, type Position } from "./position.ts"
 
@@ -16,7 +16,7 @@ export interface GameSetup {
   readonly servers: number
   /** The moves that lead to the first position. */
   readonly start: string
-  readonly tools: readonly Tool[]
+  readonly moveTypes: readonly MoveType[]
 }
 
 export interface Level extends GameSetup {
@@ -27,7 +27,7 @@ export interface Level extends GameSetup {
   /** One sentence after a win: which rule would have stopped it, and in which project one writes that rule. */
   readonly victory: string
   /** Explains a word or a move that is new in this level. */
-  readonly news?: string
+  readonly introduction?: string
   /** Each says more than the one before. After the last, a hint is the next move. */
   readonly hints: readonly string[]
   /** A shortest win, whose length is the par; `null` if this Raft cannot be broken. */
@@ -62,7 +62,8 @@ export interface LevelGroup {
 }
 
 /** The par is the number of moves in a shortest win; `null` if the level cannot be broken. */
-export const parOf = ({ solution }: Level): number | null => (solution === null ? null : parseMoves(solution).length)
+export const fewestMovesOf = ({ solution }: Level): number | null =>
+  solution === null ? null : parseMoves(solution).length
 
 /** The position in which the player makes the first move. */
 export function startOf(setup: Pick<GameSetup, "servers" | "start">, raft: GameRaft): Position {
@@ -76,5 +77,5 @@ export const defaultSetup = {
   real: "reference",
   servers: 3,
   start: "elect n1 with n2",
-  tools: ["elect", "write", "copy"],
+  moveTypes: ["elect", "write", "copy"],
 } as const

@@ -26,9 +26,9 @@ export type Move =
   | { readonly kind: "read"; readonly server: ServerId; readonly reachable: readonly ServerId[] }
 
 /** A kind of move that a level can offer. */
-export type Tool = Move["kind"] | `${"copy" | "ask"}, hold ${Hold}`
+export type MoveType = Move["kind"] | `${"copy" | "ask"}, hold ${Hold}`
 
-export const toolOf = (move: Move): Tool =>
+export const moveTypeOf = (move: Move): MoveType =>
   "hold" in move && move.hold !== null ? `${move.kind}, hold ${move.hold}` : move.kind
 
 export const holdsMessage = (move: Move): boolean => "hold" in move && move.hold !== null

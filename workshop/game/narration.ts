@@ -24,7 +24,7 @@ export interface Sentence {
 }
 
 /** A message on its way. Its ends are servers, `client`, or `network` for one that is held back. */
-export interface Flight {
+export interface MessageInFlight {
   readonly from: string
   readonly to: string
   readonly words: string
@@ -35,7 +35,7 @@ export interface Flight {
 
 /** One moment of a narration: a message travels, if there is one. Then the page shows the sentences and `after`. */
 export interface Segment {
-  readonly flight: Flight | null
+  readonly flight: MessageInFlight | null
   readonly sentences: readonly Sentence[]
   readonly after: Position
 }
@@ -123,7 +123,7 @@ function describeTermJump({ action, before }: Step, { move, before: start }: Pla
 }
 
 /** The message, or the client's request, that causes a step. */
-function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): Flight | null {
+function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): MessageInFlight | null {
   if ("message" in action) {
     const { message } = action
     const { from, to, term } = message
@@ -139,15 +139,20 @@ function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean)
 }
 
 /** The message that a move holds back, if any. */
-function flightToNetwork({ before, after }: Played): Flight | null {
+function flightToNetwork({ before, after }: Played): MessageInFlight | null {
   const { held } = after
   if (!held || before.held) return null
   return { from: held.from, to: "network", words: formatMessageLabel(held, after), term: held.term, message: held }
 }
 
 /** What a step tells the client, if anything: that writes are saved, or the answer to a read. */
-function flightToClient({ after, result: { state } }: Step, earlier: Position): Flight | null {
-  const toClient = (words: string): Flight => ({ from: state.id, to: "client", words, term: state.currentTerm })
+function flightToClient({ after, result: { state } }: Step, earlier: Position): MessageInFlight | null {
+  const toClient = (words: string): MessageInFlight => ({
+    from: state.id,
+    to: "client",
+    words,
+    term: state.currentTerm,
+  })
 
   const newlyPromised = after.saved.filter(({ byLeader }, i) => byLeader && !earlier.saved[i]?.byLeader)
   const writes = newlyPromised.map(({ entry }) => entry.command)

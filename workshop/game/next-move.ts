@@ -1,6 +1,6 @@
 /** The last hint: what to do next, from wherever the player has got to. */
 import { harmIn } from "./harm.ts"
-import { parOf, startOf, type Level } from "./level.ts"
+import { fewestMovesOf, startOf, type Level } from "./level.ts"
 import { formatMove, renamingsOf, type Move } from "./moves.ts"
 import { offeredMoves } from "./offers.ts"
 import { isEffective, play, playAll } from "./play.ts"
@@ -16,9 +16,9 @@ export type MoveHint =
 /** The most moves that a search may try: about half a second on a laptop. */
 const tries = 30_000
 
-export const puzzleOf = ({ tools, goal }: Level, raft: GameRaft): Puzzle => ({
+export const puzzleOf = ({ moveTypes, goal }: Level, raft: GameRaft): Puzzle => ({
   raft,
-  movesIn: (position) => offeredMoves(position, tools),
+  movesIn: (position) => offeredMoves(position, moveTypes),
   isWon: (position) => harmIn(position, goal) !== null,
 })
 
@@ -36,7 +36,7 @@ export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): 
   // Search for a shorter win, unless the known one already finishes the level in the fewest moves.
   let win = knownWinFrom(current)
   const knownLength = win?.length ?? Infinity
-  if (moves.length + knownLength !== parOf(level)) {
+  if (moves.length + knownLength !== fewestMovesOf(level)) {
     const found = solve(puzzle, current, { depth: knownLength - 1, tries })
     if (found.kind === "win") win = found.moves
   }

@@ -2,15 +2,15 @@
  * The moves that a player can choose from. The page shows exactly these, and a level's shortest win uses only these.
  */
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { holdsMessage, toolOf, type Move, type Tool } from "./moves.ts"
+import { holdsMessage, moveTypeOf, type Move, type MoveType } from "./moves.ts"
 import type { Position } from "./position.ts"
 import { majorityOf } from "./reasons.ts"
 
-export function offeredMoves({ nodes, held }: Position, tools: readonly Tool[]): readonly Move[] {
+export function offeredMoves({ nodes, held }: Position, moveTypes: readonly MoveType[]): readonly Move[] {
   const possible = nodes.flatMap((node) =>
-    node.role === "leader" ? leaderMoves(node, nodes.length, tools) : nonLeaderMoves(node, tools),
+    node.role === "leader" ? leaderMoves(node, nodes.length, moveTypes) : nonLeaderMoves(node, moveTypes),
   )
-  const offered = possible.filter((move) => tools.includes(toolOf(move)))
+  const offered = possible.filter((move) => moveTypes.includes(moveTypeOf(move)))
   if (!held) return offered
 
   // Only one message can be held back at a time.
@@ -20,7 +20,7 @@ export function offeredMoves({ nodes, held }: Position, tools: readonly Tool[]):
 
 const holds = [null, "request", "reply"] as const
 
-function leaderMoves(leader: RaftNode, serverCount: number, tools: readonly Tool[]): readonly Move[] {
+function leaderMoves(leader: RaftNode, serverCount: number, moveTypes: readonly MoveType[]): readonly Move[] {
   const server = leader.id
   const followers = Object.keys(leader.nextIndex).toSorted()
 
@@ -29,7 +29,7 @@ function leaderMoves(leader: RaftNode, serverCount: number, tools: readonly Tool
     for (const other of followers) moves.push({ kind: "copy", server, other, hold })
   }
 
-  if (tools.includes("read")) {
+  if (moveTypes.includes("read")) {
     moves.push({ kind: "read", server, reachable: [] })
     for (const reachable of majorityPartners(leader)) moves.push({ kind: "read", server, reachable })
   }
@@ -41,12 +41,12 @@ function leaderMoves(leader: RaftNode, serverCount: number, tools: readonly Tool
   return moves
 }
 
-function nonLeaderMoves(node: RaftNode, tools: readonly Tool[]): readonly Move[] {
+function nonLeaderMoves(node: RaftNode, moveTypes: readonly MoveType[]): readonly Move[] {
   const server = node.id
   if (!node.voters.includes(server)) return [{ kind: "restart", server }]
 
   const moves: Move[] = []
-  if (tools.includes("elect")) {
+  if (moveTypes.includes("elect")) {
     for (const voters of majorityPartners(node)) moves.push({ kind: "elect", server, voters })
   }
   moves.push({ kind: "timeout", server })

@@ -185,13 +185,13 @@ class Turn {
     const sent = this.#perform({ type: "timeout", server }, server, timeout)
     if (this.#node(server).currentTerm <= currentTerm) return { kind: "not member", server }
 
-    const otherBallots = this.position.ballots.filter(({ from }) => from !== server)
-    this.position = { ...this.position, ballots: [...otherBallots, ...sent] }
+    const otherRequests = this.position.voteRequests.filter(({ from }) => from !== server)
+    this.position = { ...this.position, voteRequests: [...otherRequests, ...sent] }
     return null
   }
 
   #ask(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
-    const request = this.position.ballots.find(({ from, to }) => from === server && to === other)
+    const request = this.position.voteRequests.find(({ from, to }) => from === server && to === other)
     if (!request) return { kind: "unknown to", server, other }
     if (hold === "request") return this.#hold(request)
 

@@ -1,19 +1,19 @@
 /** Puts a position on the board: the client, the servers, and the messages between them. */
 import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
-import { boardView, sideView, type ServerSelection } from "../web/board/board-view.ts"
-import { rowOf, describeTally, describeVote, type Mark } from "../web/board/row.ts"
+import { boardView, textRowView, type ServerSelection } from "../web/board/board-view.ts"
+import { rowOf, describeTally, describeVote, type Highlight } from "../web/board/row.ts"
 import { shownMessage, type ShownMessage } from "../web/board/message.ts"
 import { html, type Markup } from "../web/markup.ts"
 import { formatMessageLabel, formatReadAnswer } from "./sentences.ts"
 import type { Position } from "./position.ts"
-import type { Flight } from "./narration.ts"
+import type { MessageInFlight } from "./narration.ts"
 
 export interface PositionOptions {
   readonly selection?: ServerSelection | undefined
-  readonly marks?: readonly Mark[]
+  readonly highlights?: readonly Highlight[]
   /** The message that is travelling just now. */
-  readonly flight?: Flight | null | undefined
+  readonly flight?: MessageInFlight | null | undefined
   /** Whether to keep room for messages. Default: yes. */
   readonly hasGutters?: boolean
   /** In a level about votes, servers show whom they have voted for, and there is no client. */
@@ -22,33 +22,33 @@ export interface PositionOptions {
 
 export function positionView(
   position: Position,
-  { selection, marks = [], flight = null, hasGutters = true, showsVotes }: PositionOptions,
+  { selection, highlights = [], flight = null, hasGutters = true, showsVotes }: PositionOptions,
 ): Markup {
   const rows = position.nodes.map((node) => ({
-    ...rowOf(node, position.nodes, marks),
+    ...rowOf(node, position.nodes, highlights),
     detail: describeTally(node) ?? describeMemberList(node, position) ?? (showsVotes ? describeVote(node) : undefined),
   }))
 
   return boardView(rows, {
     selection,
-    above: showsVotes ? html`` : clientView(position, marks),
+    above: showsVotes ? html`` : clientView(position, highlights),
     messages: hasGutters ? messagesOnBoard(position, flight) : undefined,
   })
 }
 
-function clientView({ saved, reads }: Position, marks: readonly Mark[]): Markup {
+function clientView({ saved, reads }: Position, highlights: readonly Highlight[]): Markup {
   const promised = saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command)
   const promise =
     promised.length === 0
       ? html`<span class="soft">has not been told “saved” yet</span>`
       : html`was told “saved” for <b>${formatList(promised)}</b>`
 
-  const harm = marks.find(({ on }) => on === "client")?.words
-  if (harm !== undefined) return sideView("Client", html`${promise}, but <b>${harm}</b>`, { isHarmed: true })
+  const harm = highlights.find(({ on }) => on === "client")?.words
+  if (harm !== undefined) return textRowView("Client", html`${promise}, but <b>${harm}</b>`, { hasViolation: true })
 
   const answer = reads.findLast((read) => read.answer)?.answer
   const lastRead = answer && html`, and its last read got <b>${formatReadAnswer(answer)}</b>`
-  return sideView("Client", html`${promise}${lastRead}`)
+  return textRowView("Client", html`${promise}${lastRead}`)
 }
 
 const hasConfigurationEntry = ({ log }: RaftNode): boolean =>
@@ -61,7 +61,7 @@ function describeMemberList({ id, voters, oldVoters }: RaftNode, { nodes }: Posi
   return oldVoters.length > 0 ? "both lists" : `the list of ${voters.length}`
 }
 
-function messagesOnBoard(position: Position, flight: Flight | null): readonly ShownMessage[] {
+function messagesOnBoard(position: Position, flight: MessageInFlight | null): readonly ShownMessage[] {
   const messages: ShownMessage[] = []
   if (flight) {
     const { from, to, words, message } = flight

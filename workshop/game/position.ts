@@ -50,7 +50,7 @@ export interface Position {
   /**
    * The requests of each server's last election. They stay in flight, so that a candidate can ask in a later move.
    */
-  readonly ballots: readonly Message[]
+  readonly voteRequests: readonly Message[]
   readonly saved: readonly SavedWrite[]
   /** How many writes the leaders have taken. */
   readonly writes: number
@@ -59,7 +59,14 @@ export interface Position {
 
 export function newPosition(raft: GameRaft, servers: number): Position {
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
-  return { nodes: ids.map((id) => raft.initialNode(id, ids)), held: null, ballots: [], saved: [], writes: 0, reads: [] }
+  return {
+    nodes: ids.map((id) => raft.initialNode(id, ids)),
+    held: null,
+    voteRequests: [],
+    saved: [],
+    writes: 0,
+    reads: [],
+  }
 }
 
 export function nodeIn({ nodes }: Pick<Position, "nodes">, id: ServerId): RaftNode {
@@ -108,7 +115,7 @@ export function withResult(position: Position, before: RaftNode, result: Result)
   return {
     nodes: position.nodes.map((node) => (node === before ? result.state : node)),
     held: position.held,
-    ballots: position.ballots,
+    voteRequests: position.voteRequests,
     saved: withSavedWrites(position.saved, before, result),
     writes: position.writes,
     reads: withAnswers(position.reads, result),

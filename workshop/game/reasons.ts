@@ -1,7 +1,7 @@
 /** Why a server does not do something. Each reason is a fact about its state, so it is true of a flawed Raft too. */
 import type { Entry, Index, RaftNode } from "../../projects/03-planning/contract.ts"
 import { hasProject11 } from "../raft/scenes/reads.ts"
-import { entryName, objectionOf } from "../raft/scenes/replies.ts"
+import { entryName, refusalReasonOf } from "../raft/scenes/replies.ts"
 import type { AnyMessage } from "../raft/scenes/scene.ts"
 
 /** The number of votes or copies that make a majority. */
@@ -11,15 +11,15 @@ export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.le
  * A clause such as `n2 refuses to vote: …`. `null` if `node` only lacks the entries before the new ones, as is usual.
  */
 export function describeRefusal(node: RaftNode, request: AnyMessage): string | null {
-  const objection = objectionOf(node, request)
-  switch (objection?.to) {
+  const reason = refusalReasonOf(node, request)
+  switch (reason?.kind) {
     case "term":
-      return `${node.id} refuses: ${objection.why}`
+      return `${node.id} refuses: ${reason.why}`
     case "second vote":
     case "log":
-      return `${node.id} refuses to vote: ${objection.why}`
+      return `${node.id} refuses to vote: ${reason.why}`
     case "other entry":
-      return `${node.id} refuses: ${objection.why}. So ${request.from} has to send that entry too`
+      return `${node.id} refuses: ${reason.why}. So ${request.from} has to send that entry too`
     case "missing entry":
     case undefined:
       return request.type === "RequestVote" ? `${node.id} refuses to vote` : null

@@ -7,7 +7,7 @@ import { memoize } from "../lib/memoize.ts"
 import { root } from "../lib/root.ts"
 import { hasStartedNothing } from "../run/progress.ts"
 import { saveWin, wonLevels } from "../run/saved-results.ts"
-import { changedRafts, raftText } from "../raft/link/changed-rafts.ts"
+import { changedRafts, raftText } from "../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { pageFiles } from "../web/page-files.ts"
 import { answerQuestion, raftsOf, type GameAnswers } from "./answers.ts"
@@ -16,7 +16,7 @@ import type { Level } from "./level.ts"
 import { findLevel } from "./levels/index.ts"
 import { parseMoves, type Move } from "./moves.ts"
 import { tryOnYours, type YourRaftVerdict } from "./your-raft.ts"
-import type { Neighbour } from "../lab/lab-server.ts"
+import type { OtherPages } from "../lab/lab-server.ts"
 
 /** The data embedded in the game's page. */
 export interface GameData {
@@ -50,8 +50,8 @@ export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
 }
 
 /** The game, for the lab's server. A kit without suites has no Rafts to play with. */
-export async function gameOnServer(): Promise<Neighbour> {
-  const handle: Neighbour["handle"] = (request) => {
+export async function gameOnServer(): Promise<OtherPages> {
+  const handle: OtherPages["handle"] = (request) => {
     const question = gameQuestion.safeParse(request)
     return question.success ? answerOnServer(question.data) : undefined
   }

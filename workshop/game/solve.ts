@@ -107,7 +107,7 @@ class CachingRaft implements GameRaft {
     return node
   }
 
-  /** A text that identifies a position. `ballots` is left out, since it follows from the candidates' states. */
+  /** A text that identifies a position. `voteRequests` is left out, since it follows from the candidates' states. */
   keyOf({ nodes, held, saved, writes, reads }: Position): string {
     const numbers = nodes.map((node) => this.#numbers.get(node))
     const promises = saved.map(({ index, entry, term, byLeader }) => [index, entry.command, term, byLeader])

@@ -45,7 +45,7 @@ function firstHarmIn(moves: readonly Played[], openingLength: number): RaftTrial
     if (failure?.kind === "throws") {
       const { server, error } = failure
       const words = "stops with an error"
-      return { at, sentence: `${server} ${words}: ${error}`, marks: [{ on: server, words }] }
+      return { at, sentence: `${server} ${words}: ${error}`, highlights: [{ on: server, words }] }
     }
 
     const harm = anyHarmIn(after)

@@ -5,10 +5,10 @@ import { trafficLightStage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { codeSourceOf } from "../run/load-mutants.ts"
 import { runWithin } from "../suite/time-limit.ts"
-import { loadForPage } from "../raft/link/find-code.ts"
-import { linkCrossing } from "../raft/link/link.ts"
+import { loadForPage } from "../raft/loader/find-code.ts"
+import { loadCrossing } from "../raft/loader/loader.ts"
 import { isWhose } from "../course/whose.ts"
-import { findBug } from "../raft/link/changed-rafts.ts"
+import { findBug } from "../raft/loader/changed-rafts.ts"
 
 type Lamps = ReturnType<Project["lights"]>
 
@@ -48,18 +48,18 @@ const maxStates = 2_000
 const timeLimit = 2_000
 
 /** @param name  `mine`, `reference`, a folder, or a planted bug in project 2 */
-export async function loadCrossing(name: string): Promise<CrossingGraph> {
+export async function loadCrossingGraph(name: string): Promise<CrossingGraph> {
   const isPath = /[./\\]/.test(name) || existsSync(name)
   if (!isWhose(name) && !isPath) {
     const { bug } = findBug(name, [stage])
-    const crossing = await linkCrossing(codeSourceOf(stage, bug))
+    const crossing = await loadCrossing(codeSourceOf(stage, bug))
     return graphOf(crossing, `our crossing with a planted bug: ${bug.what}`)
   }
 
   try {
     return await loadForPage(name, "crossing", stage, "reference", async ({ fallbackScope, ...source }, what) => {
       // Fill in only optional functions, since each crossing's state has its own format.
-      const crossing = await linkCrossing(fallbackScope ? { ...source, fallbackScope: stage.n } : source)
+      const crossing = await loadCrossing(fallbackScope ? { ...source, fallbackScope: stage.n } : source)
       return graphOf(crossing, what)
     })
   } catch (error) {

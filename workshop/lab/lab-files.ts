@@ -3,13 +3,13 @@ import { join } from "node:path"
 import { transform } from "esbuild"
 import { inFolder, type Files } from "../lib/files.ts"
 import { root } from "../lib/root.ts"
-import { changedRafts, raftText, type ChangedRaft } from "../raft/link/changed-rafts.ts"
-import { linkedText } from "../raft/link/link.ts"
+import { changedRafts, raftText, type ChangedRaft } from "../raft/loader/changed-rafts.ts"
+import { bundleEntryText } from "../raft/loader/loader.ts"
 import { courseScenes } from "../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../raft/scenes/scene.ts"
 import { referenceSource } from "../run/code-source.ts"
 import { pageFiles } from "../web/page-files.ts"
-import { loadCrossing } from "./crossing-graph.ts"
+import { loadCrossingGraph } from "./crossing-graph.ts"
 
 /** The data embedded in the lab page. */
 export interface LabData {
@@ -46,13 +46,13 @@ export async function staticLabFiles(): Promise<Files> {
 
 /** The traffic light as the book embeds it: our own, and one with a bug. */
 export async function staticCrossingFiles(): Promise<Files> {
-  const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossing))
+  const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossingGraph))
   return await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })
 }
 
 /** Returns an ES module for each of our Rafts. It exports the `raft`, and project 8's `tools`. */
 async function raftModules(): Promise<Files> {
-  const testing = toExpression(await linkedText(referenceSource, "testing"))
+  const testing = toExpression(await bundleEntryText(referenceSource, "testing"))
   const changedIds = changedRafts().map(({ id }) => id)
 
   const files = new Map<string, string>()

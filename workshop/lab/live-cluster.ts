@@ -5,10 +5,10 @@ import { isInterrupted, type After } from "../lib/clean-up.ts"
 import { makeTempFolder } from "../lib/temp-folders.ts"
 import { referenceSource } from "../run/code-source.ts"
 import { withoutOperatorAdvice } from "../raft/cluster/student-data.ts"
-import { Load, type Client, type Connect } from "../raft/cluster/load.ts"
+import { LoadGenerator, type Client, type Connect } from "../raft/cluster/load-generator.ts"
 import { LocalCluster, serverNames, type ServerState } from "../raft/cluster/local-cluster.ts"
 import { ClusterViolation } from "../raft/cluster/violation.ts"
-import { linkClient } from "../raft/link/link.ts"
+import { loadClient } from "../raft/loader/loader.ts"
 import { pageFiles } from "../web/page-files.ts"
 import {
   clusterCommand,
@@ -51,12 +51,12 @@ export async function serveCluster(
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBePartitioned: true })
   cluster.heal()
 
-  const { connectCluster } = await linkClient(referenceSource)
+  const { connectCluster } = await loadClient(referenceSource)
   const live = new LiveCluster(after, cluster, connectCluster)
 
   const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
   const files = await pageFiles({ ...labPage, name: "cluster" }, {})
-  const { address, broadcast } = await serve(after, { place: listenOptions, files, handle })
+  const { address, broadcast } = await serve(after, { listenOptions, files, handle })
 
   const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
@@ -72,7 +72,7 @@ export async function serveCluster(
 
 class LiveCluster {
   readonly #cluster: LocalCluster
-  readonly #load: Load
+  readonly #load: LoadGenerator
   /** Sends the commands that the student types. */
   readonly #client: Client
   #stop: () => void = () => undefined
@@ -88,7 +88,7 @@ class LiveCluster {
     this.#client = connect({ addresses, timeoutMs: Infinity }) // the cluster may be healed much later
     after(() => this.#client.close())
 
-    this.#load = new Load(after, { connect, addresses, pause, timeoutMs: Infinity })
+    this.#load = new LoadGenerator(after, { connect, addresses, pause, timeoutMs: Infinity })
     void this.#checkUntilStopped()
   }
 

@@ -31,7 +31,7 @@ export interface ServeOptions {
   readonly render?: (query: URLSearchParams) => string
   /** Handles POST requests from the page. If it throws, the page shows the error message. */
   readonly handle?: (request: unknown) => Promise<unknown>
-  readonly place: ListenOptions
+  readonly listenOptions: ListenOptions
   readonly preferredPort?: number
 }
 
@@ -53,7 +53,7 @@ interface PageServer {
 
 /** Serves a page's files, its requests at `api` beside it, and a stream of server-sent events at `events`. */
 export async function serve(after: After, options: ServeOptions): Promise<PageServer> {
-  const { place, preferredPort = 8020 } = options
+  const { listenOptions, preferredPort = 8020 } = options
   const eventStreams = new Set<ServerResponse>()
 
   const server = createServer((request, response) => {
@@ -66,7 +66,7 @@ export async function serve(after: After, options: ServeOptions): Promise<PageSe
   })
 
   return {
-    address: await listenAt(server, place, preferredPort),
+    address: await listenAt(server, listenOptions, preferredPort),
     broadcast: (line) => {
       for (const stream of eventStreams) stream.write(`data: ${line}\n\n`)
     },
@@ -76,13 +76,13 @@ export async function serve(after: After, options: ServeOptions): Promise<PageSe
 async function respond(
   request: IncomingMessage,
   response: ServerResponse,
-  { files, find, render, handle, place }: ServeOptions,
+  { files, find, render, handle, listenOptions }: ServeOptions,
   eventStreams: Set<ServerResponse>,
 ): Promise<void> {
   const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost")
   const path = unescape(pathname).replace(/\/$/, "/index.html").slice(1)
 
-  const { allowHost = [] } = place
+  const { allowHost = [] } = listenOptions
   const allowedHosts = [...allowHost, ...codespaceHosts(request.socket.localPort)]
   const refusal = refusalOf(request, allowedHosts)
 

@@ -129,14 +129,14 @@ export class WatchedEngine {
   }
 
   close(): void {
-    this.#expectClosed()
+    this.#expectOnlyBookServed()
     this.#call("close", () => this.engine.close())
   }
 
   /** To be called in `onEvent`. The engine must close itself. */
   breakWith(error: Error, action: string): never {
     this.actions.push(action)
-    this.#expectClosed()
+    this.#expectOnlyBookServed()
     throw error
   }
 
@@ -173,7 +173,7 @@ export class WatchedEngine {
     return this.isBusy
   }
 
-  #expectClosed(): void {
+  #expectOnlyBookServed(): void {
     this.#state = "closed"
     for (const replies of this.#replies.values()) replies.due ??= "UNKNOWN"
   }

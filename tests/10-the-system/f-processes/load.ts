@@ -1,6 +1,6 @@
 import type { After } from "#suite"
 import type { Address } from "../../../projects/10-the-system/contract.ts"
-import { Load, type Connect } from "../../../workshop/raft/cluster/load.ts"
+import { LoadGenerator, type Connect } from "../../../workshop/raft/cluster/load-generator.ts"
 import { awaitOrFail } from "./processes.ts"
 import { project } from "../project.ts"
 
@@ -12,7 +12,7 @@ const usualPause = 50
  * replies.
  */
 export class SuiteLoad {
-  readonly #load: Load
+  readonly #load: LoadGenerator
 
   /**
    * @param after  registers clean-up for the end of the test
@@ -23,7 +23,7 @@ export class SuiteLoad {
     addresses: readonly Address[],
     connect: Connect = (options) => project.connectCluster(options),
   ) {
-    this.#load = new Load(after, { connect, addresses, pause: usualPause })
+    this.#load = new LoadGenerator(after, { connect, addresses, pause: usualPause })
   }
 
   /** Waits until the clients have received `more` additional replies. */

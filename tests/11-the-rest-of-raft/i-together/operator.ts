@@ -1,12 +1,12 @@
 /** What an operator does to a cluster of real servers: start clients, and send console commands. */
 import type { After } from "#suite"
-import { linkClient } from "../../../workshop/raft/link/link.ts"
+import { loadClient } from "../../../workshop/raft/loader/loader.ts"
 import { referenceSource } from "../../../workshop/run/code-source.ts"
 import { pollFor, type TestCluster } from "../../10-the-system/sockets/cluster.ts"
 import { SuiteLoad } from "../../10-the-system/f-processes/load.ts"
 
 /** The reference client is used because only the servers are under test here. */
-const { connectCluster } = await linkClient(referenceSource)
+const { connectCluster } = await loadClient(referenceSource)
 
 export function startLoad(after: After, { addresses }: Pick<TestCluster, "addresses">): SuiteLoad {
   return new SuiteLoad(after, addresses, connectCluster)

@@ -2,12 +2,12 @@
  * The servers of a cluster: any number, with any names, and perhaps in the middle of a membership change (section 6).
  */
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
-import { unusualNames } from "../../../workshop/raft/link/unusual.ts"
+import { edgeCaseNames } from "../../../workshop/raft/loader/edge-case-clusters.ts"
 import type { Choices } from "./choices.ts"
 
 export type Members = Pick<RaftNode, "voters" | "oldVoters">
 
-const namings = [(n: number) => `n${n}`, ...unusualNames]
+const namings = [(n: number) => `n${n}`, ...edgeCaseNames]
 
 const nonVoterCount = 2
 

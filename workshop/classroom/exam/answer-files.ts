@@ -3,12 +3,12 @@ import { existsSync, readdirSync, statSync } from "node:fs"
 import { extname, join, parse } from "node:path"
 import { UsageError } from "../../lib/usage-error.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
-import { rightAnswers } from "../../exam/marking.ts"
+import { rightAnswers } from "../../exam/grading.ts"
 import { answerFieldsOf, pointsField, type ExamAnswers, type ExamQuestion } from "../../exam/questions.ts"
 import { formatCsv, parseCsv, readText } from "../csv.ts"
 import { formatPerson } from "../grade/person.ts"
 import { headings } from "./class-list.ts"
-import type { Exam, Paper } from "./exam.ts"
+import type { Exam, ExamPaper } from "./exam.ts"
 
 /** What one row or one text file says. */
 export interface AnswerEntry {
@@ -34,7 +34,7 @@ export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
   const pointsFields = questions.map((_, i) => pointsField(i + 1))
   const fields = [...new Set([...neededFields(questions), ...pointsFields])]
 
-  const rowOf = (paper: Paper): readonly string[] => {
+  const rowOf = (paper: ExamPaper): readonly string[] => {
     const answers = isKey ? paper.questions.flatMap(rightAnswers) : []
     return [paper.code, formatPerson(paper), ...fields.map((_, i) => answers[i] ?? "")]
   }

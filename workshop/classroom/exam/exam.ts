@@ -7,7 +7,7 @@ import { join } from "node:path"
 import * as z from "zod"
 import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { createPaperMaker, planExam, randomFor, type ExamChoice } from "../../exam/paper.ts"
+import { createPaperMaker, planExam, randomFor, type ExamChoice } from "../../exam/exam-paper.ts"
 import { question, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatPerson, person, type Person } from "../grade/person.ts"
@@ -17,7 +17,7 @@ const paper = person.extend({ code: z.string(), questions: z.array(question).rea
 
 const exam = z.object({ title: z.string(), seed: z.string(), papers: z.tuple([paper], paper).readonly() })
 
-export type Paper = Readonly<z.infer<typeof paper>>
+export type ExamPaper = Readonly<z.infer<typeof paper>>
 export type Exam = Readonly<z.infer<typeof exam>>
 
 export const examFile = "exam.json"

@@ -1,7 +1,7 @@
 /** The pages that a teacher prints: the papers, and the key. */
 import { flaws } from "../../exam/bank/flaws.ts"
 import { findItem } from "../../exam/bank/topics.ts"
-import { rightAnswers } from "../../exam/marking.ts"
+import { rightAnswers } from "../../exam/grading.ts"
 import {
   changesIn,
   explanationIn,
@@ -12,14 +12,21 @@ import {
 } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatExamPage } from "../../exam/views/page.ts"
-import { goalTexts, examQuestionView, rubricView, titles, type Blank } from "../../exam/views/question-view.ts"
+import {
+  goalTexts,
+  examQuestionView,
+  rubricView,
+  titles,
+  type AnswerFieldView,
+} from "../../exam/views/question-view.ts"
 import { sheetView } from "../../exam/views/sheet.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { count } from "../../lib/text/style.ts"
 import { formatPerson } from "../grade/person.ts"
-import type { Exam, Paper } from "./exam.ts"
+import type { Exam, ExamPaper } from "./exam.ts"
 
-const ruledLines: Blank = (_, lines) => html`${Array.from({ length: lines }, () => html`<div class="line"></div>`)}`
+const ruledLines: AnswerFieldView = (_, lines) =>
+  html`${Array.from({ length: lines }, () => html`<div class="line"></div>`)}`
 
 export const formatPapers = ({ title, papers }: Exam, rafts: ExamRafts): string =>
   formatExamPage(
@@ -30,12 +37,12 @@ export const formatPapers = ({ title, papers }: Exam, rafts: ExamRafts): string 
 const questionsPerPage = 2
 
 /** A cover page and the pages of questions, rounded up to an even number, so that no sheet has two students' pages. */
-export function pageCount({ questions }: Paper): number {
+export function pageCount({ questions }: ExamPaper): number {
   const pages = 1 + Math.ceil(questions.length / questionsPerPage)
   return pages + (pages % 2)
 }
 
-function pagesOf(paper: Paper, title: string, rafts: ExamRafts): readonly Markup[] {
+function pagesOf(paper: ExamPaper, title: string, rafts: ExamRafts): readonly Markup[] {
   const { code, questions } = paper
   const views = questions.map((question, i) => examQuestionView(question, i + 1, rafts, ruledLines))
 
@@ -124,7 +131,7 @@ function commonPartView(question: ExamQuestion): Markup {
   }
 }
 
-function answersRow(paper: Paper): Markup {
+function answersRow(paper: ExamPaper): Markup {
   const lines = paper.questions.map((question, i) => {
     const fields = answerFieldsOf(question, i + 1)
     return html`<div>

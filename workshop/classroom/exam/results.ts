@@ -1,10 +1,10 @@
 /** A class's marks, and the files that show them. */
 import type { Files } from "../../lib/files.ts"
-import { markQuestion } from "../../exam/marking.ts"
-import { pointsField, totalPoints, type Marked, type ExamQuestion } from "../../exam/questions.ts"
+import { gradeQuestion } from "../../exam/grading.ts"
+import { pointsField, totalPoints, type Graded, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatExamPage } from "../../exam/views/page.ts"
-import { markedView, modelAnswerView, examQuestionView } from "../../exam/views/question-view.ts"
+import { gradedView, modelAnswerView, examQuestionView } from "../../exam/views/question-view.ts"
 import { sheetView } from "../../exam/views/sheet.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { formatCsv } from "../csv.ts"
@@ -14,39 +14,41 @@ import { takeName } from "../grade/places.ts"
 import type { Exam } from "./exam.ts"
 import type { Sitting } from "./sittings.ts"
 
-export interface MarkedQuestion extends Marked {
+export interface GradedQuestion extends Graded {
   readonly question: ExamQuestion
   readonly number: number
 }
 
 export interface ExamResult extends Sitting {
   readonly person: Person
-  readonly marked: readonly MarkedQuestion[]
+  readonly graded: readonly GradedQuestion[]
 }
 
-export function markSitting(person: Person, sitting: Sitting, rafts: ExamRafts): ExamResult {
-  const marked = sitting.paper.questions.map((question, i) => ({
-    ...markQuestion(question, i + 1, sitting.answers, rafts),
+export function gradeSitting(person: Person, sitting: Sitting, rafts: ExamRafts): ExamResult {
+  const graded = sitting.paper.questions.map((question, i) => ({
+    ...gradeQuestion(question, i + 1, sitting.answers, rafts),
     question,
     number: i + 1,
   }))
-  return { ...sitting, person, marked }
+  return { ...sitting, person, graded }
 }
 
 /** There is no total while a question has no points, since the sum of the others would count it as 0. */
 export function examTotalOf(result: ExamResult | undefined): number | "not graded" | "" {
   if (!result) return ""
-  if (result.marked.some(({ points }) => points === null)) return "not graded"
-  return roundToHundredths(result.marked.reduce((sum, { points }) => sum + (points ?? 0), 0))
+  if (result.graded.some(({ points }) => points === null)) return "not graded"
+  return roundToHundredths(result.graded.reduce((sum, { points }) => sum + (points ?? 0), 0))
 }
 
 /** What a person should look at, with a line for each answer. */
-export const describeSlips = ({ marked }: ExamResult): readonly string[] =>
-  marked.filter(({ slips }) => slips.length > 0).map(({ number, slips }) => `question ${number}: ${slips.join(" ")}`)
+export const describeReviewNotes = ({ graded }: ExamResult): readonly string[] =>
+  graded
+    .filter(({ reviewNotes }) => reviewNotes.length > 0)
+    .map(({ number, reviewNotes }) => `question ${number}: ${reviewNotes.join(" ")}`)
 
 export const feedbackFolder = "feedback"
 
-/** `marks.csv` and `review.html` for the teacher, and a page for each student. */
+/** `feedback.csv` and `review.html` for the teacher, and a page for each student. */
 export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: ExamRafts): Files {
   const files: Files = new Map([
     ["marks.csv", formatMarks(exam, results)],
@@ -69,29 +71,29 @@ function formatMarks({ papers }: Exam, results: readonly ExamResult[]): string {
 
   const rows = papers.map((student) => {
     const result = results.find(({ person }) => person === student)
-    const points = result?.marked.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
+    const points = result?.graded.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
     const who = [student.student, student.id ?? "", student.email ?? "", result?.paper.code ?? ""]
-    const slips = result ? describeSlips(result).join(" ") : ""
-    return [...who, ...points, examTotalOf(result), totalPoints(questions), slips]
+    const reviewNotes = result ? describeReviewNotes(result).join(" ") : ""
+    return [...who, ...points, examTotalOf(result), totalPoints(questions), reviewNotes]
   })
 
   return formatCsv([head, ...rows])
 }
 
-function answeredView({ answers }: ExamResult, marked: MarkedQuestion, rafts: ExamRafts): Markup {
-  const { question, number } = marked
+function answeredView({ answers }: ExamResult, graded: GradedQuestion, rafts: ExamRafts): Markup {
+  const { question, number } = graded
 
   function writtenView(field: string): Markup {
     const isOnlyOnPaper = question.kind === "explain" && !(field in answers)
     return isOnlyOnPaper ? html`` : html`<div class="written">${answers[field]}</div>`
   }
 
-  const marks = html`${markedView(question, marked)} ${modelAnswerView(question)}`
-  return examQuestionView(question, number, rafts, writtenView, marks)
+  const feedback = html`${gradedView(question, graded)} ${modelAnswerView(question)}`
+  return examQuestionView(question, number, rafts, writtenView, feedback)
 }
 
 function formatFeedback({ title }: Exam, result: ExamResult, rafts: ExamRafts): string {
-  const { person, paper, marked } = result
+  const { person, paper, graded } = result
   const total = examTotalOf(result)
 
   return formatExamPage(
@@ -105,25 +107,25 @@ function formatFeedback({ title }: Exam, result: ExamResult, rafts: ExamRafts): 
         <summary>The sheet of moves</summary>
         ${sheetView()}
       </details>
-      ${marked.map((question) => answeredView(result, question, rafts))}`,
+      ${graded.map((question) => answeredView(result, question, rafts))}`,
   )
 }
 
-function slipView(result: ExamResult, marked: MarkedQuestion, rafts: ExamRafts): Markup {
+function reviewView(result: ExamResult, graded: GradedQuestion, rafts: ExamRafts): Markup {
   return html`<div class="page">
-    <h2>${formatPerson(result.person)}, paper ${result.paper.code}, question ${marked.number}</h2>
-    <p class="bad">${marked.slips.join(" ")}</p>
+    <h2>${formatPerson(result.person)}, paper ${result.paper.code}, question ${graded.number}</h2>
+    <p class="bad">${graded.reviewNotes.join(" ")}</p>
     <details>
       <summary>The question, the answer and its marks</summary>
-      ${answeredView(result, marked, rafts)}
+      ${answeredView(result, graded, rafts)}
     </details>
   </div>`
 }
 
 function formatReview({ title }: Exam, results: readonly ExamResult[], rafts: ExamRafts): string {
   const cases = results.flatMap((result) => {
-    const withSlips = result.marked.filter(({ slips }) => slips.length > 0)
-    return withSlips.map((marked) => slipView(result, marked, rafts))
+    const toReview = result.graded.filter(({ reviewNotes }) => reviewNotes.length > 0)
+    return toReview.map((graded) => reviewView(result, graded, rafts))
   })
 
   return formatExamPage(

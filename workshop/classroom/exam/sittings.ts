@@ -5,19 +5,19 @@ import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { ExamAnswers } from "../../exam/questions.ts"
 import { findPeople, foldCase, formatPerson } from "../grade/person.ts"
 import type { AnswerEntry } from "./answer-files.ts"
-import type { Exam, Paper } from "./exam.ts"
+import type { Exam, ExamPaper } from "./exam.ts"
 
 /**
  * A student's answers, and the paper that they are for. That is the student's own, unless papers were handed out
  * wrongly.
  */
 export interface Sitting {
-  readonly paper: Paper
+  readonly paper: ExamPaper
   readonly answers: ExamAnswers
 }
 
 /** An exam has no separate list of students. Each is represented by the paper that bears their name and id. */
-type Student = Paper
+type Student = ExamPaper
 
 export interface Sittings {
   /** Students without answers are missing. */
@@ -46,7 +46,7 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
 
     const { student, note } = found
     const before = byStudent.get(student)
-    const ownPaper: Paper = student
+    const ownPaper: ExamPaper = student
     const paper = found.paper ?? before?.paper ?? ownPaper
     if (before && before.paper !== paper) {
       refused.push(`${entry.place}: ${formatPerson(student)} already has answers for paper ${before.paper.code}`)
@@ -73,7 +73,7 @@ const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly stri
 
 /** `paper` is the one whose code the entry gives. */
 type Identified =
-  | { readonly student: Student; readonly paper: Paper | undefined; readonly note?: string }
+  | { readonly student: Student; readonly paper: ExamPaper | undefined; readonly note?: string }
   | { readonly problem: string }
 
 function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
@@ -105,7 +105,7 @@ function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
   return { problem: `${quoted} could be ${formatList(candidates)}; give only the id or the paper's code` }
 }
 
-function findStudents(papers: readonly Paper[], text: string): readonly Student[] {
+function findStudents(papers: readonly ExamPaper[], text: string): readonly Student[] {
   const exact = findPeople(papers, text)
   if (exact.length > 0) return exact
 

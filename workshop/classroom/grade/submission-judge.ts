@@ -7,7 +7,7 @@ import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { removeTempFolder } from "../../lib/temp-folders.ts"
-import { linkedFor } from "../../raft/link/link.ts"
+import { bundleForSandbox } from "../../raft/loader/loader.ts"
 import { BrokenSuite } from "../../run/bundle-suite.ts"
 import { openSandbox } from "../../run/sandbox/sandbox.ts"
 import { subjectFromFiles, codeSourceFor, type Subject } from "../../run/code-source.ts"
@@ -195,7 +195,7 @@ export class SubmissionJudge {
       const hardLimitSeconds = 2 * seconds + 60 // well above `seconds`, which normally ends the run
       const sandbox = trust
         ? {}
-        : { sandbox: openSandbox(after, { readable, memory, seconds: hardLimitSeconds, bundleRaft: linkedFor }) }
+        : { sandbox: openSandbox(after, { readable, memory, seconds: hardLimitSeconds, bundleRaft: bundleForSandbox }) }
 
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
         config: { untrusted, thoroughness: thoroughnessFor(stage, subject.sourceRoot), ...config },

@@ -6,7 +6,7 @@ import { minified } from "../../run/bundle.ts"
 import { bundleDefaults } from "../../run/compile/compile.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
-import { allEntries, entryFor, linkedText, type EntryName } from "../../raft/link/link.ts"
+import { allEntries, entryFor, bundleEntryText, type EntryName } from "../../raft/loader/loader.ts"
 import { mixtures, codeSourceOf, loadMutants, mutantName, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
@@ -41,15 +41,15 @@ async function referenceTexts(stage: Stage): Promise<Texts> {
   return texts
 }
 
-async function linkMinified(source: CodeSource, entry: EntryName): Promise<string> {
-  const text = await linkedText(source, entry) // usually cached, since the suites use the same Rafts
+async function bundleMinified(source: CodeSource, entry: EntryName): Promise<string> {
+  const text = await bundleEntryText(source, entry) // usually cached, since the suites use the same Rafts
   const { code } = await transform(text, { ...minified, format: "cjs", target: bundleDefaults.target })
   return code
 }
 
 async function raftTexts(): Promise<Texts> {
   const texts: Record<string, string> = {}
-  for (const entry of allEntries) texts[entry] = await linkMinified(referenceSource, entry)
+  for (const entry of allEntries) texts[entry] = await bundleMinified(referenceSource, entry)
 
   // Of project 11's many bugs, a kit needs only those that the lab lists.
   const forLab = loadMutants(fullStage).bugs.filter(({ unsafe }) => unsafe !== undefined)
@@ -57,12 +57,12 @@ async function raftTexts(): Promise<Texts> {
 
   for (const { stage, bugs, variants } of projects) {
     for (const mutant of [...bugs, ...variants]) {
-      texts[mutantName(stage, mutant)] = await linkMinified(codeSourceOf(stage, mutant), entryFor(stage))
+      texts[mutantName(stage, mutant)] = await bundleMinified(codeSourceOf(stage, mutant), entryFor(stage))
     }
     // The edits are already applied in the linked Rafts.
     texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))
   }
 
-  for (const { name, source } of mixtures()) texts[name] = await linkMinified(source, "raft")
+  for (const { name, source } of mixtures()) texts[name] = await bundleMinified(source, "raft")
   return texts
 }

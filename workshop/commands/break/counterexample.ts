@@ -3,7 +3,7 @@ import { replicationStage, consensusStage, electionStage, stagesOfWholeRaft, typ
 import { choosesProgram } from "../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
-import { linkTesting } from "../../raft/link/link.ts"
+import { loadTesting } from "../../raft/loader/loader.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import type { SessionOptions } from "../../run/test-session.ts"
 import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
@@ -35,7 +35,7 @@ export async function counterexample(
   return await withoutConsoleLog(async () => {
     const choice = { subject: undefined, on: on === "reference" ? on : undefined, bug: undefined, servers: 3 }
     const chosen = await chooseRaft(choice)
-    const testing = await linkTesting(referenceSource)
+    const testing = await loadTesting(referenceSource)
     return searchForScene(testing, chosen, choice, usualSchedules * effort.maxThoroughness)
   })
 }

@@ -2,7 +2,7 @@
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { print } from "../../lib/text/output.ts"
 import { cyan, dim, icon, wrap, yellow } from "../../lib/text/style.ts"
-import { isUnusual, unusualSeed } from "../../raft/link/unusual.ts"
+import { isEdgeCaseSeed, edgeCaseSeed } from "../../raft/loader/edge-case-clusters.ts"
 import type { Choice, Chosen } from "../../raft/choose/choose.ts"
 import type { Program } from "../../raft/program/index.ts"
 
@@ -36,11 +36,11 @@ export function effortFor(
  * are harder to read.
  * @returns the first of these seeds and their number, or `undefined` if there are none to try
  */
-export function announceUnusual({ canVary }: Chosen, seed: number, count: number) {
-  if (!canVary || isUnusual(seed) || count < 1) return undefined
+export function announceEdgeCases({ allowsEdgeCases }: Chosen, seed: number, count: number) {
+  if (!allowsEdgeCases || isEdgeCaseSeed(seed) || count < 1) return undefined
 
   print(dim(wrap("Now in unusual clusters: large numbers, long logs, other names, changing members…", 0)))
-  return { seed: unusualSeed(seed), count: Math.floor(count) }
+  return { seed: edgeCaseSeed(seed), count: Math.floor(count) }
 }
 
 export function printWarning(text: string): void {

@@ -4,8 +4,8 @@ import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, red, wrapForTerminal } from "../../lib/text/style.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import type { Chosen } from "../../raft/choose/choose.ts"
-import { linkTesting } from "../../raft/link/link.ts"
-import type { TestingWithInvariants } from "../../raft/link/with-invariants.ts"
+import { loadTesting } from "../../raft/loader/loader.ts"
+import type { TestingWithInvariants } from "../../raft/loader/with-invariants.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { printWarning } from "./effort.ts"
 import { printFound, printNoViolation } from "./verdict.ts"
@@ -14,7 +14,7 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
   readonly rounds?: boolean
 }
 
-const loadTool = (source: CodeSource) => linkTesting(source)
+const loadTool = (source: CodeSource) => loadTesting(source)
 
 /**
  * `workshop exhaust`: the model checker. It tries every schedule within the bounds. True if no property is violated.

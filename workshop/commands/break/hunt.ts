@@ -10,26 +10,26 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, cyan, dim, green, icon, red, wrap, wrapForTerminal } from "../../lib/text/style.ts"
-import { Foul } from "../../raft/simulation/hunt/fair-play.ts"
+import { NemesisError } from "../../raft/simulation/hunt/fair-play.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
-import { ticketNames, type TicketName } from "../../raft/link/ticket.ts"
+import { ticketNames, type TicketName } from "../../raft/loader/ticket.ts"
 import {
   formatCounts,
   isWon,
   judgeTicket,
   runOnce,
-  runsPerTrial,
+  runsPerTicket,
   runsToWin,
-  runTrial,
-  type Contest,
+  runSeeds,
+  type HuntSetup,
   type TicketRun,
-  type Trial,
-} from "../../raft/simulation/hunt/trial.ts"
+  type TicketResult,
+} from "../../raft/simulation/hunt/judge-ticket.ts"
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
-import { linkHunting, linkNemeses, linkTesting } from "../../raft/link/link.ts"
+import { loadHunting, loadNemeses, loadTesting } from "../../raft/loader/loader.ts"
 import { withAdvice } from "../../raft/choose/with-raft.ts"
-import { withLocations } from "../../raft/link/wrap-raft.ts"
+import { withLocations } from "../../raft/loader/wrap-raft.ts"
 import { formatProgramChoice } from "../../raft/program/index.ts"
 import { isAboutProgress } from "../../raft/simulation/runs.ts"
 import { referenceSource, type CodeSource } from "../../run/code-source.ts"
@@ -62,7 +62,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   requireSuites()
 
   const ticket = await loadTicket(name)
-  const contest = { ...ticket, nemesis: await loadNemesis(name) }
+  const setup = { ...ticket, nemesis: await loadNemesis(name) }
   const usesOtherRaft =
     (options.subject ?? options.bug ?? options.on) !== undefined || formatProgramChoice(options) !== ""
   const chosen = usesOtherRaft ? await chooseRaft({ ...options, servers: 3 }) : undefined
@@ -70,12 +70,12 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   try {
     print(bold(`Hunt · ticket ${name}`))
     print(dim(wrap(`Raft: ${chosen?.what ?? "the one that the ticket is about"}`, 2)) + "\n")
-    if (!chosen) return await attackTicketRaft(name, contest, options)
+    if (!chosen) return await attackTicketRaft(name, setup, options)
 
-    const other = { ...contest, raft: chosen.raft, hunting: await linkHunting(chosen.raft) }
+    const other = { ...setup, raft: chosen.raft, hunting: await loadHunting(chosen.raft) }
     return await attackOtherRaft(name, other, chosen, options)
   } catch (error) {
-    if (!(error instanceof Foul)) throw withAdvice(error, options)
+    if (!(error instanceof NemesisError)) throw withAdvice(error, options)
 
     const label = red(`nemesis${name}:`)
     print(`${icon.fail} ` + wrap(`${label} ${error.message}`, 2))
@@ -85,9 +85,9 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   }
 }
 
-/** Loads the student's nemesis. Whatever it throws becomes a `Foul` (a mistake in the nemesis) that says where. */
+/** Loads the student's nemesis. Whatever it throws becomes a `NemesisError` (a mistake in the nemesis) that says where. */
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
-  const create = (await linkNemeses(studentsCode))[`nemesis${name}`]
+  const create = (await loadNemeses(studentsCode))[`nemesis${name}`]
   if (typeof create !== "function") {
     throw new UsageError(
       `projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`,
@@ -95,13 +95,13 @@ async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
   }
 
   return (random) => {
-    const nemesis = withErrorsAsFouls(create)(random)
+    const nemesis = withNemesisErrors(create)(random)
     // Anything but a function is passed on, for `withFairPlay` to report.
-    return typeof nemesis === "function" ? withErrorsAsFouls(nemesis) : nemesis
+    return typeof nemesis === "function" ? withNemesisErrors(nemesis) : nemesis
   }
 }
 
-function withErrorsAsFouls<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
+function withNemesisErrors<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
   const callWithLocations = withLocations(call)
 
   return (arg) => {
@@ -111,7 +111,7 @@ function withErrorsAsFouls<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) 
       if (isUnwritten(error)) throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
 
       const advice = isMutation(error) ? ". A nemesis cannot change what it sees: make a copy" : ""
-      throw new Foul(`it threw ${String(error)}${advice}`)
+      throw new NemesisError(`it threw ${String(error)}${advice}`)
     }
   }
 }
@@ -120,7 +120,7 @@ function withErrorsAsFouls<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) 
  * Returns a function that runs the hunt with one seed, within a time limit.
  * @param other  a Raft that is not the ticket's
  */
-function runnerFor(contest: Contest, other?: Chosen): (seed: number) => TicketRun {
+function runnerFor(setup: HuntSetup, other?: Chosen): (seed: number) => TicketRun {
   const line = progressLine()
   // In milliseconds of processor time. A run takes a fiftieth of the shorter limit, but much longer in Python.
   const timeLimit = other ? 10_000 : 2_000
@@ -128,30 +128,35 @@ function runnerFor(contest: Contest, other?: Chosen): (seed: number) => TicketRu
 
   return (seed) => {
     line.show(() => `… seed ${seed}`)
-    const run = (): TicketRun => runOnce(contest, seed)
+    const run = (): TicketRun => runOnce(setup, seed)
     const done = other?.program ? { value: run() } : runWithin(run, timeLimit) // a program has limits of its own
     line.clear()
 
-    if (!done) throw new Foul(`the run with seed ${seed} did not end. Is there an infinite loop${suspects}?`)
+    if (!done) throw new NemesisError(`the run with seed ${seed} did not end. Is there an infinite loop${suspects}?`)
     return done.value
   }
 }
 
-async function attackTicketRaft(name: TicketName, contest: Contest, options: HuntOptions): Promise<boolean> {
-  const { ticket, raft } = contest
-  const run = runnerFor(contest)
-  if (options.seed !== undefined) return reportSingleRun(run(options.seed), contest, options)
+async function attackTicketRaft(name: TicketName, setup: HuntSetup, options: HuntOptions): Promise<boolean> {
+  const { ticket, raft } = setup
+  const run = runnerFor(setup)
+  if (options.seed !== undefined) return reportSingleRun(run(options.seed), setup, options)
 
-  const trial = judgeTicket(ticket, run, "all runs")
-  printTrial(trial, isWon(trial) ? trial.hit : trial.nearMiss, `npx workshop hunt ${name}`)
-  if (!isWon(trial) || !trial.hit) {
-    await printOpenTicket(name, trial, options)
+  const result = judgeTicket(ticket, run, "all runs")
+  printResult(result, isWon(result) ? result.earliestViolation : result.nearMiss, `npx workshop hunt ${name}`)
+  if (!isWon(result) || !result.earliestViolation) {
+    await printOpenTicket(name, result, options)
     return false
   }
 
   // The trace names the step that breaks the ticket's rule. Nothing is searched, so no steps need watching.
-  const testing = await linkTesting(referenceSource, { invariants: [ticket.rule], watchedSteps: 0 })
-  printHuntTrace(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
+  const testing = await loadTesting(referenceSource, { invariants: [ticket.invariant], watchedSteps: 0 })
+  printHuntTrace(testing, { raft }, result.earliestViolation, {
+    subject: undefined,
+    on: undefined,
+    bug: ticket.bug,
+    servers: 3,
+  })
 
   const won = green(`Ticket ${name} is won.`)
   const command = `npx workshop hunt ${name} --subject mine`
@@ -161,16 +166,16 @@ async function attackTicketRaft(name: TicketName, contest: Contest, options: Hun
 }
 
 /** @returns whether the run broke the Raft */
-function reportSingleRun(run: TicketRun, { ticket }: Contest, options: HuntOptions): boolean {
+function reportSingleRun(run: TicketRun, { ticket }: HuntSetup, options: HuntOptions): boolean {
   printRun(run, Infinity)
 
-  const nextLead = ticket.leads[run.reached.length]
-  if (options.hint && nextLead && !run.violation) printHint(nextLead.hint)
+  const nextPrecondition = ticket.preconditions[run.reached.length]
+  if (options.hint && nextPrecondition && !run.violation) printHint(nextPrecondition.hint)
 
   return run.violation !== null
 }
 
-async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOptions): Promise<void> {
+async function printOpenTicket(name: TicketName, result: TicketResult, options: HuntOptions): Promise<void> {
   // A misspelled field or message type makes a nemesis silently miss the right time to attack.
   const typeProblems = await checkTypes(stage, studentsCode)
   if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
@@ -179,15 +184,15 @@ async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOpti
   print(`\n${icon.fail} ${stillOpen} the Raft must break in ${runsToWin} runs.`)
 
   const hintCommand = `npx workshop hunt ${name} --hint`
-  if (options.hint) printHint(hintFor(trial))
+  if (options.hint) printHint(hintFor(result))
   else print(`${dim("For a hint:")} ${cyan(hintCommand)}`)
 }
 
-function hintFor({ counts }: Trial): string {
+function hintFor({ counts }: TicketResult): string {
   const missing = counts.find(({ isRare }) => isRare)
   const fallback =
     "Everything happens that has to, but a violation seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
-  return missing?.lead.hint ?? fallback
+  return missing?.precondition.hint ?? fallback
 }
 
 function printHint(hint: string): void {
@@ -196,21 +201,21 @@ function printHint(hint: string): void {
 
 async function attackOtherRaft(
   name: TicketName,
-  contest: Contest,
+  setup: HuntSetup,
   chosen: Chosen,
   options: HuntOptions,
 ): Promise<boolean> {
   const { raft, program, repeatOptions } = chosen
-  const run = runnerFor(contest, chosen)
-  const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
-  const best = trial?.hit ?? trial?.nearMiss ?? run(options.seed ?? 1)
+  const run = runnerFor(setup, chosen)
+  const result = options.seed === undefined ? runSeeds(setup.ticket, run) : undefined
+  const best = result?.earliestViolation ?? result?.nearMiss ?? run(options.seed ?? 1)
   chosen.verify()
 
-  if (trial) printTrial(trial, best, `npx workshop hunt ${name}${repeatOptions}`)
+  if (result) printResult(result, best, `npx workshop hunt ${name}${repeatOptions}`)
   else printRun(best, Infinity)
 
   if (!best.violation) {
-    const scope = trial ? `, in all ${runsPerTrial} runs` : ""
+    const scope = result ? `, in all ${runsPerTicket} runs` : ""
     print(`\n${icon.pass} ` + green(`This Raft survives your nemesis${scope}.`))
     return true
   }
@@ -219,14 +224,14 @@ async function attackOtherRaft(
     printWarning("That may be a bug, or the simulator's timers may not suit this Raft.")
   }
 
-  const testing = await linkTesting(referenceSource, program?.invariants)
+  const testing = await loadTesting(referenceSource, program?.invariants)
   printHuntTrace(testing, program ? { raft, program } : { raft }, best, { ...options, servers: 3 })
   return false
 }
 
 const shortTimelineRows = 30
 
-function printTrial(trial: Trial, shown: TicketRun | undefined, command: string): void {
+function printResult(result: TicketResult, shown: TicketRun | undefined, command: string): void {
   if (shown) {
     const which = shown.violation ? "broke the Raft soonest" : "came furthest without breaking the Raft"
     print(`The run with seed ${shown.seed} ${which}.`)
@@ -234,10 +239,10 @@ function printTrial(trial: Trial, shown: TicketRun | undefined, command: string)
 
     const commandWithSeed = `${command} --seed ${shown.seed}`
     print(`${dim("For all of this run:")} ${cyan(commandWithSeed)}`)
-    if (!shown.violation && trial.broken.length > 0) print(dim(`Seeds that broke it: ${trial.broken.join(", ")}`))
+    if (!shown.violation && result.broken.length > 0) print(dim(`Seeds that broke it: ${result.broken.join(", ")}`))
   }
 
-  print(wrapForTerminal(`\n${formatCounts(trial).join("\n")}`))
+  print(wrapForTerminal(`\n${formatCounts(result).join("\n")}`))
 }
 
 function printRun(run: TicketRun, rows: number): void {

@@ -10,10 +10,10 @@ import { count, dim, wrap, wrapForTerminal } from "../../lib/text/style.ts"
 import { scheduleOf } from "../../raft/simulation/hunt/schedule.ts"
 import { inLabNotation, isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
 import type { Choice, Chosen } from "../../raft/choose/choose.ts"
-import { figure3Meanings } from "../../raft/link/meanings.ts"
+import { figure3Descriptions } from "../../raft/loader/safety-properties.ts"
 import { printWarning } from "./effort.ts"
 
-type Subject = Pick<Chosen, "program" | "unusual"> & { readonly raft: Raft }
+type Subject = Pick<Chosen, "program" | "edgeCase"> & { readonly raft: Raft }
 
 /**
  * Prints the trace and the command that opens it in the lab.
@@ -24,7 +24,7 @@ type Subject = Pick<Chosen, "program" | "unusual"> & { readonly raft: Raft }
  */
 export function printTrace(
   testing: Testing,
-  { raft, program, unusual }: Subject,
+  { raft, program, edgeCase: edgeCase }: Subject,
   schedule: Schedule,
   choice: Choice,
   earlierCount = 0,
@@ -38,12 +38,12 @@ export function printTrace(
   const trace = testing.explain(raft, smallest)
   const { violation } = testing.replay(raft, smallest)
   const property = violation?.property ?? ""
-  if (unusual !== undefined) printWarning(`${unusual} The lab cannot show this cluster.`)
+  if (edgeCase !== undefined) printWarning(`${edgeCase} The lab cannot show this cluster.`)
   print(wrapForTerminal(trace))
   print(`${dim(wrap(describeTrace(property, trace), 0))}\n`)
 
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
-  if (unusual === undefined) saveSchedule(testing, raft, smallest, choice, earlierCount).forEach(print)
+  if (edgeCase === undefined) saveSchedule(testing, raft, smallest, choice, earlierCount).forEach(print)
   return violation
 }
 
@@ -85,7 +85,7 @@ const compactedEntryInTable = /\|.*\((-?\d+|\?)\)/
 
 /** Explains a trace's notation, for a reader who has not written project 8. */
 function describeTrace(property: string, trace: string): string {
-  const meaning = figure3Meanings.get(property)
+  const meaning = figure3Descriptions.get(property)
   return [
     meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
     "An action is one event of the counterexample; those that were not needed have been left out.",

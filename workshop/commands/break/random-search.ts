@@ -1,8 +1,8 @@
 import type { Found, Project as Testing, SearchOptions } from "../../../projects/08-testing/contract.ts"
 import { progressLine } from "../../lib/text/output.ts"
 import { count } from "../../lib/text/style.ts"
-import { inClusterOf } from "../../raft/choose/choose.ts"
-import { isUnusual } from "../../raft/link/unusual.ts"
+import { withClusterForSeed } from "../../raft/choose/choose.ts"
+import { isEdgeCaseSeed } from "../../raft/loader/edge-case-clusters.ts"
 import { kindOf } from "../../raft/choose/findings.ts"
 import type { Effort } from "./effort.ts"
 
@@ -34,12 +34,12 @@ export class RandomSearch {
    * Yields the first violation of each kind. It searches in batches, since project 8's `search` cannot be told to stop.
    * The result does not depend on their sizes.
    */
-  *findings(testing: Testing, options: SearchOptions, canVary: boolean): Generator<Found, undefined> {
+  *findings(testing: Testing, options: SearchOptions, allowsEdgeCases: boolean): Generator<Found, undefined> {
     let isScheduleOwed = true // the first schedule, and one that is tried again, run even if the effort is used up
 
     while (isScheduleOwed || this.#hasEffortLeft()) {
       isScheduleOwed = false
-      const found = this.#searchBatch(testing, options, canVary)
+      const found = this.#searchBatch(testing, options, allowsEdgeCases)
       if (!found || this.kinds.has(kindOf(found.violation))) continue
 
       this.kinds.add(kindOf(found.violation))
@@ -67,11 +67,11 @@ export class RandomSearch {
     return this.schedules < this.effort.maxTries && !this.effort.isOver()
   }
 
-  #searchBatch(testing: Testing, options: SearchOptions, canVary: boolean): Found | null {
+  #searchBatch(testing: Testing, options: SearchOptions, allowsEdgeCases: boolean): Found | null {
     const seed = options.seed + this.schedules
     this.currentSeed = seed
 
-    const { raft } = inClusterOf({ raft: options.raft, canVary }, options.servers, seed)
+    const { raft } = withClusterForSeed({ raft: options.raft, allowsEdgeCases }, options.servers, seed)
     const { found, schedules, actions, never } = testing.search({
       ...options,
       raft,
@@ -95,7 +95,7 @@ export class RandomSearch {
     const size = Math.max(1, Math.floor((batchMs * this.schedules) / elapsedMs))
 
     // Each unusual seed has a cluster of its own, so it cannot share a batch.
-    if (isUnusual(firstSeed) || isUnusual(firstSeed + size)) return 1
+    if (isEdgeCaseSeed(firstSeed) || isEdgeCaseSeed(firstSeed + size)) return 1
     return Math.min(size, this.effort.maxTries - this.schedules)
   }
 }

@@ -1,16 +1,16 @@
 import type { Found, Raft, Searched, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
-import { inClusterOf, type Chosen } from "../../raft/choose/choose.ts"
+import { withClusterForSeed, type Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
-import { linkTesting } from "../../raft/link/link.ts"
-import type { TestingWithInvariants } from "../../raft/link/with-invariants.ts"
-import { isUnusual } from "../../raft/link/unusual.ts"
+import { loadTesting } from "../../raft/loader/loader.ts"
+import type { TestingWithInvariants } from "../../raft/loader/with-invariants.ts"
+import { isEdgeCaseSeed } from "../../raft/loader/edge-case-clusters.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { testingStage } from "../../course/stages.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, wrapForTerminal, red, wrap } from "../../lib/text/style.ts"
 import {
-  announceUnusual,
+  announceEdgeCases,
   effortFor,
   printBrokenInvariant,
   printCoverage,
@@ -29,9 +29,9 @@ export interface RandomOptions extends ToolChoice {
 const defaultSchedules = 20_000
 
 /** After a search that finds nothing, one more schedule runs in an unusual cluster for every so many. */
-const schedulesPerUnusual = 10
+const schedulesPerEdgeCase = 10
 
-const loadTool = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.invariants)
+const loadTool = (source: CodeSource, { program }: Chosen) => loadTesting(source, program?.invariants)
 
 /**
  * `workshop search`: the fuzzer. It looks for a violation using random schedules and explains the shortest
@@ -61,7 +61,7 @@ function searchWith(
   let passed = false
   if (!isFound) {
     // An unusual cluster may lack a quorum, so it is no surprise if some situations never occur there.
-    const untested = isUnusual(options.seed) ? [] : never
+    const untested = isEdgeCaseSeed(options.seed) ? [] : never
     const tried = { unit: "schedules", count: usualCount ?? schedules } as const
     passed = printNoViolation(`${searcher.formatProgress()}: no violation.`, untested, tried)
   }
@@ -72,9 +72,9 @@ function searchWith(
     printStoppedEarly(formatCommand(remaining, chosen))
   }
 
-  const unusual = passed ? announceUnusual(chosen, options.seed, schedules / schedulesPerUnusual) : undefined
-  if (unusual) {
-    return searchWith({ ...options, seed: unusual.seed, schedules: unusual.count }, chosen, testing, schedules)
+  const edgeCase = passed ? announceEdgeCases(chosen, options.seed, schedules / schedulesPerEdgeCase) : undefined
+  if (edgeCase) {
+    return searchWith({ ...options, seed: edgeCase.seed, schedules: edgeCase.count }, chosen, testing, schedules)
   }
 
   if (!isFound && chosen.advice !== undefined) printWarning(chosen.advice)
@@ -113,12 +113,12 @@ function findFirst(
     if (properties === testing.invariants && worstViolation) {
       const { violation, seed: invariantSeed } = worstViolation
       const invariant = testing.invariants.filter(({ name }) => name === violation.property)
-      const cluster = inClusterOf({ ...chosen, raft }, servers, invariantSeed)
+      const cluster = withClusterForSeed({ ...chosen, raft }, servers, invariantSeed)
       return testing.search({ raft: cluster.raft, servers, seed: invariantSeed, schedules: 1, properties: invariant })
     }
 
     const options = { raft, servers, seed, properties: testing.properties }
-    const [found = null] = searcher.findings(testing, options, chosen.canVary)
+    const [found = null] = searcher.findings(testing, options, chosen.allowsEdgeCases)
     return { found }
   }
 
@@ -145,7 +145,7 @@ function reportFirst(
   print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
   // The schedule may break a lesser invariant first, which must not take over the trace.
   const focus = isInvariant ? focusOn((kind) => kind === found.violation.property, testing, chosen.raft) : undefined
-  const subject = inClusterOf({ ...chosen, raft: focus?.raft ?? chosen.raft }, servers, found.seed)
+  const subject = withClusterForSeed({ ...chosen, raft: focus?.raft ?? chosen.raft }, servers, found.seed)
   printFound(subject, focus?.testing ?? testing, found, options)
   chosen.program?.coverage().warnings.forEach(printWarning)
 
@@ -169,7 +169,7 @@ function reportAll(
   const { servers, seed } = options
 
   const findings: Found[] = []
-  for (const found of searcher.findings(testing, { raft, servers, seed, properties }, chosen.canVary)) {
+  for (const found of searcher.findings(testing, { raft, servers, seed, properties }, chosen.allowsEdgeCases)) {
     chosen.verify() // only the latest failure can be confirmed
     findings.push(found)
   }
@@ -181,7 +181,7 @@ function reportAll(
   for (const found of worstFirst) {
     const focus = focusOn((kind) => kind === kindOf(found.violation), testing, chosen.raft)
     const earlierCount = reported.filter(({ property }) => property === found.violation.property).length
-    const subject = inClusterOf({ ...chosen, raft: focus.raft }, servers, found.seed)
+    const subject = withClusterForSeed({ ...chosen, raft: focus.raft }, servers, found.seed)
 
     print(bold(red(`Finding ${reported.length + 1}`)) + `, with seed ${found.seed}.`)
     const violation = printFound(subject, focus.testing, found, options, earlierCount)

@@ -1,7 +1,7 @@
 import type { Raft, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
-import { linkHunting, linkSimulation, linkTesting } from "../../raft/link/link.ts"
-import type { TestingWithInvariants } from "../../raft/link/with-invariants.ts"
-import { inClusterOf, type Choice, type Chosen } from "../../raft/choose/choose.ts"
+import { loadHunting, loadSimulation, loadTesting } from "../../raft/loader/loader.ts"
+import type { TestingWithInvariants } from "../../raft/loader/with-invariants.ts"
+import { withClusterForSeed, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { referenceSource, type CodeSource } from "../../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { withRegularSnapshots } from "../../raft/program/more-actions.ts"
@@ -24,7 +24,7 @@ import { notJudged, printRun, printVerdict } from "./run-report.ts"
 import { printHuntTrace } from "./print-trace.ts"
 import { bold, clip, count, cyan, dim, red, wrap } from "../../lib/text/style.ts"
 import {
-  announceUnusual,
+  announceEdgeCases,
   type Effort,
   effortFor,
   printBrokenInvariant,
@@ -48,9 +48,9 @@ const defaultSeeds = 1_000
  * A hunt is a short run in which a nemesis chooses the faults. After hunts that find nothing, one more runs in an
  * unusual cluster for every so many.
  */
-const huntsPerUnusual = 3
+const huntsPerEdgeCase = 3
 
-const loadTool = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
+const loadTool = (source: CodeSource, { raft }: Chosen) => loadSimulation(source, raft)
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
   readonly testing: TestingWithInvariants
@@ -66,8 +66,8 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   const choice = { ...options, servers: options.servers ?? usualServers }
 
   return withRaft(formatHeading(options), simulationStage, choice, loadTool, async (chosen, simulation, source) => {
-    const testing = await linkTesting(referenceSource, chosen.program?.invariants)
-    const hunting = await linkHunting(chosen.raft)
+    const testing = await loadTesting(referenceSource, chosen.program?.invariants)
+    const hunting = await loadHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
     return simulateWith(options, chosen, { simulation, hunting, testing, areReference: source === referenceSource })
   })
@@ -100,9 +100,14 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools, us
     printStoppedEarly(`${command} --until-failure --seed ${last.seed + 1} --seeds ${seedsLeft}`)
   }
 
-  const unusual = announceUnusual(chosen, seed, tried.hunts / huntsPerUnusual)
-  if (!unusual) return true
-  return simulateWith({ ...options, faults: "nemesis", seed: unusual.seed, seeds: unusual.count }, chosen, tools, runs)
+  const edgeCase = announceEdgeCases(chosen, seed, tried.hunts / huntsPerEdgeCase)
+  if (!edgeCase) return true
+  return simulateWith(
+    { ...options, faults: "nemesis", seed: edgeCase.seed, seeds: edgeCase.count },
+    chosen,
+    tools,
+    runs,
+  )
 }
 
 function reportLastRun(
@@ -111,8 +116,8 @@ function reportLastRun(
   chosen: Chosen,
   tools: Tools,
 ): void {
-  const subject = inClusterOf(chosen, last.plan.servers, last.seed)
-  if (subject.unusual !== undefined) printWarning(subject.unusual)
+  const subject = withClusterForSeed(chosen, last.plan.servers, last.seed)
+  if (subject.edgeCase !== undefined) printWarning(subject.edgeCase)
   printRun(last, options.trace)
   printVerdict(last)
 
@@ -148,8 +153,8 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     line.show(() => `… seed ${next}`)
 
     const plan = planRun(options, next, untilFailure)
-    const { raft, unusual } = inClusterOf({ ...chosen, raft: watched }, plan.servers, next)
-    const setting = { ...tools, raft, isProgram: program !== undefined, isUnusual: unusual !== undefined, onTime }
+    const { raft, edgeCase: edgeCase } = withClusterForSeed({ ...chosen, raft: watched }, plan.servers, next)
+    const setting = { ...tools, raft, isProgram: program !== undefined, isEdgeCaseSeed: edgeCase !== undefined, onTime }
     const checksOnlyRecentEntries = tools.areReference && plan.faults !== "nemesis"
     return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)
   }
@@ -253,7 +258,7 @@ function printCounterexample(
   }
   if (isAboutProgress(result.violation)) return // a search has no clock
 
-  const scene = chosen.unusual === undefined ? searchForScene(testing, chosen, choice) : []
+  const scene = chosen.edgeCase === undefined ? searchForScene(testing, chosen, choice) : []
   if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
   scene.forEach(print)
 }

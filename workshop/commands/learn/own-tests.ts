@@ -1,7 +1,7 @@
 import type { Test, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { chooseTools } from "../../raft/choose/choose.ts"
-import { fallbacksFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
-import { findBug } from "../../raft/link/changed-rafts.ts"
+import { fallbacksFor, loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
+import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { parseStage, testingStage } from "../../course/stages.ts"
@@ -22,13 +22,13 @@ export async function tryTests(stageText: string | undefined, id: string, on: Wh
 
   const { stage, bug } = findBug(id)
   const { source } = chooseTools(testingStage, "mine", on === "reference" ? on : undefined)
-  const testing = await linkTesting(source)
+  const testing = await loadTesting(source)
   if (fallbacksFor(testing).some(({ name }) => name === "tests")) {
     throw new UsageError("`tests` in project 8 is not written yet")
   }
 
-  const correct = deepFreeze(await linkRaft(referenceSource))
-  const buggy = deepFreeze(await linkMutant(stage, bug))
+  const correct = deepFreeze(await loadRaft(referenceSource))
+  const buggy = deepFreeze(await loadMutantRaft(stage, bug))
   print(`${bold("Your tests")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
 
   let caught = 0

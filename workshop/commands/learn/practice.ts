@@ -2,7 +2,7 @@ import { memoize } from "../../lib/memoize.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold } from "../../lib/text/style.ts"
-import { parseTopics } from "../../exam/paper.ts"
+import { parseTopics } from "../../exam/exam-paper.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
@@ -34,7 +34,7 @@ export async function practice(options: PracticeOptions): Promise<void> {
   }
 
   await servePage(options.open, async (after) => {
-    const { address } = await serve(after, { place: options, files: new Map(), render })
+    const { address } = await serve(after, { listenOptions: options, files: new Map(), render })
     return { address: `${address}?seed=${options.seed}`, heading: bold(`Practice paper ${options.seed}`) }
   })
 }

@@ -7,9 +7,9 @@ import { examFile, makeExam, readExam, type Exam } from "../../classroom/exam/ex
 import { readOwnQuestions } from "../../classroom/exam/own-questions.ts"
 import { formatKey, formatPapers, pageCount } from "../../classroom/exam/printed.ts"
 import {
-  describeSlips,
+  describeReviewNotes,
   feedbackFolder,
-  markSitting,
+  gradeSitting,
   resultFiles,
   examTotalOf,
   type ExamResult,
@@ -24,7 +24,7 @@ import { root } from "../../lib/root.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, formatJson, formatList, icon, oneLine } from "../../lib/text/style.ts"
-import { parseTopics } from "../../exam/paper.ts"
+import { parseTopics } from "../../exam/exam-paper.ts"
 import { pointsField, totalPoints } from "../../exam/questions.ts"
 import { loadExamRafts, type ExamRafts } from "../../exam/rafts.ts"
 import { namesOf, warn, warnAbout, warnAboutEditedGrades, warnAboutExamOnly } from "./grade-warnings.ts"
@@ -32,7 +32,7 @@ import { namesOf, warn, warnAbout, warnAboutEditedGrades, warnAboutExamOnly } fr
 /** A shorter seed could be guessed. */
 const minSeedLength = 12
 const maxListedRefusals = 5
-const maxListedSlips = 10
+const maxListedReviewNotes = 10
 
 interface MakeOptions {
   readonly out: string
@@ -118,7 +118,7 @@ export async function mark(
   }
 
   const rafts = await loadExamRafts()
-  const results = markPapers(exam, byStudent, rafts)
+  const results = gradePapers(exam, byStudent, rafts)
   const examOnly = addExamMarks(grades, toExamMarks(basename(resolve(folder)), exam, results))
 
   rmSync(join(folder, feedbackFolder), { recursive: true, force: true })
@@ -148,14 +148,14 @@ export async function mark(
   return waiting.length === 0 && refused.length === 0
 }
 
-function markPapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: ExamRafts): readonly ExamResult[] {
+function gradePapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: ExamRafts): readonly ExamResult[] {
   const line = progressLine()
   const results: ExamResult[] = []
 
   for (const [i, student] of papers.entries()) {
     line.show(() => `${i + 1}/${papers.length} papers`)
     const sitting = byStudent.get(student)
-    if (sitting) results.push(markSitting(student, sitting, rafts))
+    if (sitting) results.push(gradeSitting(student, sitting, rafts))
   }
 
   line.clear()
@@ -173,20 +173,20 @@ function toExamMarks(name: string, { papers }: Exam, results: readonly ExamResul
 }
 
 function printResults(results: readonly ExamResult[], review: string): void {
-  const slips = results.flatMap((result) =>
-    describeSlips(result).map((slip) => `${formatPerson(result.person)}, ${slip}`),
+  const reviewNotes = results.flatMap((result) =>
+    describeReviewNotes(result).map((reviewNote) => `${formatPerson(result.person)}, ${reviewNote}`),
   )
   print(`${icon.pass} ${count(results.length, "paper")} marked`)
-  if (slips.length === 0) return
+  if (reviewNotes.length === 0) return
 
-  print(`\n${count(slips.length, "answer")} for a person to look at, in ${bold(review)}:`)
-  for (const slip of slips.slice(0, maxListedSlips)) print(`  ${oneLine(slip)}`)
-  print(slips.length > maxListedSlips ? `  and ${slips.length - maxListedSlips} more\n` : "")
+  print(`\n${count(reviewNotes.length, "answer")} for a person to look at, in ${bold(review)}:`)
+  for (const reviewNote of reviewNotes.slice(0, maxListedReviewNotes)) print(`  ${oneLine(reviewNote)}`)
+  print(reviewNotes.length > maxListedReviewNotes ? `  and ${reviewNotes.length - maxListedReviewNotes} more\n` : "")
 }
 
 function describeMissing(waiting: readonly ExamResult[]): string {
-  const numbers = waiting.flatMap(({ marked }) =>
-    marked.filter(({ points }) => points === null).map(({ number }) => number),
+  const numbers = waiting.flatMap(({ graded }) =>
+    graded.filter(({ points }) => points === null).map(({ number }) => number),
   )
   return formatList([...new Set(numbers)].map((number) => `"${pointsField(number)}"`))
 }

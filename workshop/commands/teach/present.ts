@@ -29,7 +29,7 @@ export async function present(
   }
 
   await servePage(open, async (after) => {
-    const address = (await serve(after, { files, place, preferredPort: 8030 })).address + page
+    const address = (await serve(after, { files, listenOptions: place, preferredPort: 8030 })).address + page
     const keys = dim("S opens the speaker view, F enters full screen, ? shows all keys. To print:")
     const printAddress = `${address}?view=print`
     return { address, heading: `${bold("Slides")} · ${name}`, help: `${keys} ${cyan(printAddress)}` }

@@ -3,7 +3,7 @@
  * does.
  */
 import type { Goal } from "../../game/harm.ts"
-import type { Tool } from "../../game/moves.ts"
+import type { MoveType } from "../../game/moves.ts"
 import type { BankItem } from "./topics.ts"
 
 export interface Flaw extends BankItem {
@@ -12,12 +12,12 @@ export interface Flaw extends BankItem {
   readonly text: string
   readonly goal: Extract<Goal, "lost write" | "two leaders">
   /** The kinds of move that lead from a cluster without a leader to the position on the paper. */
-  readonly opening: readonly Tool[]
+  readonly opening: readonly MoveType[]
   /**
    * The kinds of move in a shortest win from there. All papers have such a win, so they differ only in which servers to
    * choose.
    */
-  readonly plan: readonly Tool[]
+  readonly plan: readonly MoveType[]
 }
 
 export const flaws: readonly Flaw[] = [

@@ -14,14 +14,14 @@ import {
   type ChangesQuestion,
   type ExplainQuestion,
   type LogsQuestion,
-  type Marked,
+  type Graded,
   type ExamQuestion,
 } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 import { describePast, logsView, startView } from "./position-view.ts"
 
 /** Makes the place for an answer of so many lines. */
-export type Blank = (field: string, lines: number) => Markup
+export type AnswerFieldView = (field: string, lines: number) => Markup
 
 const linesForMoves = 7
 const linesForExplanation = 11
@@ -41,33 +41,33 @@ export function examQuestionView(
   question: ExamQuestion,
   number: number,
   rafts: ExamRafts,
-  blank: Blank,
+  fieldView: AnswerFieldView,
   after?: Markup,
   before?: Markup,
 ): Markup {
   const fields = answerFieldsOf(question, number)
-  const blankFor = (part: number, lines = 1): Markup => blank(fields[part] ?? "", lines)
+  const partFieldView = (part: number, lines = 1): Markup => fieldView(fields[part] ?? "", lines)
 
   return html`<section class="question" id="q${number}">
     <h2>${number}. ${titles[question.kind]} <small>${count(pointsFor[question.kind], "point")}</small></h2>
-    ${before} ${bodyView(question, rafts, blankFor)} ${after}
+    ${before} ${bodyView(question, rafts, partFieldView)} ${after}
   </section>`
 }
 
-type PartBlank = (part: number, lines?: number) => Markup
+type PartFieldView = (part: number, lines?: number) => Markup
 
-function bodyView(question: ExamQuestion, rafts: ExamRafts, blank: PartBlank): Markup {
+function bodyView(question: ExamQuestion, rafts: ExamRafts, fieldView: PartFieldView): Markup {
   switch (question.kind) {
     case "break":
-      return breakView(question, rafts, blank)
+      return breakView(question, rafts, fieldView)
     case "logs":
-      return logsQuestionView(question, blank)
+      return logsQuestionView(question, fieldView)
     case "changes":
-      return changesView(question, blank)
+      return changesView(question, fieldView)
     case "explain":
       return html`<p>${explanationIn(question).text}</p>
         <p class="soft">About six sentences are enough. You may draw logs.</p>
-        ${blank(0, linesForExplanation)}`
+        ${fieldView(0, linesForExplanation)}`
   }
 }
 
@@ -77,7 +77,7 @@ export const goalTexts: Readonly<Record<Flaw["goal"], string>> = {
   "two leaders": "Get two leaders in the same term.",
 }
 
-function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank): Markup {
+function breakView(question: BreakQuestion, rafts: ExamRafts, fieldView: PartFieldView): Markup {
   const { text, goal, plan } = findItem(flaws, question.flaw)
   const position = positionOn(question, rafts)
   const { limit } = question
@@ -87,7 +87,7 @@ function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank):
     <p><b>Your goal.</b> ${goalTexts[goal]}</p>
     <div class="beside">
       ${startView(position)}
-      <div><b>Your moves: at most ${limit}</b> ${blank(0, linesForMoves)}</div>
+      <div><b>Your moves: at most ${limit}</b> ${fieldView(0, linesForMoves)}</div>
     </div>
     ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
     <p class="soft">
@@ -96,7 +96,7 @@ function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank):
     </p>`
 }
 
-const logsQuestionView = ({ logs }: LogsQuestion, blank: PartBlank): Markup =>
+const logsQuestionView = ({ logs }: LogsQuestion, fieldView: PartFieldView): Markup =>
   html`<p>
       This is real Raft, with no flaw. All servers have just restarted, and no message is on its way. Any message may be
       lost. A server may time out any number of times, so its current term does not matter.
@@ -105,19 +105,19 @@ const logsQuestionView = ({ logs }: LogsQuestion, blank: PartBlank): Markup =>
       ${logsView(logs)}
       <div>
         <p><b>a)</b> Which servers could become the next leader? Name all.</p>
-        ${blank(0)}
+        ${fieldView(0)}
         <p>
           <b>b)</b> Which entries are safe? An entry is safe if every future leader will have it, whatever happens. Give
           the letters of all.
         </p>
-        ${blank(1)}
+        ${fieldView(1)}
       </div>
     </div>
     <p class="soft">
       Each part earns 3 points if it is right, and 1 point with one server or entry too many or too few.
     </p>`
 
-const changesView = (question: ChangesQuestion, blank: PartBlank): Markup =>
+const changesView = (question: ChangesQuestion, fieldView: PartFieldView): Markup =>
   html`<p>Each line is one change to real Raft. Write one of three words beside it.</p>
     <p>
       <b>Unsafe:</b> some order of events now gives two leaders in a term, loses a saved write, or makes servers apply
@@ -129,7 +129,7 @@ const changesView = (question: ChangesQuestion, blank: PartBlank): Markup =>
         html`<div class="change">
           <b>${"abcd"[i]})</b>
           <p>${text}</p>
-          ${blank(i)}
+          ${fieldView(i)}
         </div>`,
     )}
     <p class="soft">Four right answers earn 6 points, three earn 4, and two earn 2.</p>`
@@ -144,7 +144,7 @@ export const rubricView = (question: ExplainQuestion): Markup =>
  * The points for an answer, and why.
  * @param replay  takes the place of the remarks on single moves
  */
-export function markedView(question: ExamQuestion, { points, remarks }: Marked, replay?: Markup): Markup {
+export function gradedView(question: ExamQuestion, { points, remarks }: Graded, replay?: Markup): Markup {
   const most = pointsFor[question.kind]
   const shown = remarks.filter(({ move }) => !replay || move === undefined)
   const paragraphs = shown.map(({ move, text }) => {
@@ -153,7 +153,7 @@ export function markedView(question: ExamQuestion, { points, remarks }: Marked, 
   })
   const heading = points === null ? "Not marked yet" : `${points} of ${most} points`
 
-  return html`<div class="marked ${points === most ? "full" : ""}">
+  return html`<div class="graded ${points === most ? "full" : ""}">
     <h3>${heading}</h3>
     ${paragraphs} ${replay}
   </div>`

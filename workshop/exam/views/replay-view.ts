@@ -9,11 +9,11 @@ import { html, type Markup } from "../../web/markup.ts"
 import { flaws } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
 import { playUntilDecided, positionOn, puzzleForFlaw } from "../break-question.ts"
-import type { BreakQuestion, Marked } from "../questions.ts"
+import type { BreakQuestion, Graded } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 
 /** @param number  the question's number */
-export function replayView(question: BreakQuestion, number: number, { remarks }: Marked, rafts: ExamRafts): Markup {
+export function replayView(question: BreakQuestion, number: number, { remarks }: Graded, rafts: ExamRafts): Markup {
   const flaw = findItem(flaws, question.flaw)
   const start = positionOn(question, rafts)
   const moves = remarks.flatMap(({ move = "" }) => parseMoves(move))
@@ -21,7 +21,7 @@ export function replayView(question: BreakQuestion, number: number, { remarks }:
 
   const steps = played.map(({ before, after, failure }, i) => {
     const position = failure ? before : after
-    const marks = harmIn(position, flaw.goal)?.marks ?? []
+    const highlights = harmIn(position, flaw.goal)?.highlights ?? []
     const id = `move-${number}-${i + 1}`
 
     // With `form=""`, the choice is not sent with the answers.
@@ -35,7 +35,7 @@ export function replayView(question: BreakQuestion, number: number, { remarks }:
       />
       <label class="button" for="${id}">Move ${i + 1}${failure && " ✘"}</label>
       <div class="beside">
-        ${positionView(position, { marks, hasGutters: start.held !== null, showsVotes: flaw.goal === "two leaders" })}
+        ${positionView(position, { highlights, hasGutters: start.held !== null, showsVotes: flaw.goal === "two leaders" })}
         <div>
           <code>${remarks[i]?.move}</code>
           <p>${remarks[i]?.text}</p>

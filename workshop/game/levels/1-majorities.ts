@@ -14,7 +14,8 @@ export const majorities: LevelGroup = {
       task: "*Lose a saved write:* let n1 say “saved”, then elect a leader that does not have that write.",
       victory:
         "Real Raft says “saved” only when most servers have the write, a rule that you write in project 6 of this course.",
-      news: "*Raft* makes servers keep the same *log*: a list of *writes*, such as payments. A *leader* is in charge for a *term*, until two servers elect another.",
+      introduction:
+        "*Raft* makes servers keep the same *log*: a list of *writes*, such as payments. A *leader* is in charge for a *term*, until two servers elect another.",
       hints: [
         "Send a write to n1, and see who has it when n1 says “saved”.",
         "n2 and n3 are a majority without n1. They can hold an election by themselves.",
@@ -36,7 +37,8 @@ export const majorities: LevelGroup = {
       goal: "lost write",
       task: "*Crown the one that missed it:* get a write saved, then elect a server that does not have it.",
       victory: "A real server gives no vote to a log that is behind its own: you write that rule in project 7.",
-      news: "This leader says “saved”, and fills the box, only when a *majority* has the write: two of three. So let it copy its log. Each election starts a new *term*, which has a number and a colour.",
+      introduction:
+        "This leader says “saved”, and fills the box, only when a *majority* has the write: two of three. So let it copy its log. Each election starts a new *term*, which has a number and a colour.",
       hints: [
         "A write is saved once two of the three servers have it. The third need not hear of it.",
         "Get a write saved on n1 and n2. Then elect the server that does not have it.",

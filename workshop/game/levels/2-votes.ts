@@ -10,12 +10,13 @@ export const votes: LevelGroup = {
       raft: "vote-twice",
       decidedIn: { project: 7, name: "election" },
       start: "",
-      tools: ["timeout", "ask"],
+      moveTypes: ["timeout", "ask"],
       flaw: "A server can vote for more than one candidate in the same term.",
       goal: "two leaders",
       task: "*Put two servers in charge at once:* get two leaders in the same term.",
       victory: "With one vote in each term, only one candidate can win: you write that rule in project 7.",
-      news: "Now you run elections step by step. A server that hears no leader for a while times out: it adds 1 to its own term, and becomes a candidate. Then it asks for votes.",
+      introduction:
+        "Now you run elections step by step. A server that hears no leader for a while times out: it adds 1 to its own term, and becomes a candidate. Then it asks for votes.",
       hints: [
         "At the start, all servers are in term 0. Any of them that starts an election is a candidate for term 1.",
         "Let n1 and n3 each start one election. Then let both ask n2.",
@@ -35,12 +36,13 @@ export const votes: LevelGroup = {
       decidedIn: { project: 7, name: "election" },
       servers: 5,
       start: "elect n1 with n2 n3",
-      tools: ["timeout", "ask"],
+      moveTypes: ["timeout", "ask"],
       flaw: "A candidate counts how often it hears “yes”, and not who said it.",
       goal: "two leaders",
       task: "*Win without a majority:* get a second leader in a term that already has one.",
       victory: "A candidate that notes who has voted, as yours will in project 7, is not fooled by an echo.",
-      news: "With five servers, a majority is three. A network can deliver a message twice, so a server that is asked again repeats its answer.",
+      introduction:
+        "With five servers, a majority is three. A network can deliver a message twice, so a server that is asked again repeats its answer.",
       hints: [
         "n1, n2 and n3 have used their votes for term 1. Only n4 and n5 have not.",
         "n4 has its own vote, and needs to hear “yes” twice. Nothing stops it from asking the same server again.",

@@ -13,7 +13,8 @@ export const oldLeaders: LevelGroup = {
       goal: "disagreement",
       task: "*Make the copies disagree:* get two different writes saved in the same place of the log.",
       victory: "The old leader gets nowhere once servers refuse older terms, which you make them do in project 7.",
-      news: "An election is one move again. A leader that has not heard of a later term still takes writes. A filled box is one that its server treats as saved. Filled boxes above each other must have the same write.",
+      introduction:
+        "An election is one move again. A leader that has not heard of a later term still takes writes. A filled box is one that its server treats as saved. Filled boxes above each other must have the same write.",
       hints: [
         "Elect n2 without n1. Then n1 still thinks that it leads, and both take writes.",
         "Each of the two leaders needs just one more server for a majority, and n3 obeys both.",
@@ -31,12 +32,13 @@ export const oldLeaders: LevelGroup = {
       title: "The longest log",
       raft: "vote-length-only",
       decidedIn: { project: 7, name: "election" },
-      tools: [...defaultSetup.tools, "restart"],
+      moveTypes: [...defaultSetup.moveTypes, "restart"],
       flaw: "A server votes for any log that is at least as long as its own, however old its entries are.",
       goal: "lost write",
       task: "*Let a stale log win:* elect a server that has enough entries, but lacks a saved one.",
       victory: "Comparing the last terms before the lengths, as you will in project 7, makes the stale log lose.",
-      news: "A real server prefers the log whose last entry is from the later term. Also: a leader that you restart is a follower again, so you can elect it anew. It keeps its log, and only forgets which boxes were filled.",
+      introduction:
+        "A real server prefers the log whose last entry is from the later term. Also: a leader that you restart is a follower again, so you can elect it anew. It keeps its log, and only forgets which boxes were filled.",
       hints: [
         "A leader that nobody hears can still add writes to its own log. They are not saved, but they make it longer.",
         "Give n1 a write that it copies to nobody. Let n2 and n3 save another one without n1.",
@@ -60,7 +62,8 @@ export const oldLeaders: LevelGroup = {
       task: "*Count a copy that is none:* get a write saved, then elect a server that never got it.",
       victory:
         "A follower that also compares the entry's term would have said no, and you write that check in project 4.",
-      news: "When a leader copies its log, it first asks whether the follower has its last entry. A yes counts as a copy. After a no, the leader goes back until the logs agree, and replaces the rest.",
+      introduction:
+        "When a leader copies its log, it first asks whether the follower has its last entry. A yes counts as a copy. After a no, the leader goes back until the logs agree, and replaces the rest.",
       hints: [
         "You need two servers with different writes in the same place. An old leader and a new one can each take a write.",
         "Give n1 a write that nobody else gets. Elect n2 without n1, and give it another write. Then let n2 copy to n1.",

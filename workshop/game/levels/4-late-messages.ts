@@ -19,13 +19,13 @@ export const lateMessages: LevelGroup = {
       raft: "count-old-votes",
       decidedIn: { project: 7, name: "election" },
       start: "",
-      tools: ["timeout", "ask", "ask, hold reply"],
+      moveTypes: ["timeout", "ask", "ask, hold reply"],
       flaw: "A candidate counts a vote even if it was given in an earlier term.",
       goal: "two leaders",
       task: "*Win one election twice,* if you can: get two leaders in the same term.",
       victory:
         "The old vote is worthless to a candidate that ignores replies from earlier terms, as yours will in project 7.",
-      news: holdReply,
+      introduction: holdReply,
       hints: [
         "It can be broken. A server that has voted in term 1 is free to vote for another one in term 2.",
         "Hold back n2's vote for n1 in term 1. Then let n1 start another election, for term 2.",
@@ -62,13 +62,13 @@ export const lateMessages: LevelGroup = {
       title: "Yes to what?",
       raft: "rep-match-guess",
       decidedIn: { project: 5, name: "replication" },
-      tools: [...defaultSetup.tools, "copy, hold reply"],
+      moveTypes: [...defaultSetup.moveTypes, "copy, hold reply"],
       flaw: "When a follower replies “Got it”, the leader assumes that the follower has its whole log.",
       goal: "lost write",
       task: "*Mislead the leader,* if you can: let it say “saved”, then elect a server without that write.",
       victory:
         "In project 5, you make the leader believe only as much as a reply confirms, so that a late one saves nothing new.",
-      news: holdReply,
+      introduction: holdReply,
       hints: [
         "It can be broken. The leader's log can grow while a reply is on its way.",
         "Hold back a “Got it” from n2. Send a write to n1, and only then deliver the reply.",
@@ -104,13 +104,13 @@ export const lateMessages: LevelGroup = {
       id: "no-reply",
       title: "No reply",
       raft: "silent-to-the-past",
-      tools: [...defaultSetup.tools, "copy, hold request"],
+      moveTypes: [...defaultSetup.moveTypes, "copy, hold request"],
       flaw: "A server ignores a message from an older term without a reply, so it does not tell an old leader to stop.",
       goal: "lost write",
       task: "*Use the silence,* if you can: get a write saved that a later leader does not have.",
       victory:
         "Nothing had to stop you: the refusal that you write in project 7 only lets an old leader give up sooner.",
-      news: holdRequest,
+      introduction: holdRequest,
       hints: [
         "Replace n1 without telling it. Can it still get a write saved?",
         "You decide which messages arrive. Could you make real Raft look just like this one?",
@@ -147,13 +147,13 @@ export const lateMessages: LevelGroup = {
       title: "Late post",
       raft: "log-truncate-always",
       decidedIn: { project: 4, name: "appendEntries" },
-      tools: [...defaultSetup.tools, "copy, hold request"],
+      moveTypes: [...defaultSetup.moveTypes, "copy, hold request"],
       flaw: "When a follower is sent entries, it deletes everything that comes after them in its log.",
       goal: "lost write",
       task: "*Undo a copy,* if you can: make a saved write vanish from a follower, and elect a leader without it.",
       victory:
         "A follower that deletes only on a conflict, as yours will in project 4, keeps the write however late the post is.",
-      news: holdRequest,
+      introduction: holdRequest,
       hints: [
         "It can be broken. An older message from the same leader has fewer entries.",
         "Hold back the request that carries A to n2. Then get a second write, B, saved on n2.",

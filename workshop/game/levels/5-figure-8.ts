@@ -10,13 +10,14 @@ export const figureEight: LevelGroup = {
       raft: "commit-old-term",
       decidedIn: { project: 6, name: "commitment" },
       start: "",
-      tools: [...defaultSetup.tools, "restart"],
+      moveTypes: [...defaultSetup.moveTypes, "restart"],
       flaw: "A leader says “saved” for any entry that a majority has, even one from an earlier term.",
       goal: "lost write",
       task: "*Beat a majority:* elect a leader without a saved write, although two of three servers have it.",
       victory:
         "A leader that counts copies only of its own term's entries would not have said “saved” yet: you write that rule in project 6.",
-      news: "This flaw sounds like the right rule, and Raft's inventors needed a picture, their Figure 8, to show why it is not. Voting works as in real Raft: if a candidate's last entry is from a later term than the voter's, it gets the vote, whatever it lacks.",
+      introduction:
+        "This flaw sounds like the right rule, and Raft's inventors needed a picture, their Figure 8, to show why it is not. Voting works as in real Raft: if a candidate's last entry is from a later term than the voter's, it gets the vote, whatever it lacks.",
       hints: [
         "You need a server that lacks the saved write, and still gets a vote from one that has it. So its last entry must be from a later term.",
         "Elect n1, and give it A. Then elect n3 with n2's vote, and give it B. Copy neither of them.",

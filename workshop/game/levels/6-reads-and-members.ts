@@ -19,12 +19,13 @@ export const readsAndMembers: LevelGroup = {
       title: "Old news",
       raft: "read-no-quorum",
       decidedIn: { project: 11, name: "reads" },
-      tools: [...defaultSetup.tools, "read"],
+      moveTypes: [...defaultSetup.moveTypes, "read"],
       flaw: "A leader answers a read at once, without checking with the others that it still leads.",
       goal: "stale read",
       task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
       victory: "Had the leader asked a majority first, as yours will in project 11, it could not have answered.",
-      news: "A client can now read: the leader answers with the writes that are filled in its log. You decide whether it is cut off at that moment. The “no-op” entries hold no data, and matter only in the next level.",
+      introduction:
+        "A client can now read: the leader answers with the writes that are filled in its log. You decide whether it is cut off at that moment. The “no-op” entries hold no data, and matter only in the next level.",
       hints: [
         "A leader that has been replaced does not know what was saved after that.",
         "Elect n2 without n1, and get a write saved there. Then read from n1, while it is cut off.",
@@ -42,13 +43,14 @@ export const readsAndMembers: LevelGroup = {
       title: "First day in office",
       raft: "read-no-own-commit",
       decidedIn: { project: 11, name: "reads" },
-      tools: [...defaultSetup.tools, "read", "restart"],
+      moveTypes: [...defaultSetup.moveTypes, "read", "restart"],
       flaw: "A new leader answers reads before the no-op entry of its own term is saved.",
       goal: "stale read",
       task: "*Catch a new leader unprepared:* get a read answered without a saved write that is in its own log.",
       victory:
         "In project 11, you make a new leader hold back reads until its no-op entry is saved, and with it all earlier ones.",
-      news: "A new leader adds a no-op entry: once that is saved, so is all before it. A restart keeps a server's log, but not which entries are filled. A read gets only filled entries, once the leader has checked with a majority.",
+      introduction:
+        "A new leader adds a no-op entry: once that is saved, so is all before it. A restart keeps a server's log, but not which entries are filled. A read gets only filled entries, once the leader has checked with a majority.",
       hints: [
         "Every new leader has all saved writes in its log. But does it know that they are saved?",
         "Get a write saved. Then restart a server that has it, and elect that server.",
@@ -69,13 +71,14 @@ export const readsAndMembers: LevelGroup = {
       raft: "cfg-jump",
       decidedIn: { project: 11, name: "membership" },
       servers: 5,
-      tools: [...defaultSetup.tools, "grow"],
+      moveTypes: [...defaultSetup.moveTypes, "grow"],
       flaw: "When servers are added, a leader switches to the new list of members in one step.",
       goal: "lost write",
       task: "*Split the cluster:* let one majority save a write, and another elect a leader without it.",
       victory:
         "With a step in between that needs both majorities, which you write in project 11, neither group can decide alone.",
-      news: "Only n1 to n3 are members. Tell the leader to add the new servers, then copy its log to both. It then adds an entry, “new”: the list of all five. Each server counts majorities by the last list that it has.",
+      introduction:
+        "Only n1 to n3 are members. Tell the leader to add the new servers, then copy its log to both. It then adds an entry, “new”: the list of all five. Each server counts majorities by the last list that it has.",
       hints: [
         "Two of the old three are a majority, and so are three of the new five. Can you pick both, with no server in common?",
         "Let n1 add the servers, and get a write saved on n1, n4 and n5. Tell n2 and n3 nothing.",

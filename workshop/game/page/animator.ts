@@ -1,7 +1,7 @@
 /** Plays a narration on the board: each message travels, and then its effects appear. */
 import { html, type Markup } from "../../web/markup.ts"
 import type { Position } from "../position.ts"
-import { sentencesIn, type Flight, type Sentence, type Narration } from "../narration.ts"
+import { sentencesIn, type MessageInFlight, type Sentence, type Narration } from "../narration.ts"
 
 /** In milliseconds: long enough to read a few words. */
 const flightTime = 850
@@ -10,7 +10,7 @@ const flightTime = 850
 interface NarrationFrame {
   readonly position: Position
   readonly sentences: readonly Sentence[]
-  readonly flight: Flight | null
+  readonly flight: MessageInFlight | null
 }
 
 export class NarrationAnimator {

@@ -25,7 +25,7 @@ const enqueue = createQueue()
 function draw(): void {
   showView(screen.view())
   // While messages travel, there may be no button for the focus. It waits on the dock until there is.
-  if (document.activeElement?.id === "dock") focusFirst("#dock .next", ".suggested")
+  if (document.activeElement?.id === "controls") focusFirst("#controls .next", ".suggested")
   if (hasActed) uncoverNarration()
 }
 
@@ -99,7 +99,7 @@ document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (server) {
     server.click()
     // Queued, because the server's moves appear only once the click has been handled.
-    void enqueue(async () => focusFirst("#dock .next", "#dock [data-move]"))
+    void enqueue(async () => focusFirst("#controls .next", "#controls [data-move]"))
   }
 })
 

@@ -81,7 +81,7 @@ export class GuideScreen implements GameScreen {
       showsVotes: false,
     })
     const brief = briefView(this.#done)
-    if (frame) return { head, brief, board, narration: sentencesView(frame.sentences), dock: skipView }
+    if (frame) return { head, brief, board, narration: sentencesView(frame.sentences), controls: skipView }
 
     // A lesson says in its own words what has happened. Only a refusal is quoted.
     const narration = refused ?? narrations.at(-1)
@@ -92,7 +92,7 @@ export class GuideScreen implements GameScreen {
       board,
       narration: html`${sentencesView(refusal)}
         <p>${richText(lesson?.text ?? lastLesson)}</p>`,
-      dock: lesson ? this.#taskView(lesson, position) : nextLevelView(this.#then),
+      controls: lesson ? this.#taskView(lesson, position) : nextLevelView(this.#then),
       rest: narration && messagesView(narration),
     }
   }

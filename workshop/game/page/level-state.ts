@@ -2,7 +2,7 @@
 import { toLink } from "../../raft/scenes/scene.ts"
 import { isFramed } from "../../web/page/common.ts"
 import type { Game } from "../game.ts"
-import { parOf, type Level } from "../level.ts"
+import { fewestMovesOf, type Level } from "../level.ts"
 import type { MoveHint } from "../next-move.ts"
 import type { RaftTrial } from "../trial.ts"
 import type { YourRaftVerdict } from "../your-raft.ts"
@@ -97,8 +97,8 @@ export class LevelState {
     if (narration) void this.animator.play(narration)
     if (!game.harm) return
 
-    const par = parOf(this.level) ?? 0
-    this.#recordWin({ earnsStar: this.moves.length <= par })
+    const fewestMoves = fewestMovesOf(this.level) ?? 0
+    this.#recordWin({ earnsStar: this.moves.length <= fewestMoves })
     if (!isSite) await queryServer(this.#question("won"))
   }
 

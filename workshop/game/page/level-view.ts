@@ -1,7 +1,7 @@
 /** Draws a level while it is being played. `win-view.ts` takes over when it is won. */
 import { html, joinWithSpaces, type Markup } from "../../web/markup.ts"
 import type { Game } from "../game.ts"
-import { parOf, type SafetyClaim, type Level } from "../level.ts"
+import { fewestMovesOf, type SafetyClaim, type Level } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"
 import { parseMoves, serversIn } from "../moves.ts"
 import type { MoveHint } from "../next-move.ts"
@@ -25,7 +25,7 @@ export function levelView(state: LevelState): View {
   const options: PositionOptions = {
     selection: isWon ? undefined : { chosen, suggested },
     flight: animator.frame?.flight,
-    showsVotes: level.tools.includes("ask"),
+    showsVotes: level.moveTypes.includes("ask"),
   }
 
   const view = {
@@ -35,7 +35,7 @@ export function levelView(state: LevelState): View {
     narration: animator.frame ? sentencesView(animator.frame.sentences) : textView(state, game),
     rest: detailsView(state, game),
   }
-  return isWon ? { ...view, ...winView(state, game, options) } : { ...view, dock: dockView(state, game) }
+  return isWon ? { ...view, ...winView(state, game, options) } : { ...view, controls: controlBarView(state, game) }
 }
 
 /** Whether the player cannot yet know if this level can be broken. */
@@ -69,7 +69,7 @@ function openingView({ level, challenge }: LevelState): Markup {
     paragraphs.push(html`<p class="banner"><b>A challenge:</b> somebody has won this level${moves}. Can you?</p>`)
   }
 
-  if (level.news !== undefined) paragraphs.push(html`<p>${richText(level.news)}</p>`)
+  if (level.introduction !== undefined) paragraphs.push(html`<p>${richText(level.introduction)}</p>`)
   if (isInDoubt(level)) paragraphs.push(html`<p>${describeDoubt()}</p>`)
 
   const { hasSeenGuide, won } = loadProgress()
@@ -128,11 +128,11 @@ function hintsView({ level, hints, moves }: LevelState): Markup {
     </p>`
 }
 
-function dockView(state: LevelState, { position, narrations }: Game): Markup {
+function controlBarView(state: LevelState, { position, narrations }: Game): Markup {
   const { level, chosen, advice, claim } = state
   if (claim === "choosing") return html`${claimsView(level.claims ?? [])}${toolsView(narrations.length, backView)}`
 
-  const moves = offeredMoves(position, level.tools).filter(
+  const moves = offeredMoves(position, level.moveTypes).filter(
     (move) => move.kind === "deliver" || serversIn(move)[0] === chosen,
   )
   const suggested = advice !== "thinking" && advice?.kind === "move" ? advice.move : state.guidedMove
@@ -164,7 +164,7 @@ function levelToolsView({ level, hints, moves }: LevelState): Markup {
   if (isInDoubt(level)) {
     return html`${hint} <button id="claim" data-do="claim">Can't be broken</button> <small>${count}</small>`
   }
-  return html`${hint} <small>${count} · win in ${parOf(level)} for a ★</small>`
+  return html`${hint} <small>${count} · win in ${fewestMovesOf(level)} for a ★</small>`
 }
 
 const backView = html`<button id="claim" data-do="no-claim">Back to the game</button>`
@@ -188,7 +188,7 @@ function detailsView(
   const moves = narrations.map(({ move }) => html`<li>${move}</li>`)
   const winningNarration = isWon && !replay && narrationView(narration)
   const texts = level.hints.slice(0, hints.given)
-  if (level.news !== undefined) texts.unshift(level.news)
+  if (level.introduction !== undefined) texts.unshift(level.introduction)
   const reminders = texts.map((text) => html`<p>${richText(text)}</p>`)
 
   return html`${reveal}

@@ -62,10 +62,10 @@ const levelListView = (part: LevelGroup): Markup =>
 
 function levelItem(level: Level): Markup {
   const { won, starred } = loadProgress()
-  const mark = starred.includes(level.id) ? "★ won" : won.includes(level.id) && "won"
+  const status = starred.includes(level.id) ? "★ won" : won.includes(level.id) && "won"
   return html`<li>
     <a href="#${level.id}"
-      ><span class="soft">${numberOf(level)}</span><span>${level.title}</span><span class="good">${mark}</span></a
+      ><span class="soft">${numberOf(level)}</span><span>${level.title}</span><span class="good">${status}</span></a
     >
   </li>`
 }

@@ -4,7 +4,7 @@ import { show } from "../../web/page/show.ts"
 import { glossaryView } from "./words.ts"
 
 /** The regions of `index.html`. */
-const regions = ["head", "brief", "board", "narration", "dock", "rest"] as const
+const regions = ["head", "brief", "board", "narration", "controls", "rest"] as const
 
 export type View = Partial<Record<(typeof regions)[number], Markup | false | undefined>>
 

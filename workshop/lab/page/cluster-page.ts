@@ -1,9 +1,9 @@
 /* The live cluster page. Everything on it is derived from the latest `ClusterData`. */
 import type { ClusterCommand, ClusterData, ServerData } from "../cluster-data.ts"
-import { boardView, sideView } from "../../web/board/board-view.ts"
-import { markRivals } from "../../web/board/damage.ts"
+import { boardView, textRowView } from "../../web/board/board-view.ts"
+import { highlightTwoLeaders } from "../../web/board/highlights.ts"
 import { columnsFor } from "../../web/board/draw-row.ts"
-import type { Mark, Row } from "../../web/board/row.ts"
+import type { Highlight, Row } from "../../web/board/row.ts"
 import { makeRoomFor } from "../../web/page/frame.ts"
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
@@ -38,10 +38,10 @@ function draw(cluster: ClusterData): void {
   show("board", serversView(cluster))
   show("narration", summaryView(cluster))
   show("history", historyView(cluster))
-  show("dock", dockView(cluster))
+  show("controls", controlBarView(cluster))
 }
 
-function dockView({ servers, end }: ClusterData): Markup {
+function controlBarView({ servers, end }: ClusterData): Markup {
   const server = servers.find(({ id }) => id === chosen)
   const controls = server
     ? controlsView(server)
@@ -76,41 +76,41 @@ function summaryView({ end, servers }: ClusterData): Markup {
 const shownEntries = 4
 
 function serversView({ servers, end, answered, checked }: ClusterData): Markup {
-  const marks = twoLeadersIn(servers)
-  const rows = servers.map((server) => ({ ...rowOf(server), mark: marks.find(({ on }) => on === server.id) }))
+  const highlights = twoLeadersIn(servers)
+  const rows = servers.map((server) => ({ ...rowOf(server), highlight: highlights.find(({ on }) => on === server.id) }))
 
-  const isHarmed = typeof end === "object"
+  const hasViolation = typeof end === "object"
   const progress = checked === answered ? "all are checked" : `${checked.toLocaleString("en")} are checked so far`
-  const words = isHarmed
+  const words = hasViolation
     ? html`<b>✘ got answers that failed the check</b>`
     : html`got ${answered.toLocaleString("en")} answers; ${progress}`
 
   return boardView(rows, {
     columns: columnsFor(rows, { most: shownEntries }),
     selection: { chosen, suggested: null },
-    above: sideView("Clients", words, { isHarmed }),
+    above: textRowView("Clients", words, { hasViolation }),
   })
 }
 
-function twoLeadersIn(servers: readonly ServerData[]): readonly Mark[] {
+function twoLeadersIn(servers: readonly ServerData[]): readonly Highlight[] {
   const winners = servers.flatMap(({ id, periods }) =>
     periods.filter(({ role }) => role === "leader").map(({ term }) => ({ id, term })),
   )
 
-  const marks: Mark[] = []
+  const highlights: Highlight[] = []
   for (const { id, term } of winners) {
     // Comparing the ids finds each pair only once.
     const rivals = winners.filter((winner) => winner.term === term && winner.id > id)
-    for (const rival of rivals) marks.push(...markRivals({ id }, rival, term))
+    for (const rival of rivals) highlights.push(...highlightTwoLeaders({ id }, rival, term))
   }
-  return marks
+  return highlights
 }
 
 function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerData): Row {
   const { health = "stopped", isPartitioned = false, role = null, term } = periods.at(-1) ?? {}
   const row = { id, detail: `port ${port}`, tag: isPartitioned ? `${id} is cut off` : undefined }
-  if (health !== "running") return { ...row, role: health, isAway: true }
-  if (role === null) return { ...row, role: "no reply", isAway: true }
+  if (health !== "running") return { ...row, role: health, isUnreachable: true }
+  if (role === null) return { ...row, role: "no reply", isUnreachable: true }
 
   const count = Math.min(lastIndex, shownEntries)
   const base = lastIndex - count
@@ -118,7 +118,7 @@ function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerD
     label: `#${base + i + 1}`,
     term: lastTerms.at(i - count), // counted from the end
   }))
-  return { ...row, role, term, isAway: isPartitioned, log: { base, entries, commitIndex } }
+  return { ...row, role, term, isUnreachable: isPartitioned, log: { base, entries, commitIndex } }
 }
 
 const button = (command: ClusterCommand["command"], what: string, label: string): Markup =>

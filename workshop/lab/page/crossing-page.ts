@@ -30,7 +30,7 @@ function draw(): void {
   if (!state) return
 
   show("board", lightsView(state))
-  show("dock", dockView())
+  show("controls", controlBarView())
   show("rest", detailsView(state, visited))
 }
 
@@ -60,7 +60,7 @@ function selectView(): Markup {
 const button = (label: string, to: string): Markup =>
   html`<button data-path="${to}" aria-disabled="${String(to === path)}">${label}</button>`
 
-function dockView(): Markup {
+function controlBarView(): Markup {
   const oneSecond = button("One second", `${path}${digits.tick}`)
   const tenSeconds = button("Ten seconds", path + String(digits.tick).repeat(10))
   const northSouth = button("Press north-south", `${path}${digits.northSouth}`)

@@ -2,7 +2,7 @@
  * Decides what the lab tells the reader at the current step (a note, a question or advice), and what it offers next.
  */
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
-import { counterparts, programInScenes, type Note } from "../../raft/scenes/scene.ts"
+import { referenceAndStudentNames, programInScenes, type Note } from "../../raft/scenes/scene.ts"
 import { currentBranch, countSharedActions } from "../../raft/scenes/action-tree.ts"
 import { advise, type Advice } from "../advice.ts"
 import { describeEnding, notesBefore } from "../replay-difference.ts"
@@ -33,7 +33,7 @@ export interface Guide {
 }
 
 /** Where the current step lies among the scene's notes and the other steps that have something to tell. */
-interface Narration {
+interface NotePosition {
   /** Whether any notes apply to the current branch and the selected Raft. */
   readonly hasNotes: boolean
   /** The latest note up to the current step. */
@@ -53,7 +53,7 @@ interface Narration {
   readonly previousStop: number
 }
 
-interface GuideContent extends Narration {
+interface GuideContent extends NotePosition {
   /** Asks the reader to predict a reply. */
   readonly question: Markup | null
   /** Given only when there is nothing else to tell. */
@@ -76,8 +76,8 @@ export function guideFor(session: LabSession): Guide {
 
 function chooseContent(session: LabSession): GuideContent {
   const { replay, difference, isPredicting, pendingAction, raft, at } = session
-  const narration = narrationOf(session)
-  const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = narration
+  const position = notePositionOf(session)
+  const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = position
 
   const wantsPrediction = pendingAction !== null || isPredicting || noteAsks
   const question = wantsPrediction ? nextQuestionView(session) : null
@@ -88,10 +88,10 @@ function chooseContent(session: LabSession): GuideContent {
   const state = replay.states[at]
   const advice = state && needsAdvice ? advise(state) : null
 
-  return { ...narration, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
+  return { ...position, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
 }
 
-function narrationOf(session: LabSession): Narration {
+function notePositionOf(session: LabSession): NotePosition {
   const { replay, difference, isPredicting, raft, scene, tree, at } = session
   const brokenAt = firstViolation(replay.states)
   const departsAt = difference && scene.notes.length > 0 ? difference.at : Infinity
@@ -165,7 +165,7 @@ function narrationView(session: LabSession, content: GuideContent): Markup {
 
 /** A way on for a student whose code does not load. */
 function referenceRaftView({ raft }: LabSession): Markup | false {
-  const [reference] = counterparts.find(([_reference, theirs]) => theirs === raft) ?? []
+  const [reference] = referenceAndStudentNames.find(([_reference, theirs]) => theirs === raft) ?? []
   return reference !== undefined && html`<button data-raft="${reference}">Use the reference Raft for now</button>`
 }
 
@@ -250,7 +250,7 @@ function otherRaftView({ scene, raft, difference, replay, data: { changed, isSit
   const showsBug = hasNotes || firstViolation(replay.states) !== -1
   if (!bug || !showsBug) return false
 
-  const [basicRafts, fullRafts] = counterparts
+  const [basicRafts, fullRafts] = referenceAndStudentNames
   const [reference, yours] = bug.isFull ? fullRafts : basicRafts
   return isSite ? button(reference, "a correct Raft") : button(yours, "your Raft (or ours, until you write it)")
 }

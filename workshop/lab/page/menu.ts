@@ -1,7 +1,7 @@
 /** The lab's header, with the menus "Scenes" and "More". */
-import type { ChangedRaft } from "../../raft/link/changed-rafts.ts"
-import { course } from "../../raft/scenes/course.ts"
-import { counterparts, sizes } from "../../raft/scenes/scene.ts"
+import type { ChangedRaft } from "../../raft/loader/changed-rafts.ts"
+import { sceneMenu } from "../../raft/scenes/scene-menu.ts"
+import { referenceAndStudentNames, sizes } from "../../raft/scenes/scene.ts"
 import { html, joinWithSpaces, titleView, type Markup } from "../../web/markup.ts"
 import { panelView } from "../../web/page/frame.ts"
 import type { LabSession } from "./lab-session.ts"
@@ -70,7 +70,7 @@ function scenesView({ data: { scenes }, scene }: LabSession): Markup {
     return link(`scene=${name}`, title ?? name, title === scene.title)
   }
 
-  const sections = course.map(
+  const sections = sceneMenu.map(
     ([heading, names]) =>
       html`<h2>${heading}</h2>
         ${names.map(sceneLink)}`,
@@ -79,7 +79,7 @@ function scenesView({ data: { scenes }, scene }: LabSession): Markup {
 }
 
 function raftSelectView(changed: readonly ChangedRaft[], chosen: string): Markup {
-  const known = [...counterparts.flat(), ...changed.map(({ id }) => id)]
+  const known = [...referenceAndStudentNames.flat(), ...changed.map(({ id }) => id)]
   const options = [
     !known.includes(chosen) && option(chosen, chosen, chosen),
     option("mine", "mine", chosen),

@@ -4,7 +4,7 @@ import type { Action } from "../../../projects/08-testing/contract.ts"
 import { describeRead, hasProject11, waitingReads } from "../../raft/scenes/reads.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { boardView, type ServerSelection } from "../../web/board/board-view.ts"
-import { damageAt } from "../../web/board/damage.ts"
+import { highlightsAt } from "../../web/board/highlights.ts"
 import { shownMessage, type ShownMessage } from "../../web/board/message.ts"
 import { rowOf, describeTally } from "../../web/board/row.ts"
 import { html, type Markup } from "../../web/markup.ts"
@@ -24,15 +24,15 @@ export function serversView(
   next: Action | null,
   selection?: ServerSelection,
 ): Markup {
-  const marks = damageAt(replay.states, at)
+  const highlights = highlightsAt(replay.states, at)
   const rows = state.nodes.map((node) => {
-    const isAway = isolated.includes(node.id)
-    const tags = [isAway && `${node.id} is cut off`, describeReads(node, state)].filter(Boolean)
+    const isUnreachable = isolated.includes(node.id)
+    const tags = [isUnreachable && `${node.id} is cut off`, describeReads(node, state)].filter(Boolean)
 
     return {
-      ...rowOf(node, state.nodes, marks),
+      ...rowOf(node, state.nodes, highlights),
       detail: isProgramNode(node) && node.isStale ? "when last seen" : describeTally(node),
-      isAway,
+      isUnreachable,
       tag: tags.length > 0 ? tags.join(" · ") : undefined,
     }
   })

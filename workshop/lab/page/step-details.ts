@@ -1,5 +1,5 @@
 /** The lab's details: what a step changed, which properties hold, the branches tried so far, and a glossary. */
-import { figure3Meanings } from "../../raft/link/meanings.ts"
+import { figure3Descriptions } from "../../raft/loader/safety-properties.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { describeRead, freshReads, hasProject11 } from "../../raft/scenes/reads.ts"
@@ -106,8 +106,8 @@ export function propertiesView(states: readonly ClusterState[], at: number): Mar
   const step = firstViolation(states.slice(0, at + 1))
   const broken = violationOf(states[step])
 
-  const watched = new Map(figure3Meanings)
-  if (states[0]?.nodes.some(hasProject11)) watched.set(freshReads.name, freshReads.meaning)
+  const watched = new Map(figure3Descriptions)
+  if (states[0]?.nodes.some(hasProject11)) watched.set(freshReads.name, freshReads.description)
   const kept = [...watched].filter(([name]) => name !== broken?.property)
 
   const brokenItem = broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`

@@ -2,11 +2,11 @@ import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
-import { findBug } from "../../raft/link/changed-rafts.ts"
+import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
-import { ticketNames } from "../../raft/link/ticket.ts"
-import { judgeTicket, runOnce } from "../../raft/simulation/hunt/trial.ts"
-import { linkHunting, linkMutant, linkRaft, linkSimulation } from "../../raft/link/link.ts"
+import { ticketNames } from "../../raft/loader/ticket.ts"
+import { judgeTicket, runOnce } from "../../raft/simulation/hunt/judge-ticket.ts"
+import { loadHunting, loadMutantRaft, loadRaft, loadSimulation } from "../../raft/loader/loader.ts"
 import { planRun, type SimulationRequest } from "../../raft/simulation/plan.ts"
 import { judgeRun, trySeeds } from "../../raft/simulation/runs.ts"
 import { timed } from "./statistics.ts"
@@ -60,17 +60,17 @@ async function measure(what: string, ids: readonly string[], { faults, seeds }: 
   const missed: string[] = []
 
   // All bugs share one simulator. Otherwise, this would mostly measure how long Node takes to optimize each copy.
-  let { consensus } = await linkRaft(referenceSource)
+  let { consensus } = await loadRaft(referenceSource)
   const serve: typeof consensus.serve = (...args) => consensus.serve(...args)
   const served = { consensus: { ...consensus, serve } }
-  const simulation = await linkSimulation(referenceSource, served)
-  const hunting = await linkHunting(served)
+  const simulation = await loadSimulation(referenceSource, served)
+  const hunting = await loadHunting(served)
 
   let total = 0
   for (const id of ids) {
     line.show(() => `… ${id}`)
     const { stage, bug } = findBug(id)
-    const raft = await linkMutant(stage, bug)
+    const raft = await loadMutantRaft(stage, bug)
     consensus = raft.consensus
 
     const setting = { simulation, hunting, raft, isProgram: false, wanted: {} }
@@ -106,7 +106,7 @@ const busy: CreateNemesis =
  */
 export async function measureTickets(): Promise<void> {
   const tickets = await Promise.all(ticketNames.map(loadTicket))
-  const reference = await linkSimulation(referenceSource, await linkRaft(referenceSource))
+  const reference = await loadSimulation(referenceSource, await loadRaft(referenceSource))
 
   const cases = [
     { what: "a nemesis that does nothing", nemesis: idle },
@@ -117,8 +117,8 @@ export async function measureTickets(): Promise<void> {
   for (const { what, nemesis } of cases) {
     const { seconds } = timed(() => {
       for (const loaded of tickets) {
-        const contest = { ...loaded, nemesis: nemesis ?? reference[`nemesis${loaded.name}`] }
-        judgeTicket(loaded.ticket, (seed) => runOnce(contest, seed), "until decided")
+        const setup = { ...loaded, nemesis: nemesis ?? reference[`nemesis${loaded.name}`] }
+        judgeTicket(loaded.ticket, (seed) => runOnce(setup, seed), "until decided")
       }
     })
     print(`tickets: judging ${what}: ${seconds.toFixed(1)} s`)

@@ -5,7 +5,7 @@ import { browserPath } from "../../web/browser-path.ts"
 import { SceneReplayer } from "../../raft/scenes/replay.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { serveCourse } from "../../book/server.ts"
-import { linkRaft, linkTesting } from "../../raft/link/link.ts"
+import { loadRaft, loadTesting } from "../../raft/loader/loader.ts"
 import { printMeasurements } from "./statistics.ts"
 import type { SceneAction } from "../../raft/scenes/scene-action.ts"
 
@@ -28,7 +28,7 @@ export async function measureLab(): Promise<void> {
 }
 
 async function randomScene(): Promise<Scene> {
-  const replayer = new SceneReplayer(await linkTesting(referenceSource), await linkRaft(referenceSource))
+  const replayer = new SceneReplayer(await loadTesting(referenceSource), await loadRaft(referenceSource))
   const servers = 5
   const seed = 1
 

@@ -1,6 +1,6 @@
 import { referenceSource } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
-import { linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
+import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
 import { median, printMeasurements, timed } from "./statistics.ts"
 
 /** One seed per run. They are far apart because each search uses a range of consecutive seeds. */
@@ -16,8 +16,8 @@ export async function measureSearch(): Promise<void> {
 }
 
 async function measureRates(): Promise<void> {
-  const { search, exhaust } = await linkTesting(referenceSource)
-  const correct = await linkRaft(referenceSource)
+  const { search, exhaust } = await loadTesting(referenceSource)
+  const correct = await loadRaft(referenceSource)
 
   const searched = seeds.map((seed) => timed(() => search({ raft: correct, servers: 3, seed, schedules: 2_000 })))
   const rates = searched.map(({ result, seconds }) => result.actions / seconds)
@@ -30,7 +30,7 @@ async function measureRates(): Promise<void> {
 }
 
 async function measureTimeToFindBugs(): Promise<void> {
-  const { search, exhaust } = await linkTesting(referenceSource)
+  const { search, exhaust } = await loadTesting(referenceSource)
   const unsafe = raftMutants().flatMap(({ stage, bugs }) =>
     bugs.flatMap((bug) => (bug.unsafe === undefined ? [] : [{ stage, bug, servers: bug.unsafe }])),
   )
@@ -39,7 +39,7 @@ async function measureTimeToFindBugs(): Promise<void> {
   const rounds = { servers: 3, terms: 4, entries: 1, messages: 0, crashes: 0 } // with more servers it takes minutes
 
   for (const { stage, bug, servers } of unsafe) {
-    const raft = await linkMutant(stage, bug)
+    const raft = await loadMutantRaft(stage, bug)
     const runs = seeds.map((seed) => timed(() => search({ raft, servers, seed, schedules: 20_000, actions: 500 })))
     if (runs.every(({ result }) => result.found)) times.search.push(median(runs.map(({ seconds }) => seconds)))
 

@@ -8,7 +8,7 @@ import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline, type Status } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
-import { bundleReference } from "../../raft/link/find-code.ts"
+import { bundleReference } from "../../raft/loader/find-code.ts"
 import { stop } from "../soak/recipes.ts"
 
 /**

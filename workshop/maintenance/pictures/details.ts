@@ -1,36 +1,36 @@
 /** What a picture leaves out of the lab's drawing, and what it adds: a leader's `nextIndex` and `matchIndex`. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Series } from "../../book/series.ts"
+import type { PictureGroup } from "../../book/scene-pictures.ts"
 import { logX, middleOf, spanOf, type Columns } from "../../web/board/draw-row.ts"
 import { shownMessage, type ShownMessage } from "../../web/board/message.ts"
 import type { ShownEntry } from "../../web/board/row.ts"
 import { path, rect, text } from "../../web/board/shapes.ts"
 
-export type Layout = Series & Columns
+export type Layout = PictureGroup & Columns
 
-export const shows = ({ hide }: Series, detail: Series["hide"][number]): boolean => !hide.includes(detail)
+export const shows = ({ hide }: PictureGroup, detail: PictureGroup["hide"][number]): boolean => !hide.includes(detail)
 
 /** An entry without what the series hides. */
-export const withoutHiddenDetails = (series: Series, { label, term }: ShownEntry): ShownEntry => ({
-  label: shows(series, "commands") ? label : undefined,
-  term: shows(series, "terms") ? term : undefined,
+export const withoutHiddenDetails = (group: PictureGroup, { label, term }: ShownEntry): ShownEntry => ({
+  label: shows(group, "commands") ? label : undefined,
+  term: shows(group, "terms") ? term : undefined,
 })
 
 /** A message without what the series hides. */
-export function messageIn(series: Series, message: Message): ShownMessage {
+export function messageIn(group: PictureGroup, message: Message): ShownMessage {
   const { from, to, term, words, carries } = shownMessage(message)
-  const name = shows(series, "names") ? message.type : undefined
+  const name = shows(group, "names") ? message.type : undefined
 
   return {
     from,
     to,
     label: message.type.endsWith("Response") ? `${from} replies` : name,
-    term: shows(series, "terms") && shows(series, "roles") ? term : undefined,
+    term: shows(group, "terms") && shows(group, "roles") ? term : undefined,
     words,
     carries: carries && {
       prevIndex: carries.prevIndex,
-      prevTerm: shows(series, "terms") ? carries.prevTerm : undefined,
-      entries: carries.entries.map((entry) => withoutHiddenDetails(series, entry)),
+      prevTerm: shows(group, "terms") ? carries.prevTerm : undefined,
+      entries: carries.entries.map((entry) => withoutHiddenDetails(group, entry)),
     },
   }
 }

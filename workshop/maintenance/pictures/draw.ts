@@ -2,7 +2,7 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
-import { damageAt } from "../../web/board/damage.ts"
+import { highlightsAt } from "../../web/board/highlights.ts"
 import { columnsFor, drawIndexes, drawRow, isNarrow, rowHeight } from "../../web/board/draw-row.ts"
 import { describeRow, lastShownIndex, rowOf, type Row } from "../../web/board/row.ts"
 import { group, translate, rect, text } from "../../web/board/shapes.ts"
@@ -11,7 +11,7 @@ import { sharedFile } from "../../web/page-files.ts"
 import { drawMessage, gutterHeight, gutterOf, rowGap } from "../../web/board/draw-message.ts"
 import { describeShownMessage, type ShownMessage } from "../../web/board/message.ts"
 import { drawFollowerProgress, messageIn, shows, withoutHiddenDetails, type Layout } from "./details.ts"
-import type { Picture, Series } from "../../book/series.ts"
+import type { Picture, PictureGroup } from "../../book/scene-pictures.ts"
 
 /** A scene's first state, and its state after each action. */
 export interface Replayed {
@@ -36,7 +36,7 @@ function stateAt({ states }: Replayed, at: number): ClusterState {
   return state
 }
 
-function nodesIn({ nodes }: ClusterState, { servers }: Series): readonly RaftNode[] {
+function nodesIn({ nodes }: ClusterState, { servers }: PictureGroup): readonly RaftNode[] {
   return servers?.flatMap((server) => nodes.filter(({ id }) => id === server)) ?? nodes
 }
 
@@ -47,21 +47,21 @@ interface SharedLayout extends Layout {
   readonly captionLines: number
 }
 
-function sharedLayoutFor(scene: Replayed, series: Series, steps: readonly Picture[]): SharedLayout {
-  const layout = layoutOf(scene, series)
-  const gutters = steps.flatMap((step) => [...messagesByGutter(scene, series, step).keys()])
+function sharedLayoutFor(scene: Replayed, group: PictureGroup, steps: readonly Picture[]): SharedLayout {
+  const layout = layoutOf(scene, group)
+  const gutters = steps.flatMap((step) => [...messagesByGutter(scene, group, step).keys()])
   const captionLines = Math.max(...steps.map(({ caption }) => wrapCaption(caption, layout.width).length))
   return { ...layout, gutters, captionLines }
 }
 
-function layoutOf(scene: Replayed, series: Series): Layout {
-  const rows = Object.values(series.draw).flatMap((picture) => rowsOf(scene, series, picture))
-  const columnForNextIndex = series.track === undefined ? 0 : 1 // `nextIndex` is past the end of the log
+function layoutOf(scene: Replayed, group: PictureGroup): Layout {
+  const rows = Object.values(group.draw).flatMap((picture) => rowsOf(scene, group, picture))
+  const columnForNextIndex = group.track === undefined ? 0 : 1 // `nextIndex` is past the end of the log
   const last = Math.max(...rows.map(({ log }) => lastShownIndex(log))) + columnForNextIndex
 
   const longest = { id: "", log: { base: last, entries: [], commitIndex: 0 } }
   const room = Math.min(maxRoom, Math.max(minRoom, last))
-  return { ...series, ...columnsFor([longest], { room }) }
+  return { ...group, ...columnsFor([longest], { room }) }
 }
 
 /**
@@ -70,19 +70,19 @@ function layoutOf(scene: Replayed, series: Series): Layout {
  */
 function messagesByGutter(
   scene: Replayed,
-  series: Series,
+  group: PictureGroup,
   { at, away, quiet }: Picture,
 ): ReadonlyMap<string, ShownMessage> {
   const byGutter = new Map<string, ShownMessage>()
-  if (quiet || !shows(series, "messages")) return byGutter
+  if (quiet || !shows(group, "messages")) return byGutter
 
   const state = stateAt(scene, at)
-  const servers = nodesIn(state, series).map(({ id }) => id)
+  const servers = nodesIn(state, group).map(({ id }) => id)
   const isReachable = (id: string): boolean => servers.includes(id) && !away.includes(id)
 
   const add = (message: Message, motion?: "arrives"): void => {
     if (!isReachable(message.from) || !isReachable(message.to)) return
-    byGutter.set(gutterOf(message, servers), { ...messageIn(series, message), motion })
+    byGutter.set(gutterOf(message, servers), { ...messageIn(group, message), motion })
   }
 
   for (const message of state.frame?.sent ?? []) add(message)
@@ -93,28 +93,28 @@ function messagesByGutter(
 }
 
 /** The rows of the board, without what the series hides. */
-function rowsOf(scene: Replayed, series: Series, picture: Picture): readonly Row[] {
+function rowsOf(scene: Replayed, group: PictureGroup, picture: Picture): readonly Row[] {
   const state = stateAt(scene, picture.at)
-  const marks = shows(series, "commands") ? damageAt(scene.states, picture.at) : [] // they name commands
+  const highlights = shows(group, "commands") ? highlightsAt(scene.states, picture.at) : [] // they name commands
   const next = picture.verdict ? stateAt(scene, picture.at + 1).frame : null
   const absence = picture.crashed ? "has crashed" : "is cut off"
 
-  return nodesIn(state, series).map((node) => {
-    const { id, role, term, log, mark } = rowOf(node, state.nodes, marks)
-    const isAway = picture.away.includes(id)
+  return nodesIn(state, group).map((node) => {
+    const { id, role, term, log, highlight } = rowOf(node, state.nodes, highlights)
+    const isUnreachable = picture.away.includes(id)
     const reply = next?.after?.id === id ? next.sent[0] : undefined
-    const entries = log.entries.map((entry) => withoutHiddenDetails(series, entry))
-    const roleAndTerm = shows(series, "roles") ? { role, term: shows(series, "terms") ? term : undefined } : {}
+    const entries = log.entries.map((entry) => withoutHiddenDetails(group, entry))
+    const roleAndTerm = shows(group, "roles") ? { role, term: shows(group, "terms") ? term : undefined } : {}
     const verdict = reply && `${id} ${isYes(reply) ? "accepts" : "refuses"}`
 
     return {
       id,
       ...roleAndTerm,
-      detail: series.voters ? describeVoters(node, scene) : undefined,
-      log: { ...log, entries, commitIndex: shows(series, "commit") ? log.commitIndex : 0 },
-      isAway,
-      tag: isAway ? `${id} ${absence}` : verdict,
-      mark,
+      detail: group.voters ? describeVoters(node, scene) : undefined,
+      log: { ...log, entries, commitIndex: shows(group, "commit") ? log.commitIndex : 0 },
+      isUnreachable,
+      tag: isUnreachable ? `${id} ${absence}` : verdict,
+      highlight,
     }
   })
 }
@@ -196,20 +196,20 @@ function wrapCaption(caption: string, width: number): readonly string[] {
 }
 
 /** @throws Error if the series names a step that the scene does not have */
-export function drawPicture(scene: Replayed, series: Series, picture: Picture): string {
-  return drawInLayout(scene, sharedLayoutFor(scene, series, [picture]), picture, styleSheet())
+export function drawPicture(scene: Replayed, group: PictureGroup, picture: Picture): string {
+  return drawInLayout(scene, sharedLayoutFor(scene, group, [picture]), picture, styleSheet())
 }
 
 /**
  * Draws the frames of an animation, all of the same size, and without a style sheet, since they only appear in the
  * book.
  */
-export function drawSteps(scene: Replayed, series: Series, steps: readonly Picture[]): readonly string[] {
+export function drawSteps(scene: Replayed, group: PictureGroup, steps: readonly Picture[]): readonly string[] {
   // Messages are what moves. If the still picture has none, its page may not have given their names.
-  const hide = series.hide.map((detail) => (detail === "messages" ? "names" : detail))
+  const hide = group.hide.map((detail) => (detail === "messages" ? "names" : detail))
   const draw = Object.fromEntries(steps.entries())
 
-  const sharedLayout = sharedLayoutFor(scene, { ...series, hide, draw }, steps)
+  const sharedLayout = sharedLayoutFor(scene, { ...group, hide, draw }, steps)
   return steps.map((step) => drawInLayout(scene, sharedLayout, step, ""))
 }
 

@@ -7,19 +7,27 @@ import { join } from "node:path"
 import { filesIn, writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson, messageOf } from "../../lib/text/style.ts"
-import { loadRaft } from "../../raft/scenes/load-raft.ts"
+import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { drawPicture, drawSteps, styleSheet, type Replayed } from "./draw.ts"
-import { pathOf, playsPathOf, seriesOf, stepsOf, type Picture, type Play, type Series } from "../../book/series.ts"
+import {
+  pathOf,
+  animationsPathOf,
+  pictureGroupsOf,
+  stepsOf,
+  type Picture,
+  type PictureAnimation,
+  type PictureGroup,
+} from "../../book/scene-pictures.ts"
 import { formatAction, parseActions } from "../../raft/scenes/notation.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
 /** Replays a scene on the reference, or on the reference with the scene's planted bug. */
 export async function replayOnReference({ raft, servers, actions }: Scene): Promise<Replayed> {
-  const loaded = await loadRaft(raft)
+  const loaded = await loadLabRaft(raft)
   const { initial, frames } = loaded.replay({ servers, actions, seed: 0 })
 
   const impossible = frames.findIndex(({ possible }) => !possible)
@@ -35,11 +43,11 @@ export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
   for (const path of filesIn("docs/diagrams")) files.set(path, read(path).replace(/<style>[^]*<\/style>/, styleSheet))
 
   for (const [name, scene] of Object.entries(courseScenes())) {
-    const allSeries = seriesOf(name)
-    if (allSeries.length === 0) continue
+    const groups = pictureGroupsOf(name)
+    if (groups.length === 0) continue
 
     try {
-      await addPicturesOf(scene, allSeries, files)
+      await addPicturesOf(scene, groups, files)
     } catch (error) {
       throw new Error(`docs/scenes/${name}.json: ${messageOf(error)}`, { cause: error })
     }
@@ -48,25 +56,30 @@ export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
   return files
 }
 
-async function addPicturesOf(scene: Scene, allSeries: readonly Series[], files: Map<string, string>): Promise<void> {
+async function addPicturesOf(scene: Scene, groups: readonly PictureGroup[], files: Map<string, string>): Promise<void> {
   const replayed = await replayOnReference(scene)
 
-  for (const series of allSeries) {
-    for (const [file, picture] of Object.entries(series.draw)) {
+  for (const group of groups) {
+    for (const [file, picture] of Object.entries(group.draw)) {
       if (files.has(pathOf(file))) throw new Error(`there is already a picture named ${file}`)
-      files.set(pathOf(file), drawPicture(replayed, series, picture))
+      files.set(pathOf(file), drawPicture(replayed, group, picture))
 
-      const plays = picture.plays?.map((play) => drawPlay(scene, series, picture, play))
-      if (plays) files.set(playsPathOf(file), formatJson(await Promise.all(plays)))
+      const animations = picture.animations?.map((animation) => drawAnimation(scene, group, picture, animation))
+      if (animations) files.set(animationsPathOf(file), formatJson(await Promise.all(animations)))
     }
   }
 }
 
-async function drawPlay(scene: Scene, series: Series, picture: Picture, play: Play): Promise<readonly string[]> {
-  const { whatIf } = play
+async function drawAnimation(
+  scene: Scene,
+  group: PictureGroup,
+  picture: Picture,
+  animation: PictureAnimation,
+): Promise<readonly string[]> {
+  const { whatIf } = animation
   const actions = whatIf ? [...scene.actions.slice(0, picture.at), ...parseActions(whatIf.actions)] : scene.actions
   const replayed = await replayOnReference({ ...scene, actions, raft: whatIf?.raft ?? scene.raft })
-  return drawSteps(replayed, { ...series, hide: play.hide ?? series.hide }, stepsOf(picture, play))
+  return drawSteps(replayed, { ...group, hide: animation.hide ?? group.hide }, stepsOf(picture, animation))
 }
 
 if (process.argv[1] === import.meta.filename) {

@@ -4,15 +4,15 @@ import { setTimeout as wait } from "node:timers/promises"
 import fc from "fast-check"
 import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { referenceSource } from "../../run/code-source.ts"
-import { clients, Load } from "../../raft/cluster/load.ts"
+import { clients, LoadGenerator } from "../../raft/cluster/load-generator.ts"
 import { LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { ClusterViolation } from "../../raft/cluster/violation.ts"
-import { linkClient } from "../../raft/link/link.ts"
+import { loadClient } from "../../raft/loader/loader.ts"
 import { allFaults, faults } from "./faults.ts"
 import { Pipelines } from "./pipelines.ts"
 import { backUp, restore, stop } from "./recipes.ts"
 import { root } from "../../lib/root.ts"
-import { bundleReference } from "../../raft/link/find-code.ts"
+import { bundleReference } from "../../raft/loader/find-code.ts"
 
 type Kind = keyof typeof allFaults
 
@@ -89,7 +89,7 @@ async function serverCommand({ project, seed, folder, bug }: Soak): Promise<read
 
 interface SoakResult {
   readonly violation: ClusterViolation | null
-  readonly load: Load
+  readonly load: LoadGenerator
   readonly pipelines: Pipelines
 }
 
@@ -106,8 +106,8 @@ export function runSoak(soak: Soak, printLine: (line: string) => void): Promise<
     const cluster = await LocalCluster.open(after, command, join(folder, "data"), { ids, canBePartitioned: true })
     cluster.heal()
 
-    const { connectCluster: connect } = await linkClient(referenceSource)
-    const load = new Load(after, {
+    const { connectCluster: connect } = await loadClient(referenceSource)
+    const load = new LoadGenerator(after, {
       connect,
       addresses: cluster.addresses,
       pause: (1000 * clients) / requestsPerSecond,

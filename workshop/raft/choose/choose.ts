@@ -8,13 +8,13 @@ import { planningStage, logStage, electionStage, type Stage } from "../../course
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { describeUnwritten, type Fallback } from "../../run/compile/fallbacks.ts"
-import { watchForUnwritten, withFrozenInput, withLocations, mixRafts } from "../link/wrap-raft.ts"
-import { isUnusual, unusualCluster } from "../link/unusual.ts"
-import { fallbacksFor, linkRaft, raftIn } from "../link/link.ts"
-import { findChange, type RaftChange } from "../link/changed-rafts.ts"
+import { watchForUnwritten, withFrozenInput, withLocations, mixRafts } from "../loader/wrap-raft.ts"
+import { isEdgeCaseSeed, edgeCaseCluster } from "../loader/edge-case-clusters.ts"
+import { fallbacksFor, loadRaft, raftFromBundle } from "../loader/loader.ts"
+import { findChange, type RaftChange } from "../loader/changed-rafts.ts"
 import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
-import { findCode } from "../link/find-code.ts"
-import { parseRaftOptions } from "../link/raft-name.ts"
+import { findCode } from "../loader/find-code.ts"
+import { parseRaftOptions } from "../loader/raft-name.ts"
 
 /** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
 export interface Choice extends ProgramChoice {
@@ -41,12 +41,12 @@ export interface Chosen {
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
   /**
-   * Whether some seeds may start the cluster in an unusual state: see `link/unusual.ts`. That is impossible with
+   * Whether some seeds may start the cluster in an unusual state: see `loader/edge-case-clusters.ts`. That is impossible with
    * `--program`, with a Raft that has its own `restart`, and with servers that run different code.
    */
-  readonly canVary: boolean
-  /** What is unusual about the cluster, if `inClusterOf` has changed it. */
-  readonly unusual?: string
+  readonly allowsEdgeCases: boolean
+  /** What is unusual about the cluster, if `withClusterForSeed` has changed it. */
+  readonly edgeCase?: string
   /** With `--program`. It must be closed. */
   readonly program?: Program
   /** The error of a function that is not written yet, if the Raft has called one. */
@@ -67,28 +67,28 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
     if (unwritten()) throw unwritten()
   }
 
-  const canVary = !chosen.program && !("restart" in raft) && parseRaftOptions(choice).kind !== "mixed"
-  return { ...chosen, raft, unwritten, verify, canVary }
+  const allowsEdgeCases = !chosen.program && !("restart" in raft) && parseRaftOptions(choice).kind !== "mixed"
+  return { ...chosen, raft, unwritten, verify, allowsEdgeCases }
 }
 
 /** The same Raft, wrapped to start in an unusual state if the seed is one of those reserved for that. */
-export function inClusterOf<C extends Pick<Chosen, "canVary" | "unusual"> & { readonly raft: Raft }>(
+export function withClusterForSeed<C extends Pick<Chosen, "allowsEdgeCases" | "edgeCase"> & { readonly raft: Raft }>(
   chosen: C,
   servers: number,
   seed: number,
 ): C {
-  if (!chosen.canVary || !isUnusual(seed)) return chosen
-  const { raft, what } = unusualCluster(chosen.raft, servers, seed)
-  return { ...chosen, raft: { ...chosen.raft, ...raft }, unusual: what }
+  if (!chosen.allowsEdgeCases || !isEdgeCaseSeed(seed)) return chosen
+  const { raft, what } = edgeCaseCluster(chosen.raft, servers, seed)
+  return { ...chosen, raft: { ...chosen.raft, ...raft }, edgeCase: what }
 }
 
-type Loaded = Omit<Chosen, "unwritten" | "verify" | "canVary">
+type Loaded = Omit<Chosen, "unwritten" | "verify" | "allowsEdgeCases">
 
 async function load(choice: Choice): Promise<Loaded> {
   const { subject, on, servers } = choice
   const program = openProgram(choice)
   if (program) {
-    const { consensus } = await linkRaft(referenceSource)
+    const { consensus } = await loadRaft(referenceSource)
     return {
       raft: { ...program.raft, consensus },
       what: program.what,
@@ -162,9 +162,9 @@ async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "wh
   const { isSafe } = change.raft
 
   // A Raft whose flaw is in the disk does not export project 6.
-  const linked = raftIn(await change.link())
-  const { consensus } = planted ? linked : await linkRaft(referenceSource)
-  const raft = { ...linked, consensus }
+  const loaded = raftFromBundle(await change.bundle())
+  const { consensus } = planted ? loaded : await loadRaft(referenceSource)
+  const raft = { ...loaded, consensus }
 
   const where = planted ? `project ${planted.stage.n}` : "its disk"
   const what = `the reference solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${change.raft.what}`
@@ -196,7 +196,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   const what = { reference: "the reference solution", mine: yours }[name] ?? name
   const onReference = on === "reference" && name !== "reference" ? ", with our earlier projects" : ""
 
-  const raft = await linkRaft(findCode(name, electionStage, on))
+  const raft = await loadRaft(findCode(name, electionStage, on))
   const consensus = { ...raft.consensus, serve: withLocations(raft.consensus.serve) }
   const fallbacks = fallbacksFor(raft)
   return {

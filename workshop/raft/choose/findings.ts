@@ -1,10 +1,10 @@
 /** Tells one finding from another, so that a search can look past those that it has already made. */
 
 import type { Project as Testing, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
-import { figure3Meanings } from "../link/meanings.ts"
+import { figure3Descriptions } from "../loader/safety-properties.ts"
 import { failureInvariants } from "../program/invariants.ts"
-import type { TestingWithInvariants } from "../link/with-invariants.ts"
-import { locationIn } from "../link/wrap-raft.ts"
+import type { TestingWithInvariants } from "../loader/with-invariants.ts"
+import { locationIn } from "../loader/wrap-raft.ts"
 
 /** Project 8's name for an exception in `step`. */
 const stepThrows = "step throws"
@@ -17,7 +17,7 @@ const ranks = { figure3: 0, otherHarmToData: 1, serverStops: 2, ruleBrokenWithou
 
 /** The worst violation has the lowest rank. Invariants come last, in the order of their list. */
 export function rankOf({ property }: Violation, { invariants }: TestingWithInvariants): number {
-  if (figure3Meanings.has(property)) return ranks.figure3
+  if (figure3Descriptions.has(property)) return ranks.figure3
 
   const position = invariants.findIndex(({ name }) => name === property)
   if (position !== -1) return ranks.ruleBrokenWithoutHarm + position
@@ -52,7 +52,7 @@ export function focusOn<R extends Raft>(
   raft: R,
 ): Focus<R> {
   const properties = [...tools.properties, ...tools.invariants].map((property): Property => {
-    if (property.kind !== "always" || figure3Meanings.has(property.name)) return property
+    if (property.kind !== "always" || figure3Descriptions.has(property.name)) return property
     return {
       ...property,
       broken: (transition) => {

@@ -5,7 +5,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
-import { fallbacksFor } from "../link/link.ts"
+import { fallbacksFor } from "../loader/loader.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Options that select a Raft and the tools that examine it. */

@@ -67,6 +67,6 @@ function formatValue(value: string | null): string {
   return value ?? "nothing"
 }
 
-function formatTime(moment: number): string {
-  return String(Math.round(moment * 1000) / 1000)
+function formatTime(time: number): string {
+  return String(Math.round(time * 1000) / 1000)
 }

@@ -1,8 +1,8 @@
-import { allows, usefulClaims, type Claim, type Problem, type Value } from "./claim.ts"
+import { allows, usefulConstraints, type Constraint, type Problem, type Value } from "./constraint.ts"
 
 /** A call or a return. */
 interface Event {
-  readonly claim: Claim
+  readonly constraint: Constraint
   readonly isCall: boolean
   readonly time: number
 }
@@ -13,16 +13,16 @@ interface SearchState {
   readonly at: number
   readonly value: Value
   /** The pending operations that can still change the value. */
-  readonly can: readonly Claim[]
+  readonly mayApply: readonly Constraint[]
   /** The pending operations that must still take effect. */
-  readonly must: readonly Claim[]
+  readonly mustApply: readonly Constraint[]
 }
 
 interface Result {
   /** Whether there is a valid order, which may omit optional operations; absent if the search gave up. */
   readonly found?: boolean
   /** The operation at which the search is stuck. The required operations that return before it have a valid order. */
-  readonly stuck?: Claim | undefined
+  readonly stuck?: Constraint | undefined
 }
 
 /**
@@ -42,81 +42,92 @@ interface Result {
  * Lowe, "Testing for linearizability", 2017: https://doi.org/10.1002/cpe.3928
  */
 export function findOrder(problem: Problem, maxSteps: number): Result {
-  const events = eventsOf(usefulClaims(problem))
+  const events = eventsOf(usefulConstraints(problem))
   /** The states to continue from; the most promising one is last. */
-  const stack: SearchState[] = problem.starts.toReversed().map((value) => ({ at: 0, value, can: [], must: [] }))
+  const stack: SearchState[] = problem.starts
+    .toReversed()
+    .map((value) => ({ at: 0, value, mayApply: [], mustApply: [] }))
   const seen = new Map<string, SearchState[]>()
   let furthest = 0
 
   for (let steps = 0; steps < maxSteps; steps++) {
     let state = stack.pop()
-    if (!state) return { found: false, stuck: events[furthest]?.claim }
+    if (!state) return { found: false, stuck: events[furthest]?.constraint }
 
     let event = events[state.at]
     while (event?.isCall) {
-      state = afterCall(event.claim, state)
+      state = afterCall(event.constraint, state)
       event = events[state.at]
     }
     if (!event) return { found: true }
 
     furthest = Math.max(furthest, state.at)
-    const next = movesAt(event.claim, state).filter((successor) => recordIfNew(successor, seen))
+    const next = movesAt(event.constraint, state).filter((successor) => recordIfNew(successor, seen))
     stack.push(...next.reverse())
   }
 
-  return { stuck: events[furthest]?.claim }
+  return { stuck: events[furthest]?.constraint }
 }
 
-const isSubset = (part: readonly Claim[], whole: readonly Claim[]): boolean =>
-  part.every((claim) => whole.includes(claim))
+const isSubset = (part: readonly Constraint[], whole: readonly Constraint[]): boolean =>
+  part.every((constraint) => whole.includes(constraint))
 
 /** Records a state, unless rule 3 of `findOrder` lets the search skip it. Returns whether it was recorded. */
 function recordIfNew(state: SearchState, all: Map<string, SearchState[]>): boolean {
   const name = `${state.at} ${JSON.stringify(state.value)}`
   const seen = all.get(name) ?? []
-  if (seen.some(({ can, must }) => isSubset(state.can, can) && isSubset(must, state.must))) return false
+  if (
+    seen.some(({ mayApply, mustApply }) => isSubset(state.mayApply, mayApply) && isSubset(mustApply, state.mustApply))
+  )
+    return false
 
   all.set(name, [...seen, state])
   return true
 }
 
 /** The state after an operation is invoked. */
-function afterCall(claim: Claim, { at, value, can, must }: SearchState): SearchState {
-  const isReadOnly = claim.leaves === undefined
-  const isDone = !claim.required || (isReadOnly && allows(value, claim))
-  return { at: at + 1, value, can: isReadOnly ? can : [...can, claim], must: isDone ? must : [...must, claim] }
+function afterCall(constraint: Constraint, { at, value, mayApply, mustApply }: SearchState): SearchState {
+  const isReadOnly = constraint.newValue === undefined
+  const isDone = !constraint.required || (isReadOnly && allows(value, constraint))
+  return {
+    at: at + 1,
+    value,
+    mayApply: isReadOnly ? mayApply : [...mayApply, constraint],
+    mustApply: isDone ? mustApply : [...mustApply, constraint],
+  }
 }
 
 /** The states that can follow when an operation returns, with the most promising one first. */
-function movesAt(claim: Claim, state: SearchState): readonly SearchState[] {
-  const { at, value, can, must } = state
-  const later = { ...state, at: at + 1, can: can.filter((other) => other !== claim) }
-  if (!can.includes(claim) && !must.includes(claim)) return [later]
+function movesAt(constraint: Constraint, state: SearchState): readonly SearchState[] {
+  const { at, value, mayApply, mustApply } = state
+  const later = { ...state, at: at + 1, mayApply: mayApply.filter((other) => other !== constraint) }
+  if (!mayApply.includes(constraint) && !mustApply.includes(constraint)) return [later]
 
   const moves: SearchState[] = []
-  for (const pending of can) {
-    if (pending.leaves !== undefined && allows(value, pending)) moves.push(apply(pending, pending.leaves, state))
+  for (const pending of mayApply) {
+    if (pending.newValue !== undefined && allows(value, pending)) moves.push(apply(pending, pending.newValue, state))
   }
-  return must.includes(claim) ? moves : [...moves, later]
+  return mustApply.includes(constraint) ? moves : [...moves, later]
 }
 
 /** Applies an operation, along with the read-only operations that observe its value and the writes it overwrites. */
-function apply(claim: Claim, value: string, { at, can, must }: SearchState): SearchState {
-  const stillRequired = must.filter((other) => {
-    if (other.leaves === undefined) return !allows(value, other)
-    return other !== claim && !(overwrites(claim) && overwrites(other))
+function apply(constraint: Constraint, value: string, { at, mayApply, mustApply }: SearchState): SearchState {
+  const stillRequired = mustApply.filter((other) => {
+    if (other.newValue === undefined) return !allows(value, other)
+    return other !== constraint && !(overwrites(constraint) && overwrites(other))
   })
-  return { at, value, can: can.filter((other) => other !== claim), must: stillRequired }
+  return { at, value, mayApply: mayApply.filter((other) => other !== constraint), mustApply: stillRequired }
 }
 
 /** Whether an operation sets the value unconditionally. */
-const overwrites = ({ leaves, needs }: Claim): boolean => leaves !== undefined && needs === undefined
+const overwrites = ({ newValue, requiredValue }: Constraint): boolean =>
+  newValue !== undefined && requiredValue === undefined
 
 /** All calls and returns, ordered by time. If times are equal, calls come first. */
-function eventsOf(claims: readonly Claim[]): readonly Event[] {
-  const events = claims.flatMap((claim) => [
-    { claim, isCall: true, time: claim.invoked },
-    { claim, isCall: false, time: claim.returned ?? Infinity },
+function eventsOf(constraints: readonly Constraint[]): readonly Event[] {
+  const events = constraints.flatMap((constraint) => [
+    { constraint, isCall: true, time: constraint.invoked },
+    { constraint, isCall: false, time: constraint.returned ?? Infinity },
   ])
   return events
     .filter(({ time }) => time !== Infinity)

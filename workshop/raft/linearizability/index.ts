@@ -1,7 +1,7 @@
 import type { Operation } from "../../../projects/09-simulation/contract.ts"
-import { groupBy, toClaim } from "./claim.ts"
+import { groupBy, toConstraint } from "./constraint.ts"
 import { explain } from "./explain.ts"
-import { linearize, smallestPart } from "./linearize.ts"
+import { linearize, shrinkCounterexample } from "./linearize.ts"
 
 export type { Operation }
 
@@ -12,7 +12,7 @@ export type LinearizabilityResult =
       readonly linearizable: false | null
       readonly key: string
       /** A few operations on this key that have no valid order, no matter which others took effect. */
-      readonly part: readonly Operation[]
+      readonly counterexample: readonly Operation[]
       /** A diagram and a description of these operations. */
       readonly explanation: string
     }
@@ -30,18 +30,18 @@ export function checkLinearizable(history: readonly Operation[], steps = default
   let verdict: LinearizabilityResult = { linearizable: true }
 
   for (const [key, operations] of groupBy(history, (operation) => operation.key)) {
-    const problem = { claims: operations.map(toClaim), starts: [null] }
+    const problem = { constraints: operations.map(toConstraint), starts: [null] }
     const result = linearize(problem, steps)
     if (result === "linearizable") continue
 
     if (result) {
-      const claims = smallestPart(problem, result).toSorted((a, b) => a.invoked - b.invoked)
-      const part = claims.map(({ operation }) => operation)
-      return { linearizable: false, key, part, explanation: explain(part) }
+      const constraints = shrinkCounterexample(problem, result).toSorted((a, b) => a.invoked - b.invoked)
+      const counterexample = constraints.map(({ operation }) => operation)
+      return { linearizable: false, key, counterexample: counterexample, explanation: explain(counterexample) }
     }
 
     const explanation = `Gave up after ${steps.toLocaleString("en-US")} steps without finding an order or proving that none exists.`
-    verdict = { linearizable: null, key, part: [], explanation } // another key may still have a violation
+    verdict = { linearizable: null, key, counterexample: [], explanation } // another key may still have a violation
   }
 
   return verdict

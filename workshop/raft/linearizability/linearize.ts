@@ -1,4 +1,4 @@
-import { weaken, type Claim, type Problem } from "./claim.ts"
+import { weaken, type Constraint, type Problem } from "./constraint.ts"
 import { findOrder } from "./find-order.ts"
 
 /** More operations than this are too many for a useful explanation. */
@@ -17,21 +17,21 @@ const stepsPerRemoval = 20_000
  * are checked in isolation.
  * @returns `undefined` if the result is unknown after `steps` steps
  */
-export function linearize(problem: Problem, steps: number): "linearizable" | readonly Claim[] | undefined {
+export function linearize(problem: Problem, steps: number): "linearizable" | readonly Constraint[] | undefined {
   const shortSearch = steps / 20
   for (const maxSteps of [shortSearch, steps]) {
     const { found, stuck } = findOrder(problem, maxSteps)
     if (found === true || !stuck) return "linearizable"
 
-    const part = findSuspects(problem, stuck, maxSteps / 2)
-    if (part) return part
+    const suspects = findSuspects(problem, stuck, maxSteps / 2)
+    if (suspects) return suspects
     if (found === false) return requiredUpTo(stuck, problem)
   }
   return undefined
 }
 
 /** Looks near `stuck` for a few operations that have no valid order. */
-function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonly Claim[] | undefined {
+function findSuspects(problem: Problem, stuck: Constraint, maxSteps: number): readonly Constraint[] | undefined {
   const before = requiredUpTo(stuck, problem).slice(0, -1)
   // The operations that had returned before the stuck one was invoked. With many clients, the operations that
   // returned most recently are all concurrent with it.
@@ -41,23 +41,25 @@ function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonl
   for (let size = 0; size <= before.length; size = Math.max(1, size * 2)) {
     for (const list of [completed, before]) {
       const latest = size === 0 ? [] : list.slice(-size)
-      const part = [...latest, stuck]
-      if (hasNoOrder(part, problem, maxSteps)) return part
+      const suspects = [...latest, stuck]
+      if (hasNoOrder(suspects, problem, maxSteps)) return suspects
     }
   }
   return undefined
 }
 
 /** All required operations that return before `last`, sorted by return time, followed by `last`. */
-function requiredUpTo(last: Claim, { claims }: Problem): readonly Claim[] {
-  const returnTime = ({ returned }: Claim): number => returned ?? Infinity
-  const others = claims.filter((claim) => claim.required && claim !== last && claim.returned !== null)
-  const earlier = others.filter((claim) => returnTime(claim) <= returnTime(last))
+function requiredUpTo(last: Constraint, { constraints }: Problem): readonly Constraint[] {
+  const returnTime = ({ returned }: Constraint): number => returned ?? Infinity
+  const others = constraints.filter(
+    (constraint) => constraint.required && constraint !== last && constraint.returned !== null,
+  )
+  const earlier = others.filter((constraint) => returnTime(constraint) <= returnTime(last))
   return [...earlier.toSorted((a, b) => returnTime(a) - returnTime(b)), last]
 }
 
-function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number): boolean {
-  return findOrder(weaken(problem, new Set(part)), maxSteps).found === false
+function hasNoOrder(suspects: readonly Constraint[], problem: Problem, maxSteps: number): boolean {
+  return findOrder(weaken(problem, new Set(suspects)), maxSteps).found === false
 }
 
 /**
@@ -66,12 +68,12 @@ function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number):
  * removed would always be a violation.
  * @param part  operations without a valid order, sorted by return time
  */
-export function smallestPart(problem: Problem, part: readonly Claim[]): readonly Claim[] {
-  if (part.length > maxExplained) return part
+export function shrinkCounterexample(problem: Problem, suspects: readonly Constraint[]): readonly Constraint[] {
+  if (suspects.length > maxExplained) return suspects
 
-  let kept = part
-  for (const claim of part) {
-    const fewer = kept.filter((other) => other !== claim)
+  let kept = suspects
+  for (const constraint of suspects) {
+    const fewer = kept.filter((other) => other !== constraint)
     if (fewer.length > 0 && hasNoOrder(fewer, problem, stepsPerRemoval)) kept = fewer
   }
   return kept

@@ -38,7 +38,7 @@ const longestKept = 4_000
 const longestRepeated = 1_000
 
 /** Which lives are repeated: all of the first ones, and then a sample. */
-const repeatedLives = { first: 30, thenEvery: 50 }
+const repeatedIncarnations = { first: 30, thenEvery: 50 }
 
 /** The size of the cache of answers, in characters. It is enough to shrink a schedule. */
 const maxCacheSize = 5_000_000
@@ -48,7 +48,7 @@ const whyNotDeterministic =
 
 interface Answer {
   readonly reply: Reply | ServerFailure
-  readonly past: CallHistory
+  readonly history: CallHistory
 }
 
 const isFailure = (reply: Reply | ServerFailure): reply is ServerFailure => "kind" in reply
@@ -67,8 +67,8 @@ export class Adapter {
   readonly #answers = new Map<CallHistory | null, Map<string, Answer>>()
   #cacheSize = 0
   /** The latest call that failed, until `verify` has tried it a second time. */
-  #unconfirmed: { readonly failure: ServerFailure; readonly past: CallHistory } | undefined
-  #lives = 0
+  #unconfirmed: { readonly failure: ServerFailure; readonly history: CallHistory } | undefined
+  #incarnations = 0
   #fault: AdapterError | undefined
 
   constructor(command: Command, limits: Limits = { start: 60, reply: 5 }) {
@@ -84,14 +84,14 @@ export class Adapter {
   call<T>(
     before: CallHistory | null,
     request: AdapterCall,
-    read: (reply: Reply | ServerFailure, past: CallHistory) => T,
+    read: (reply: Reply | ServerFailure, history: CallHistory) => T,
   ): T {
     return this.#guarded(() => {
-      if (!before) this.#endLife(request.id)
+      if (!before) this.#endIncarnation(request.id)
 
       const call = JSON.stringify(request)
-      const { reply, past } = this.#answers.get(before)?.get(call) ?? this.#callAndCache(request.id, before, call)
-      return read(reply, past)
+      const { reply, history } = this.#answers.get(before)?.get(call) ?? this.#callAndCache(request.id, before, call)
+      return read(reply, history)
     })
   }
 
@@ -101,20 +101,20 @@ export class Adapter {
    */
   verify(): void {
     this.#guarded(() => {
-      const lives = [...this.#current.values()]
+      const incarnations = [...this.#current.values()]
       const failed = this.#unconfirmed
       this.#current.clear()
       this.#unconfirmed = undefined
-      for (const life of lives) this.#repeat(beginningOf(life))
+      for (const incarnation of incarnations) this.#repeat(beginningOf(incarnation))
 
       if (!failed) return
-      const { failure, past } = failed
-      if (past.before) this.#repeat(past.before)
-      const { reply } = this.#send(past.call)
+      const { failure, history } = failed
+      if (history.before) this.#repeat(history.before)
+      const { reply } = this.#send(history.call)
       if (isFailure(reply) && reply.kind === failure.kind) return
 
       const what = `is not deterministic. Once, but not after the same calls again, a server ${describeFailure(failure)}`
-      throw new AdapterError(past.call, what, whyNotDeterministic)
+      throw new AdapterError(history.call, what, whyNotDeterministic)
     })
   }
 
@@ -123,14 +123,14 @@ export class Adapter {
   }
 
   /** Counts a life that a new start ends, and sometimes repeats it to test that the adapter is deterministic. */
-  #endLife(id: ServerId): void {
-    const life = this.#current.get(id)
-    if (!life) return
+  #endIncarnation(id: ServerId): void {
+    const incarnation = this.#current.get(id)
+    if (!incarnation) return
 
-    this.#lives++
-    if (this.#lives <= repeatedLives.first || this.#lives % repeatedLives.thenEvery === 0) {
+    this.#incarnations++
+    if (this.#incarnations <= repeatedIncarnations.first || this.#incarnations % repeatedIncarnations.thenEvery === 0) {
       this.#current.delete(id)
-      this.#repeat(beginningOf(life))
+      this.#repeat(beginningOf(incarnation))
     }
   }
 
@@ -151,9 +151,9 @@ export class Adapter {
     this.#current.delete(id)
 
     const { reply, line } = this.#send(call)
-    const past = { call, reply: line.length > longestKept ? null : line, before, length: (before?.length ?? 0) + 1 }
-    if (isFailure(reply)) this.#unconfirmed = { failure: reply, past }
-    else if (!reply.retire) this.#current.set(id, past)
+    const history = { call, reply: line.length > longestKept ? null : line, before, length: (before?.length ?? 0) + 1 }
+    if (isFailure(reply)) this.#unconfirmed = { failure: reply, history }
+    else if (!reply.retire) this.#current.set(id, history)
 
     this.#cacheSize += call.length + line.length
     if (this.#cacheSize > maxCacheSize) {
@@ -162,9 +162,9 @@ export class Adapter {
     }
 
     const answers = this.#answers.get(before) ?? new Map<string, Answer>()
-    answers.set(call, { reply, past })
+    answers.set(call, { reply, history })
     this.#answers.set(before, answers)
-    return { reply, past }
+    return { reply, history }
   }
 
   #send(call: string): { readonly reply: Reply | ServerFailure; readonly line: string } {
@@ -184,7 +184,7 @@ export class Adapter {
   /** Makes a life's calls again, up to `last`, and requires the same replies. */
   #repeat(last: CallHistory): void {
     const chain: CallHistory[] = []
-    for (let past: CallHistory | null = last; past; past = past.before) chain.push(past)
+    for (let history: CallHistory | null = last; history; history = history.before) chain.push(history)
     chain.reverse()
 
     const lines = this.#process.repeat(chain.map(({ call }) => call))
@@ -197,9 +197,9 @@ export class Adapter {
 }
 
 /** The first `longestRepeated` calls of a life. */
-function beginningOf(past: CallHistory): CallHistory {
-  while (past.before && past.length > longestRepeated) past = past.before
-  return past
+function beginningOf(history: CallHistory): CallHistory {
+  while (history.before && history.length > longestRepeated) history = history.before
+  return history
 }
 
 type ReplyFields = Readonly<Record<string, unknown>>

@@ -12,7 +12,7 @@ import type { Reply } from "./protocol.ts"
  */
 type Occurrence =
   | ("vote" | "save" | "apply" | "reset" | "base" | "choices")
-  | ("commit" | "restart" | "succession" | "old entries" | "unknown entries")
+  | ("commit" | "restart" | "leader change" | "old entries" | "unknown entries")
   | ("snapshot" | "snapshot from a leader" | "snapshot from the disk" | "choice")
 
 /** What is not tested if the adapter never reports an optional field. */
@@ -54,7 +54,8 @@ export class Coverage {
     }
 
     const isOld = ({ term, command }: Entry): boolean => command !== null && term < node.currentTerm
-    if (node.role === "leader" && before.role !== "leader" && node.log.entries.some(isOld)) occurred.add("succession")
+    if (node.role === "leader" && before.role !== "leader" && node.log.entries.some(isOld))
+      occurred.add("leader change")
 
     const isAppend = isFromLeader(event, node.currentTerm) && event.type === "AppendEntries"
     const lastAdded = added.at(-1)
@@ -87,7 +88,7 @@ export class Coverage {
     const untested: string[] = []
 
     if (!occurred.has("commit")) untested.push("committing: no client's command was ever committed")
-    if (!occurred.has("succession")) {
+    if (!occurred.has("leader change")) {
       untested.push("a change of leader: no leader ever took over a command from an earlier term")
     } else if (!occurred.has("old entries")) {
       untested.push(

@@ -23,7 +23,7 @@ export interface ProgramNode extends RaftNode {
   readonly report: CallReport
 }
 
-/** What happened in the call that led to a state. `wording.ts` puts it in the trace. */
+/** What happened in the call that led to a state. `trace-wording.ts` puts it in the trace. */
 export interface CallReport {
   readonly call: "start" | "timeout" | "heartbeat" | "propose" | "receive" | "snapshot" | "choose" | null
   /** What a comparison of the states does not show, such as "applies x=1". */

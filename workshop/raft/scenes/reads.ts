@@ -6,7 +6,7 @@ import type { FullEffect, FullNode } from "../../../projects/11-the-rest-of-raft
 /** Reads bypass the log, so the properties of Figure 3 say nothing about them. */
 export const freshReads = {
   name: "Fresh Reads",
-  meaning: "A read sees every entry that was committed before it arrived",
+  description: "A read sees every entry that was committed before it arrived",
 } as const
 
 export type ReadResult =

@@ -2,7 +2,7 @@
 import type { Entry, Log, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
-import type { TestingWithInvariants } from "../link/with-invariants.ts"
+import type { TestingWithInvariants } from "../loader/with-invariants.ts"
 import { moreActions } from "../program/more-actions.ts"
 import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"

@@ -21,24 +21,24 @@ const sections = { term: "5.1", "second vote": "5.2", log: "5.4.1", "other entry
 
 export const cite = (section: string): string => `(the paper's section ${section})`
 
-interface Objection {
-  readonly to: keyof typeof sections
+interface RefusalReason {
+  readonly kind: keyof typeof sections
   /** A clause in which "it" is the server. */
   readonly why: string
 }
 
 /** What speaks against a request. It is a fact about the server's state, so it is true of a flawed Raft too. */
-export function objectionOf(node: RaftNode, request: AnyMessage): Objection | null {
+export function refusalReasonOf(node: RaftNode, request: AnyMessage): RefusalReason | null {
   if (request.term < node.currentTerm) {
-    return { to: "term", why: `it is in term ${node.currentTerm}, and the message is from term ${request.term}` }
+    return { kind: "term", why: `it is in term ${node.currentTerm}, and the message is from term ${request.term}` }
   }
-  if (request.type === "RequestVote") return objectionToVote(node, request)
+  if (request.type === "RequestVote") return reasonToRefuseVote(node, request)
   if (request.type === "AppendEntries" && request.prevLogIndex > lastIndex(node.log)) {
-    return { to: "missing entry", why: `it has no entry ${request.prevLogIndex}, which the message expects` }
+    return { kind: "missing entry", why: `it has no entry ${request.prevLogIndex}, which the message expects` }
   }
 
   const why = describeMismatch(node, request)
-  return why === null ? null : { to: "other entry", why }
+  return why === null ? null : { kind: "other entry", why }
 }
 
 /** If the entry before the new ones is not the leader's, says so in a clause. */
@@ -52,12 +52,12 @@ export function describeMismatch({ log }: RaftNode, request: AnyMessage): string
   return `its entry ${prevLogIndex} is from term ${previous.term}, and ${from}'s is from term ${prevLogTerm}`
 }
 
-function objectionToVote(node: RaftNode, request: RequestVote): Objection | null {
+function reasonToRefuseVote(node: RaftNode, request: RequestVote): RefusalReason | null {
   const { id, currentTerm, votedFor, log } = node
   const { from, term, lastLogIndex, lastLogTerm } = request
   if (term === currentTerm && votedFor !== null && votedFor !== from) {
     return {
-      to: "second vote",
+      kind: "second vote",
       why: `it has already voted for ${votedFor === id ? "itself" : votedFor} in term ${term}`,
     }
   }
@@ -65,12 +65,12 @@ function objectionToVote(node: RaftNode, request: RequestVote): Objection | null
   const isLonger = lastIndex(log) > lastLogIndex
   const isLater = lastTerm(log) > lastLogTerm
   if (lastLogIndex === 0 && log.entries.length > 0) {
-    return { to: "log", why: `it has ${entryNames(log.entries)}, and ${from}'s log is empty` }
+    return { kind: "log", why: `it has ${entryNames(log.entries)}, and ${from}'s log is empty` }
   }
   if (isLonger) {
-    return { to: "log", why: `its log is longer than ${from}'s${isLater ? ", and ends in a later term" : ""}` }
+    return { kind: "log", why: `its log is longer than ${from}'s${isLater ? ", and ends in a later term" : ""}` }
   }
-  return isLater ? { to: "log", why: describeLastTerms(node, request) } : null
+  return isLater ? { kind: "log", why: describeLastTerms(node, request) } : null
 }
 
 const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote): string =>
@@ -87,8 +87,8 @@ const refuse = (why: string): ExpectedAnswer => ({ accepts: false, why })
 
 /** Returns the reply that Figure 2 requires for a request, and the reason. */
 export function expectedAnswer(request: RaftRequest, node: RaftNode): ExpectedAnswer {
-  const objection = objectionOf(node, request)
-  if (objection && objection.to !== "log") return refuse(`${objection.why} ${cite(sections[objection.to])}`)
+  const reason = refusalReasonOf(node, request)
+  if (reason && reason.kind !== "log") return refuse(`${reason.why} ${cite(sections[reason.kind])}`)
 
   const { log } = node
   if (request.type === "AppendEntries") {
@@ -103,7 +103,7 @@ export function expectedAnswer(request: RaftRequest, node: RaftNode): ExpectedAn
   if (lastIndex(log) > 0 && request.lastLogTerm > lastTerm(log)) {
     return accept(`${describeLastTerms(node, request)}, so ${compareLogs("more")}`)
   }
-  if (objection) return refuse(`${objection.why}, so ${compareLogs("less")}`)
+  if (reason) return refuse(`${reason.why}, so ${compareLogs("less")}`)
   if (request.lastLogIndex > lastIndex(log)) return accept(`its log is shorter, so ${compareLogs("more")}`)
   return accept(compareLogs("just as"))
 }

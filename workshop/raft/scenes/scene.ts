@@ -56,7 +56,7 @@ export interface Note extends z.infer<typeof note> {
 export const programInScenes = "program"
 
 /** The names of our Rafts, each with the name of the student's. */
-export const counterparts = [
+export const referenceAndStudentNames = [
   ["reference", "mine"],
   ["reference-11", "mine-11"],
 ] as const
@@ -67,7 +67,7 @@ export const describeChange = ({ what, isSafe }: { readonly what: string; readon
 
 /** A course scene that was written for the reference Raft opens on the student's. */
 export const raftForStudent = ({ raft }: Pick<Scene, "raft">): string =>
-  counterparts.find(([reference]) => reference === raft)?.[1] ?? raft
+  referenceAndStudentNames.find(([reference]) => reference === raft)?.[1] ?? raft
 
 export const newScene = (servers: number): Scene => ({
   title: "The Raft lab",

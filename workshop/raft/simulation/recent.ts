@@ -5,7 +5,7 @@
  */
 import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Transition, Property } from "../../../projects/08-testing/contract.ts"
-import { figure3Meanings } from "../link/meanings.ts"
+import { figure3Descriptions } from "../loader/safety-properties.ts"
 
 /** The same properties, with the same verdicts and messages. Only those of Figure 3 are changed. */
 export function onRecentEntries(properties: readonly Property[]): readonly Property[] {
@@ -13,7 +13,7 @@ export function onRecentEntries(properties: readonly Property[]): readonly Prope
   let last: { readonly whole: Transition; readonly recent: Transition } | undefined
 
   return properties.map((property) => {
-    if (property.kind !== "always" || !figure3Meanings.has(property.name)) return property
+    if (property.kind !== "always" || !figure3Descriptions.has(property.name)) return property
 
     const broken = (whole: Transition): string | null => {
       if (property.of === "step" && whole.before.log === whole.after.log) return property.broken(whole)

@@ -20,7 +20,7 @@ export interface SimulationSetup {
    */
   readonly isProgram: boolean
   /** Whether only safety is judged. An unusual cluster may lack a quorum, need a snapshot, or take long to catch up. */
-  readonly isUnusual?: boolean
+  readonly isEdgeCase?: boolean
   /** The properties to check, if they are not project 8's. */
   readonly wanted: { readonly properties?: readonly Property[] }
   /** Is called often during a long run, with the simulated time in milliseconds. */
@@ -64,7 +64,7 @@ export function judgeRun(setup: SimulationSetup, plan: RunPlan, seed: number): S
   const { violation } = ran.result
   const run = { ...ran, seed, plan }
 
-  if (setup.isUnusual === true) {
+  if (setup.isEdgeCase === true) {
     const result = { ...ran.result, violation: violation && isAboutProgress(violation) ? null : violation }
     const isIdle = result.violation === null && result.statistics.operations.answered === 0
     return { ...run, result, wrong: isIdle ? [] : problemsOf(result), slow: null, notLive: "the cluster is unusual" }

@@ -1,16 +1,16 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Fault, Summary, TraceEvent } from "../../../projects/09-simulation/contract.ts"
-import { formatCell, formatTable, type Row, type Trouble, describeTrouble } from "./table.ts"
+import { formatCell, formatTable, type Row, type FaultState, describeFaultState } from "./table.ts"
 
 /** Longer timelines omit their first rows, since failures appear at the end. */
 const maxRows = 120
 
 interface KnownServer {
   readonly node: Summary | undefined
-  readonly troubles: readonly Trouble[]
+  readonly faultStates: readonly FaultState[]
 }
 
-const newServer: KnownServer = { node: undefined, troubles: [] }
+const newServer: KnownServer = { node: undefined, faultStates: [] }
 
 /**
  * Formats a simulation as a table, which `legend` explains. It has a row whenever the leader changes or a fault begins
@@ -26,7 +26,7 @@ export function formatTimeline(events: readonly TraceEvent[]): string {
     const note = record(seen, event)
     if (note === undefined) continue
 
-    const cells = [...seen.values()].map(({ node, troubles }) => formatCell(node, troubles))
+    const cells = [...seen.values()].map(({ node, faultStates }) => formatCell(node, faultStates))
     rows.push({ at: event.at, cells, note })
   }
 
@@ -73,10 +73,10 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
   }
 }
 
-const whyStopped = ({ troubles } = newServer): Trouble | undefined =>
-  (["down", "paused"] as const).find((trouble) => troubles.includes(trouble))
+const whyStopped = ({ faultStates } = newServer): FaultState | undefined =>
+  (["down", "paused"] as const).find((faultState) => faultStates.includes(faultState))
 
-const troubleOf: Partial<Record<Fault["kind"], Trouble>> = {
+const faultStateOf: Partial<Record<Fault["kind"], FaultState>> = {
   crash: "down",
   pause: "paused",
   partition: "cut off",
@@ -84,15 +84,17 @@ const troubleOf: Partial<Record<Fault["kind"], Trouble>> = {
 }
 
 function noteFault(seen: Map<ServerId, KnownServer>, fault: Fault, begins: boolean): void {
-  const trouble = troubleOf[fault.kind]
-  if (trouble === undefined || fault.kind === "oneWay") return
+  const faultState = faultStateOf[fault.kind]
+  if (faultState === undefined || fault.kind === "oneWay") return
 
   const affected = fault.kind === "partition" ? fault.inside : [fault.server]
   for (const id of affected) {
-    const { node, troubles } = seen.get(id) ?? newServer
+    const { node, faultStates } = seen.get(id) ?? newServer
     // Two faults of one kind may overlap, so the end of one removes only one.
-    const now = begins ? [...troubles, trouble] : troubles.filter((_, i) => i !== troubles.indexOf(trouble))
-    seen.set(id, { node: trouble === "down" ? undefined : node, troubles: now })
+    const now = begins
+      ? [...faultStates, faultState]
+      : faultStates.filter((_, i) => i !== faultStates.indexOf(faultState))
+    seen.set(id, { node: faultState === "down" ? undefined : node, faultStates: now })
   }
 }
 
@@ -100,18 +102,18 @@ function describeFault(fault: Fault, begins: boolean): string {
   const list = (ids: readonly ServerId[]) => ids.join(" ")
   switch (fault.kind) {
     case "partition":
-      return describeTrouble(list(fault.inside), "cut off", begins)
+      return describeFaultState(list(fault.inside), "cut off", begins)
     case "oneWay":
       return begins ? `${list(fault.from)} cannot reach ${list(fault.to)}` : `${list(fault.from)} can send again`
     case "pause":
-      return describeTrouble(fault.server, "paused", begins)
+      return describeFaultState(fault.server, "paused", begins)
     case "crash":
-      return describeTrouble(fault.server, "down", begins)
+      return describeFaultState(fault.server, "down", begins)
     case "slowDisk":
       return begins ? `${fault.server}'s disk is slow` : `${fault.server}'s disk recovers`
     case "drift":
       return begins
         ? `${fault.server}'s clock runs at rate ${fault.rate.toFixed(2)}`
-        : describeTrouble(fault.server, "wrong clock", false)
+        : describeFaultState(fault.server, "wrong clock", false)
   }
 }

@@ -11,31 +11,31 @@ export const legend =
 const roleLetters = { leader: "L", candidate: "c", follower: "f" } as const
 
 /** What can be wrong with a server. */
-export type Trouble = "down" | "paused" | "cut off" | "wrong clock"
+export type FaultState = "down" | "paused" | "cut off" | "wrong clock"
 
-const troubleWords: Readonly<Record<Trouble, { readonly start: string; readonly end: string }>> = {
+const faultStateWords: Readonly<Record<FaultState, { readonly start: string; readonly end: string }>> = {
   down: { start: "crashes", end: "restarts" },
   paused: { start: "pauses", end: "resumes" },
   "cut off": { start: "cut off", end: "reconnected" },
   "wrong clock": { start: "gets a wrong clock", end: "has a correct clock again" },
 }
 
-export function describeTrouble(who: string, trouble: Trouble, begins: boolean): string {
-  const { start, end } = troubleWords[trouble]
+export function describeFaultState(who: string, faultState: FaultState, begins: boolean): string {
+  const { start, end } = faultStateWords[faultState]
   return `${who} ${begins ? start : end}`
 }
 
-export function formatCell(node: Omit<Summary, "votedFor"> | undefined, troubles: readonly Trouble[]): string {
-  if (troubles.includes("down")) return "down"
+export function formatCell(node: Omit<Summary, "votedFor"> | undefined, faultStates: readonly FaultState[]): string {
+  if (faultStates.includes("down")) return "down"
 
   let text = "-"
   if (node) {
     const entries = node.lastIndex > 0 ? `${node.lastIndex}@${node.lastTerm}/${node.commitIndex}` : "empty"
-    text = `${roleLetters[node.role]}${node.term} ${troubles.includes("paused") ? "paused" : entries}`
+    text = `${roleLetters[node.role]}${node.term} ${faultStates.includes("paused") ? "paused" : entries}`
   }
 
-  if (troubles.includes("cut off")) text = `(${text})`
-  if (troubles.includes("wrong clock")) text += "*"
+  if (faultStates.includes("cut off")) text = `(${text})`
+  if (faultStates.includes("wrong clock")) text += "*"
   return text
 }
 

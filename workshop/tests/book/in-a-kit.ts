@@ -4,7 +4,7 @@ import { filesIn } from "../../lib/files.ts"
 import { freePort } from "../../lib/ports.ts"
 import { hasBrowser, laptop, launchBrowser, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs, Terminal, type Repository } from "../helpers/clone.ts"
-import { expectClosed } from "./closed.ts"
+import { expectOnlyBookServed } from "./only-book-served.ts"
 
 export async function expectBookToWork(student: Repository): Promise<void> {
   const start = async (command: string) =>
@@ -25,7 +25,13 @@ export async function expectBookToWork(student: Repository): Promise<void> {
     /^Building[^]*README.md is shown as plain text[^]*(http:\S+\/)projects\/04-the-log\//,
   )
   const sealed = filesIn("sealed", student.path).slice(0, 1)
-  await expectClosed(address, [...sealed, "private/key.md", "private/key.html", "kit.json", "lab/raft-solutions.js"])
+  await expectOnlyBookServed(address, [
+    ...sealed,
+    "private/key.md",
+    "private/key.html",
+    "kit.json",
+    "lab/raft-solutions.js",
+  ])
   if (hasBrowser) await browse(address)
   await first.end()
 

@@ -15,7 +15,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
 import { topics } from "../../exam/bank/topics.ts"
-import { rightAnswers } from "../../exam/marking.ts"
+import { rightAnswers } from "../../exam/grading.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
@@ -311,14 +311,14 @@ describe("in a browser", () => {
       const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
 
       await withCleanUp(async (after) => {
-        const { address } = await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })
+        const { address } = await serve(after, { listenOptions: {}, preferredPort: 0, files: new Map(), render })
         await page.goto(address)
 
         const submitAnswer = async (field: string, answer: string): Promise<string> => {
           const question = page.locator(`#q${field.charAt(0)}`)
           await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
           await question.locator("button").click()
-          return await question.locator(".marked").innerText()
+          return await question.locator(".graded").innerText()
         }
 
         const [firstAnswer = ""] = questions.flatMap(rightAnswers)
@@ -330,13 +330,13 @@ describe("in a browser", () => {
 
         const shown = page.locator("#q1 .replay .board:visible")
         expect(await shown.count()).toBe(1)
-        expect(await shown.locator(".harmed").count()).toBe(0)
+        expect(await shown.locator(".violated").count()).toBe(0)
 
         await page.locator("#q1 .replay label").last().click()
-        await shown.locator(".harmed").first().waitFor()
+        await shown.locator(".violated").first().waitFor()
 
         expect(await submitAnswer("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
-        expect(await page.locator("#q1 .marked").innerText()).toContain("8 of 8")
+        expect(await page.locator("#q1 .graded").innerText()).toContain("8 of 8")
 
         expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)
         expect(await accessibilityProblems(page)).toEqual([])

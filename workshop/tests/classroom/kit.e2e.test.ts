@@ -12,7 +12,7 @@ import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { findLevel } from "../../game/levels/index.ts"
 import { gameFiles } from "../../game/server.ts"
-import { raftText } from "../../raft/link/changed-rafts.ts"
+import { raftText } from "../../raft/loader/changed-rafts.ts"
 import { labFiles } from "../../lab/lab-files.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
 import { Repository, SharedClone, Terminal } from "../helpers/clone.ts"
@@ -285,10 +285,10 @@ test("a student can hunt a ticket, about which no readable file has anything to 
   student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
   await student.expectFailure("hunt B --seed 1 --hint", /leads term 1.*Hint: The ticket says/)
 
-  const secrets = Object.values(tickets).flatMap(({ cause, rule, leads }) => [
+  const secrets = Object.values(tickets).flatMap(({ cause, invariant, preconditions }) => [
     cause,
-    rule.name,
-    ...leads.map(({ hint }) => hint),
+    invariant.name,
+    ...preconditions.map(({ hint }) => hint),
   ])
 
   // Some tickets use an ordinary planted bug. Its id gives the answer away only in a text about tickets.

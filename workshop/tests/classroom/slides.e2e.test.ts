@@ -51,7 +51,7 @@ async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   await frame.evaluate("document.fonts.ready")
 
   for (;;) {
-    const hidden = await frame.evaluate<string[]>(outOfSightScript(".board, #narration p, #dock button"))
+    const hidden = await frame.evaluate<string[]>(outOfSightScript(".board, #narration p, #controls button"))
     found.push(...hidden)
     if ((await next.count()) === 0) return found
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
 import { createProgram } from "../../commands/main.ts"
-import { changedRafts } from "../../raft/link/changed-rafts.ts"
+import { changedRafts } from "../../raft/loader/changed-rafts.ts"
 import { exitCodes, expectExit, expectSuccess, expectUsageError, runInProcess } from "../helpers/run-here.ts"
 
 test("--help has every command, in four groups, on 40 lines of 80 columns", async () => {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest"
 import { documents } from "../../book/pages.ts"
 import { parseStages } from "../../course/stages.ts"
-import { findBug } from "../../raft/link/changed-rafts.ts"
+import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { SharedClone } from "../helpers/clone.ts"
 import { examplesIn, runExample } from "./examples.ts"

@@ -2,10 +2,10 @@
 import { expect, test } from "vitest"
 import { Random } from "../../lib/random.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
-import { markBreak } from "../../exam/break-marking.ts"
+import { gradeBreak } from "../../exam/break-grading.ts"
 import { makeBreakQuestion, positionOn } from "../../exam/break-question.ts"
 import { serverIds } from "../../exam/history.ts"
-import { markLogs } from "../../exam/logs-marking.ts"
+import { gradeLogs } from "../../exam/logs-grading.ts"
 import { entryNamesIn, holdersOf, makeLogsQuestion, type Logs } from "../../exam/logs-question.ts"
 import { pointsFor } from "../../exam/questions.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
@@ -66,8 +66,8 @@ test.each(flaws)("the parrot breaks $id, but with the limit it gets under 40 per
   const question = makeBreakQuestion(flaw, rafts, new Random(84))
   const answer = recite(recipes[flaw.id] ?? "", positionOn(question, rafts))
 
-  expect(markBreak({ ...question, limit: Infinity }, answer, rafts).points).toBe(pointsFor.break)
-  expect(markBreak(question, answer, rafts).points).toBeLessThan(0.4 * pointsFor.break)
+  expect(gradeBreak({ ...question, limit: Infinity }, answer, rafts).points).toBe(pointsFor.break)
+  expect(gradeBreak(question, answer, rafts).points).toBeLessThan(0.4 * pointsFor.break)
 })
 
 /** Rules of thumb by name. Each picks servers or entries from five logs, without looking at terms. */
@@ -107,7 +107,7 @@ test("no pair of rules that ignore terms averages half of the question about fiv
       for (const question of questions) {
         const winners = pickWinners(question.logs).join()
         const safeEntries = pickSafe(question.logs).join()
-        total += markLogs(question, winners, safeEntries).points ?? 0
+        total += gradeLogs(question, winners, safeEntries).points ?? 0
       }
 
       expect(total / questions.length, `${winnerRule}; ${safeRule}`).toBeLessThan(pointsFor.logs / 2)

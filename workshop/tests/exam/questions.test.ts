@@ -1,14 +1,14 @@
-/** Tests that the exam's questions have correct keys and that papers are fair. `marking.test.ts` tests the marking. */
+/** Tests that the exam's questions have correct keys and that papers are fair. `grading.test.ts` tests the marking. */
 import { describe, expect, test } from "vitest"
 import { Random } from "../../lib/random.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
 import { topics, type BankItem } from "../../exam/bank/topics.ts"
-import { markBreak } from "../../exam/break-marking.ts"
+import { gradeBreak } from "../../exam/break-grading.ts"
 import { makeBreakQuestion, positionOn, puzzleForFlaw } from "../../exam/break-question.ts"
 import { entryNamesIn, makeLogsQuestion, safeEntriesIn, winnersIn } from "../../exam/logs-question.ts"
-import { markQuestion, rightAnswers } from "../../exam/marking.ts"
-import { createPaperMaker, planExam } from "../../exam/paper.ts"
+import { gradeQuestion, rightAnswers } from "../../exam/grading.ts"
+import { createPaperMaker, planExam } from "../../exam/exam-paper.ts"
 import { answerFieldsOf, totalPoints, type ExamQuestion } from "../../exam/questions.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { anyHarmIn } from "../../game/harm.ts"
@@ -18,7 +18,7 @@ import { offeredMoves } from "../../game/offers.ts"
 import { play, playAll } from "../../game/play.ts"
 import type { Position } from "../../game/position.ts"
 import { solve, type Solution } from "../../game/solve.ts"
-import { raftText } from "../../raft/link/changed-rafts.ts"
+import { raftText } from "../../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../../raft/scenes/load-raft.ts"
 import { Sheet } from "./by-the-sheet.ts"
 import { witnesses } from "./witnesses.ts"
@@ -57,7 +57,7 @@ describe.each(flaws)("the flaw $id", (flaw) => {
 
   test("each move of the key earns a point, and the last one all", () => {
     const partialAnswers = solution.map((_, i) => formatMoves(solution.slice(0, i + 1)))
-    const points = partialAnswers.map((answer) => markBreak(question, answer, rafts).points)
+    const points = partialAnswers.map((answer) => gradeBreak(question, answer, rafts).points)
 
     expect(points).toEqual(flaw.plan.length === 3 ? [1, 2, 8] : [1, 2, 3, 8])
   })
@@ -160,7 +160,7 @@ describe("a class's papers", () => {
     const fields = source.flatMap((question, i) => answerFieldsOf(question, i + 1))
     const answers = Object.fromEntries(source.flatMap(rightAnswers).map((text, i) => [fields[i] ?? "", text]))
 
-    const points = paper.map((question, i) => markQuestion(question, i + 1, answers, rafts).points ?? 0)
+    const points = paper.map((question, i) => gradeQuestion(question, i + 1, answers, rafts).points ?? 0)
     return points.reduce((sum, value) => sum + value, 0)
   }
 

@@ -10,7 +10,7 @@ import { respond, type GameRaft, type Result } from "../../game/position.ts"
 import { sentencesIn, type Segment, type Narration } from "../../game/narration.ts"
 import { tryOn } from "../../game/trial.ts"
 import { isSame } from "./games.ts"
-import { agrees, hasEffect, messageOf, replyIn, type Moment, type SentenceCheck } from "./moment.ts"
+import { agrees, hasEffect, messageOf, replyIn, type Facts, type SentenceCheck } from "./facts.ts"
 import { labelChecks, harmChecks, moveChecks } from "./move-checks.ts"
 import { stepChecks } from "./step-checks.ts"
 
@@ -81,7 +81,7 @@ export class Audit {
   }
 
   /** @returns the whole move as a moment */
-  #checkNarration(narration: Narration, raft: GameRaft, real: GameRaft): Moment {
+  #checkNarration(narration: Narration, raft: GameRaft, real: GameRaft): Facts {
     const [move = { kind: "deliver" }] = parseMoves(narration.move)
     const steps = narration.segments.length === 1 ? [] : play(raft, narration.before, move).steps
     const segments = [...narration.segments]
@@ -93,20 +93,20 @@ export class Audit {
 
       const before = steps[i - 1]?.after ?? narration.before
       const { input, after, result } = step
-      const moment = { move, before, after, input, effects: result.effects, steps: steps.slice(0, i + 1) }
+      const facts = { move, before, after, input, effects: result.effects, steps: steps.slice(0, i + 1) }
       const realResult = raft === real ? result : respond(real, step.before, input)
 
       const repliesToClient = segments[1]?.flight?.to === "client"
       const segmentsOfStep = segments.splice(0, repliesToClient ? 2 : 1)
 
       for (const segment of segmentsOfStep) {
-        this.#checkSegment(segment, moment, stepChecks)
+        this.#checkSegment(segment, facts, stepChecks)
 
         const flaw = segment.sentences.find(({ kind }) => kind === "flaw")
         if (!flaw) continue
 
         if (raft === real) this.#report("finds a flaw in real Raft")
-        this.#checkFlaw(flaw.text, moment, step, realResult)
+        this.#checkFlaw(flaw.text, facts, step, realResult)
         isFlawTold = true
       }
 
@@ -128,10 +128,10 @@ export class Audit {
     return whole
   }
 
-  #checkSegment({ flight, sentences, after }: Segment, moment: Moment, checks: readonly SentenceCheck[]): void {
-    if (!isSame(after.nodes, moment.after.nodes)) this.#report("shows other states")
-    if (flight) this.#checkSentence(labelChecks, flight.words, moment)
-    const message = messageOf(moment)
+  #checkSegment({ flight, sentences, after }: Segment, facts: Facts, checks: readonly SentenceCheck[]): void {
+    if (!isSame(after.nodes, facts.after.nodes)) this.#report("shows other states")
+    if (flight) this.#checkSentence(labelChecks, flight.words, facts)
+    const message = messageOf(facts)
 
     if (flight && message && flight.to !== "client") {
       const fromMatches = flight.from === message.from || flight.from === "network"
@@ -145,18 +145,18 @@ export class Audit {
       if (kind === "flaw" || text === takenBackSentence) continue
 
       const [, harm] = /^(.+) That is harm too, but it is not the goal here\.$/.exec(text) ?? []
-      if (harm === undefined) this.#checkSentence(checks, text, moment)
-      else this.#checkSentence(harmChecks, harm, moment)
+      if (harm === undefined) this.#checkSentence(checks, text, facts)
+      else this.#checkSentence(harmChecks, harm, facts)
     }
   }
 
   /** What follows "In real Raft," must be true of real Raft's step. */
-  #checkFlaw(text: string, moment: Moment, { result }: Step, realResult: Result): void {
-    const nodes = moment.before.nodes.map((node) => (node.id === realResult.state.id ? realResult.state : node))
+  #checkFlaw(text: string, facts: Facts, { result }: Step, realResult: Result): void {
+    const nodes = facts.before.nodes.map((node) => (node.id === realResult.state.id ? realResult.state : node))
     const clause = text.replace("The flaw shows here. In real Raft, ", "")
     this.#checkSentence(stepChecks, clause, {
-      ...moment,
-      after: { ...moment.before, nodes },
+      ...facts,
+      after: { ...facts.before, nodes },
       effects: realResult.effects,
     })
 
@@ -166,7 +166,7 @@ export class Audit {
     }
   }
 
-  #checkSentence(checks: readonly SentenceCheck[], text: string, moment: Moment): void {
+  #checkSentence(checks: readonly SentenceCheck[], text: string, facts: Facts): void {
     for (const check of checks) {
       const { pattern, isTrue } = check
       const found = pattern.exec(text.replace(/\.$/, ""))
@@ -176,7 +176,7 @@ export class Audit {
 
       // A group that took no part in the match is undefined.
       const groups = found.slice(1).map((group: string | undefined) => group ?? "")
-      if (!isTrue(moment, ...groups)) this.#report(`is false: ${text}`)
+      if (!isTrue(facts, ...groups)) this.#report(`is false: ${text}`)
       return
     }
 

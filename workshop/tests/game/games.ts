@@ -10,13 +10,13 @@ import { findLevel } from "../../game/levels/index.ts"
 import { parseMoves, type Move } from "../../game/moves.ts"
 import { offeredMoves } from "../../game/offers.ts"
 import { play } from "../../game/play.ts"
-import { raftText } from "../../raft/link/changed-rafts.ts"
-import { evaluateRaft, loadRaft } from "../../raft/scenes/load-raft.ts"
+import { raftText } from "../../raft/loader/changed-rafts.ts"
+import { evaluateRaft, loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames } from "../../raft/scenes/replay.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
-const loadInLab = memoize((name: string) => loadRaft(name))
+const loadInLab = memoize((name: string) => loadLabRaft(name))
 
 export const raftsFor = (level: Playable): Promise<Rafts> => raftsOf(level, load)
 
@@ -45,7 +45,7 @@ export function randomGame(
   let position = startOf(level, flawed)
 
   for (let i = 0; i < length && !harmIn(position, level.goal); i++) {
-    const offered = offeredMoves(position, level.tools)
+    const offered = offeredMoves(position, level.moveTypes)
     const planned = next() < chanceOfPlannedMove ? plan.shift() : undefined
     const move = offered.find((candidate) => isSame(candidate, planned)) ?? pick(offered, next)
     const { after, failure } = play(flawed, position, move)

@@ -3,9 +3,9 @@ import { describe, expect, test } from "vitest"
 import { playGame, sceneOf } from "../../game/game.ts"
 import { guide, lessons, movesBefore } from "../../game/guide.ts"
 import { anyHarmIn, type Goal } from "../../game/harm.ts"
-import { parOf, startOf } from "../../game/level.ts"
+import { fewestMovesOf, startOf } from "../../game/level.ts"
 import { levels } from "../../game/levels/index.ts"
-import { formatMove, formatMoves, parseMoves, toolOf } from "../../game/moves.ts"
+import { formatMove, formatMoves, parseMoves, moveTypeOf } from "../../game/moves.ts"
 import { puzzleOf } from "../../game/next-move.ts"
 import { offeredMoves } from "../../game/offers.ts"
 import { play, playAll } from "../../game/play.ts"
@@ -17,7 +17,7 @@ import { formatScene, parseScene } from "../../raft/scenes/scene.ts"
 import { gameOf, replayInLab, isSame, levelOf, raftsFor, solutionOf } from "./games.ts"
 
 test("the ids, which are in people's addresses, and the pars stay as they are", () => {
-  expect(Object.fromEntries(levels.map((level) => [level.id, parOf(level)]))).toEqual({
+  expect(Object.fromEntries(levels.map((level) => [level.id, fewestMovesOf(level)]))).toEqual({
     "hasty-promise": 2,
     "anyone-can-lead": 3,
     "vote-often": 4,
@@ -62,7 +62,8 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
     expect(refused).toBeNull()
     expect(harm).not.toBeNull()
 
-    for (const { move, before } of narrations) expect(offeredMoves(before, level.tools).map(formatMove)).toContain(move)
+    for (const { move, before } of narrations)
+      expect(offeredMoves(before, level.moveTypes).map(formatMove)).toContain(move)
 
     const sentences = narrations.flatMap(sentencesIn).map(({ text }) => text)
     expect(sentences).toContainEqual(expect.stringMatching(/^The flaw shows here\./))
@@ -74,9 +75,11 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
 
     // In a new cluster, all first moves are the same but for the servers' names. Trying only one saves many seconds.
     const opening = level.start === "" ? moves.slice(0, 1) : []
-    const useful = offeredMoves(start, level.tools).filter((move) => !isSame(play(flawed, start, move).after, start))
+    const useful = offeredMoves(start, level.moveTypes).filter(
+      (move) => !isSame(play(flawed, start, move).after, start),
+    )
 
-    for (const first of opening) expect(new Set(useful.map(toolOf))).toEqual(new Set([toolOf(first)]))
+    for (const first of opening) expect(new Set(useful.map(moveTypeOf))).toEqual(new Set([moveTypeOf(first)]))
 
     const from = playAll(flawed, start, opening).at(-1)?.after ?? start
     const depth = moves.length - opening.length - 1
@@ -135,7 +138,7 @@ test("only a level without a solution has a right claim, and just one", () => {
 test("the guided round's moves are offered, and accepted or refused as its lessons say", async () => {
   for (const [i, { move, isRefused }] of lessons.entries()) {
     const { position } = await gameOf(guide, movesBefore(i))
-    expect(offeredMoves(position, guide.tools).map(formatMove)).toContain(move)
+    expect(offeredMoves(position, guide.moveTypes).map(formatMove)).toContain(move)
 
     const { narrations, refused } = await gameOf(guide, movesBefore(i + 1))
     if (isRefused) {
@@ -168,7 +171,7 @@ describe("the written form", () => {
     for (const level of levels) {
       const { narrations } = await gameOf(level, level.solution ?? "")
       for (const { after } of narrations) {
-        const moves = offeredMoves(after, level.tools)
+        const moves = offeredMoves(after, level.moveTypes)
         expect(parseMoves(formatMoves(moves))).toEqual(moves)
 
         for (const { kind } of moves) kinds.add(kind)

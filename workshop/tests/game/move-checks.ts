@@ -19,23 +19,23 @@ import {
   replyIn,
   nodeBefore,
   wasSaved,
-  type Moment,
+  type Facts,
   type SentenceCheck,
-} from "./moment.ts"
+} from "./facts.ts"
 
-const saidSaved = ({ after: { saved } }: Moment, id: string, name: string) =>
+const saidSaved = ({ after: { saved } }: Facts, id: string, name: string) =>
   saved.find(({ by, entry }) => by === id && entry.command === name)
 
 export const harmChecks: readonly SentenceCheck[] = [
   {
     pattern: /^(n\d) and (n\d) both lead term (\d+)$/,
-    isTrue: (moment, a, b, term) => a !== b && leads(nodeAfter(moment, a), term) && leads(nodeAfter(moment, b), term),
+    isTrue: (facts, a, b, term) => a !== b && leads(nodeAfter(facts, a), term) && leads(nodeAfter(facts, b), term),
   },
   {
     pattern: /^(n\d) said that (\w) was saved. Now (n\d) leads a later term without it$/,
-    isTrue: (moment, by, name, id) => {
-      const leader = nodeAfter(moment, id)
-      const saved = saidSaved(moment, by, name)
+    isTrue: (facts, by, name, id) => {
+      const leader = nodeAfter(facts, id)
+      const saved = saidSaved(facts, by, name)
       if (!saved) return false
 
       return leader.role === "leader" && leader.currentTerm > saved.term && !namesIn(leader).includes(name)
@@ -43,122 +43,122 @@ export const harmChecks: readonly SentenceCheck[] = [
   },
   {
     pattern: /^(n\d) saved (\w) as entry (\d+), and (n\d|later) saved (\w) as entry \3$/,
-    isTrue: (moment, a, first, index, b, second) =>
+    isTrue: (facts, a, first, index, b, second) =>
       first !== second &&
-      saidSaved(moment, a, first)?.index === Number(index) &&
-      saidSaved(moment, b === "later" ? a : b, second)?.index === Number(index),
+      saidSaved(facts, a, first)?.index === Number(index) &&
+      saidSaved(facts, b === "later" ? a : b, second)?.index === Number(index),
   },
   {
     pattern: /^(n\d) said that (\w) was saved. After that, a client read from (n\d), and did not get it$/,
-    isTrue: (moment, by, name, id) => {
-      const results = moment.steps.map(({ result }) => result)
+    isTrue: (facts, by, name, id) => {
+      const results = facts.steps.map(({ result }) => result)
       const reads = results.filter((result) => result.state.id === id && hasEffect(result, "readable"))
       const missedWrite = reads.some(({ state }) => !committedNames(state).includes(name))
 
-      return saidSaved(moment, by, name) !== undefined && wasSaved(moment.before, name) && missedWrite
+      return saidSaved(facts, by, name) !== undefined && wasSaved(facts.before, name) && missedWrite
     },
   },
 ]
 
-const holdersOf = (moment: Moment, name: string): readonly string[] =>
-  moment.after.nodes.filter((node) => namesIn(node).includes(name)).map(({ id }) => id)
+const holdersOf = (facts: Facts, name: string): readonly string[] =>
+  facts.after.nodes.filter((node) => namesIn(node).includes(name)).map(({ id }) => id)
 
 const nearMisses: readonly SentenceCheck[] = [
   {
     pattern:
       /^(n\d) leads term (\d+), and (n\d) still thinks that it leads term (\d+). That is normal, and no harm by itself: the terms differ$/,
-    isTrue: (moment, id, term, other, old) =>
-      leads(nodeAfter(moment, id), term) && leads(nodeAfter(moment, other), old) && Number(old) < Number(term),
+    isTrue: (facts, id, term, other, old) =>
+      leads(nodeAfter(facts, id), term) && leads(nodeAfter(facts, other), old) && Number(old) < Number(term),
   },
   {
     pattern: /^(\w) was called saved, and only (.+) (?:has|have) it. It is lost once a server is elected without it$/,
-    isTrue: (moment, name, ids) => {
-      const holders = holdersOf(moment, name)
-      const isMinority = holders.length < moment.after.nodes.length / 2
-      return wasSaved(moment.after, name) && isSame(holders, parseList(ids)) && isMinority
+    isTrue: (facts, name, ids) => {
+      const holders = holdersOf(facts, name)
+      const isMinority = holders.length < facts.after.nodes.length / 2
+      return wasSaved(facts.after, name) && isSame(holders, parseList(ids)) && isMinority
     },
   },
   {
     pattern: /^(n\d) leads without (\w). That is no loss: nobody said that \2 was saved$/,
-    isTrue: (moment, id, name) =>
-      nodeAfter(moment, id).role === "leader" && !holdersOf(moment, name).includes(id) && !wasSaved(moment.after, name),
+    isTrue: (facts, id, name) =>
+      nodeAfter(facts, id).role === "leader" && !holdersOf(facts, name).includes(id) && !wasSaved(facts.after, name),
   },
   {
     pattern:
       /^(n\d) has (\w) as entry (\d+), and (n\d) has (\w). That is no harm yet: no server treats \2 as saved there$/,
-    isTrue: (moment, a, first, index, b, second) => {
+    isTrue: (facts, a, first, index, b, second) => {
       const offset = Number(index) - 1
-      const entryOf = (id: string) => namesIn(nodeAfter(moment, id))[offset]
-      const isCommitted = moment.after.nodes.some((node) => committedNames(node)[offset] === first)
+      const entryOf = (id: string) => namesIn(nodeAfter(facts, id))[offset]
+      const isCommitted = facts.after.nodes.some((node) => committedNames(node)[offset] === first)
 
       return first !== second && entryOf(a) === first && entryOf(b) === second && !isCommitted
     },
   },
 ]
 
-const sentBy = (moment: Moment, id: string) =>
-  moment.steps.flatMap(({ result }) => messagesIn(result)).filter(({ from }) => from === id)
+const sentBy = (facts: Facts, id: string) =>
+  facts.steps.flatMap(({ result }) => messagesIn(result)).filter(({ from }) => from === id)
 
-const serversInMove = ({ move }: Moment): readonly string[] => JSON.stringify(move).match(/n\d/g) ?? []
+const serversInMove = ({ move }: Facts): readonly string[] => JSON.stringify(move).match(/n\d/g) ?? []
 
 const failures: readonly SentenceCheck[] = [
   {
     pattern: /^There are only the servers (.+)$/,
-    isTrue: (moment, ids) => {
-      const servers = moment.after.nodes.map(({ id }) => id)
-      return isSame(parseList(ids), servers) && serversInMove(moment).some((id) => !ids.includes(id))
+    isTrue: (facts, ids) => {
+      const servers = facts.after.nodes.map(({ id }) => id)
+      return isSame(parseList(ids), servers) && serversInMove(facts).some((id) => !ids.includes(id))
     },
   },
   {
     pattern: /^The move names a server twice$/,
-    isTrue: (moment) => new Set(serversInMove(moment)).size < serversInMove(moment).length,
+    isTrue: (facts) => new Set(serversInMove(facts)).size < serversInMove(facts).length,
   },
   {
     pattern: /^This level does not have that move$/,
-    isTrue: (moment) => moment.steps.length === 0 && isSame(moment.before, moment.after),
+    isTrue: (facts) => facts.steps.length === 0 && isSame(facts.before, facts.after),
   },
   {
     pattern: /^No message is held back$/,
-    isTrue: (moment) => moment.move.kind === "deliver" && moment.before.held === null,
+    isTrue: (facts) => facts.move.kind === "deliver" && facts.before.held === null,
   },
   {
     pattern: /^You can hold back only one message at a time$/,
-    isTrue: (moment) => "hold" in moment.move && moment.before.held !== null,
+    isTrue: (facts) => "hold" in facts.move && facts.before.held !== null,
   },
   {
     pattern: /^No message came that this move could hold back$/,
-    isTrue: (moment) => "hold" in moment.move && moment.after.held === null,
+    isTrue: (facts) => "hold" in facts.move && facts.after.held === null,
   },
   {
     pattern: /^(n\d) thinks that it leads, so it starts no election$/,
-    isTrue: (moment, id) => nodeBefore(moment, id).role === "leader",
+    isTrue: (facts, id) => nodeBefore(facts, id).role === "leader",
   },
-  { pattern: /^(n\d) is not a leader$/, isTrue: (moment, id) => nodeAfter(moment, id).role !== "leader" },
-  { pattern: /^(n\d) is not a candidate$/, isTrue: (moment, id) => nodeAfter(moment, id).role !== "candidate" },
+  { pattern: /^(n\d) is not a leader$/, isTrue: (facts, id) => nodeAfter(facts, id).role !== "leader" },
+  { pattern: /^(n\d) is not a candidate$/, isTrue: (facts, id) => nodeAfter(facts, id).role !== "candidate" },
   {
     pattern: /^(n\d) starts no election$/,
-    isTrue: (moment, id) => nodeAfter(moment, id).currentTerm === nodeBefore(moment, id).currentTerm,
+    isTrue: (facts, id) => nodeAfter(facts, id).currentTerm === nodeBefore(facts, id).currentTerm,
   },
   {
     pattern: /^(n\d) sends nothing to (n\d)$/,
-    isTrue: (moment, id, other) => sentBy(moment, id).every(({ to }) => to !== other),
+    isTrue: (facts, id, other) => sentBy(facts, id).every(({ to }) => to !== other),
   },
-  { pattern: /^(n\d) is not elected$/, isTrue: (moment, id) => nodeAfter(moment, id).role !== "leader" },
-  { pattern: /^(n\d) has too few votes$/, isTrue: (moment, id) => nodeAfter(moment, id).role === "candidate" },
+  { pattern: /^(n\d) is not elected$/, isTrue: (facts, id) => nodeAfter(facts, id).role !== "leader" },
+  { pattern: /^(n\d) has too few votes$/, isTrue: (facts, id) => nodeAfter(facts, id).role === "candidate" },
   {
     pattern: /^(n\d) cannot add servers now$/,
-    isTrue: (moment, id) => moment.move.kind === "grow" && isSame(nodeBefore(moment, id), nodeAfter(moment, id)),
+    isTrue: (facts, id) => facts.move.kind === "grow" && isSame(nodeBefore(facts, id), nodeAfter(facts, id)),
   },
-  { pattern: /^(n\d) stops with an error: oops$/, isTrue: (moment, id) => serversInMove(moment).includes(id) },
-  { pattern: /^Nothing changes, so the move does not count$/, isTrue: (moment) => isSame(moment.before, moment.after) },
+  { pattern: /^(n\d) stops with an error: oops$/, isTrue: (facts, id) => serversInMove(facts).includes(id) },
+  { pattern: /^Nothing changes, so the move does not count$/, isTrue: (facts) => isSame(facts.before, facts.after) },
 ]
 
 const summaries: readonly SentenceCheck[] = [
   {
     pattern: /^You hold back (n\d)'s (reply|request) to (n\d)$/,
-    isTrue: (moment, from, what, to) => {
-      const { held } = moment.after
-      if (moment.before.held !== null || held === null) return false
+    isTrue: (facts, from, what, to) => {
+      const { held } = facts.after
+      if (facts.before.held !== null || held === null) return false
 
       const kind = held.type.endsWith("Response") ? "reply" : "request"
       return held.from === from && held.to === to && kind === what
@@ -166,85 +166,85 @@ const summaries: readonly SentenceCheck[] = [
   },
   {
     pattern: /^No log changes$/,
-    isTrue: (moment) => moment.after.nodes.every(({ id, log }) => isSame(log, nodeBefore(moment, id).log)),
+    isTrue: (facts) => facts.after.nodes.every(({ id, log }) => isSame(log, nodeBefore(facts, id).log)),
   },
 ]
 
 export const moveChecks: readonly SentenceCheck[] = [...nearMisses, ...failures, ...summaries]
 
 /** The name of the entry after which a request's entries would go, in the log of its sender. */
-function previousIn(moment: Moment): string | undefined {
-  const request = received(moment, "AppendEntries")
-  const entry = request && nodeBefore(moment, request.from).log.entries[request.prevLogIndex - 1]
+function previousIn(facts: Facts): string | undefined {
+  const request = received(facts, "AppendEntries")
+  const entry = request && nodeBefore(facts, request.from).log.entries[request.prevLogIndex - 1]
   if (!entry || entry.term !== request.prevLogTerm) return undefined
   return typeof entry.command === "string" ? entry.command : `entry ${request.prevLogIndex}`
 }
 
 /** The request that the arriving reply answers, if that was in this move. */
-function requestIn(moment: Moment) {
-  const replyingStep = moment.steps.find(({ result }) => isSame(replyIn(result), moment.input))
+function requestIn(facts: Facts) {
+  const replyingStep = facts.steps.find(({ result }) => isSame(replyIn(result), facts.input))
   return replyingStep && messageOf(replyingStep)
 }
 
 /** The server that took the last step. */
-const actor = (moment: Moment) => nodeAfter(moment, moment.steps.at(-1)?.result.state.id ?? "")
+const actor = (facts: Facts) => nodeAfter(facts, facts.steps.at(-1)?.result.state.id ?? "")
 
 export const labelChecks: readonly SentenceCheck[] = [
-  { pattern: /^Vote for me\?$/, isTrue: (moment) => moment.input?.type === "RequestVote" },
-  { pattern: /^Do I still lead\?$/, isTrue: (moment) => moment.input?.type === "Confirm" },
+  { pattern: /^Vote for me\?$/, isTrue: (facts) => facts.input?.type === "RequestVote" },
+  { pattern: /^Do I still lead\?$/, isTrue: (facts) => facts.input?.type === "Confirm" },
   {
     pattern: /^Yes$/,
-    isTrue: (moment) =>
-      /^(RequestVote|Confirm)Response$/.test(moment.input?.type ?? "") &&
-      agrees(messageOf(moment), requestIn(moment)) === true,
+    isTrue: (facts) =>
+      /^(RequestVote|Confirm)Response$/.test(facts.input?.type ?? "") &&
+      agrees(messageOf(facts), requestIn(facts)) === true,
   },
   {
     pattern: /^No$/,
-    isTrue: (moment) =>
-      moment.input?.type.endsWith("Response") === true && agrees(messageOf(moment), requestIn(moment)) === false,
+    isTrue: (facts) =>
+      facts.input?.type.endsWith("Response") === true && agrees(messageOf(facts), requestIn(facts)) === false,
   },
   {
     pattern: /^No, it is term (\d+)$/,
-    isTrue: (moment, term) =>
-      received(moment, "AppendEntriesResponse")?.success === false && messageOf(moment)?.term === Number(term),
+    isTrue: (facts, term) =>
+      received(facts, "AppendEntriesResponse")?.success === false && messageOf(facts)?.term === Number(term),
   },
-  { pattern: /^Got it$/, isTrue: (moment) => received(moment, "AppendEntriesResponse")?.success === true },
-  { pattern: /^I am the leader$/, isTrue: (moment) => received(moment, "AppendEntries")?.entries.length === 0 },
-  { pattern: /^Do you have (.+)\?$/, isTrue: (moment, name) => previousIn(moment) === name },
+  { pattern: /^Got it$/, isTrue: (facts) => received(facts, "AppendEntriesResponse")?.success === true },
+  { pattern: /^I am the leader$/, isTrue: (facts) => received(facts, "AppendEntries")?.entries.length === 0 },
+  { pattern: /^Do you have (.+)\?$/, isTrue: (facts, name) => previousIn(facts) === name },
   {
     pattern: /^(.+) is saved$/,
-    isTrue: (moment, name) => {
-      const request = received(moment, "AppendEntries")
+    isTrue: (facts, name) => {
+      const request = received(facts, "AppendEntries")
       if (!request) return false
 
-      return previousIn(moment)?.toLowerCase() === name.toLowerCase() && request.leaderCommit >= request.prevLogIndex
+      return previousIn(facts)?.toLowerCase() === name.toLowerCase() && request.leaderCommit >= request.prevLogIndex
     },
   },
-  { pattern: /^Add servers$/, isTrue: (moment) => moment.move.kind === "grow" && moment.input?.type === "propose" },
+  { pattern: /^Add servers$/, isTrue: (facts) => facts.move.kind === "grow" && facts.input?.type === "propose" },
   {
     pattern: /^Add (\d+) entries$/,
-    isTrue: (moment, count) => received(moment, "AppendEntries")?.entries.length === Number(count),
+    isTrue: (facts, count) => received(facts, "AppendEntries")?.entries.length === Number(count),
   },
   {
     pattern: /^Add (.+)$/,
-    isTrue: (moment, names) => isSame(received(moment, "AppendEntries")?.entries.map(nameOf), parseList(names)),
+    isTrue: (facts, names) => isSame(received(facts, "AppendEntries")?.entries.map(nameOf), parseList(names)),
   },
   {
     pattern: /^Write (\w)$/,
-    isTrue: (moment, name) =>
-      moment.move.kind === "write" && namesIn(nodeAfter(moment, moment.move.server)).at(-1) === name,
+    isTrue: (facts, name) =>
+      facts.move.kind === "write" && namesIn(nodeAfter(facts, facts.move.server)).at(-1) === name,
   },
-  { pattern: /^Read$/, isTrue: (moment) => moment.move.kind === "read" && moment.input?.type === "propose" },
+  { pattern: /^Read$/, isTrue: (facts) => facts.move.kind === "read" && facts.input?.type === "propose" },
   {
     pattern: /^Saved: (.+)$/,
-    isTrue: (moment, names) => {
-      const node = actor(moment)
+    isTrue: (facts, names) => {
+      const node = actor(facts)
       return node.role === "leader" && parseList(names).every((name) => committedNames(node).includes(name))
     },
   },
   {
     pattern: /^Answer: (.+)$/,
-    isTrue: (moment, names) =>
-      hasEffect(moment, "readable") && isSame(committedNames(actor(moment)).filter(isWrite), parseList(names)),
+    isTrue: (facts, names) =>
+      hasEffect(facts, "readable") && isSame(committedNames(actor(facts)).filter(isWrite), parseList(names)),
   },
 ]

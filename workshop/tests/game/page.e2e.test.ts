@@ -69,14 +69,14 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
     } else {
       await tapMoves(page, solution)
       await waitForText(page, victory)
-      expect(await page.locator("#board .harmed").count()).toBeGreaterThan(0)
+      expect(await page.locator("#board .violated").count()).toBeGreaterThan(0)
       expect(await page.evaluate(outOfSightScript("#board .row, #narration p"))).toEqual([])
 
       await page.locator("#real").tap()
       await waitForText(page, "Real Raft holds.")
       await waitForText(page, `The rule: ${rule.name}`)
 
-      expect(await page.locator("#board .harmed").count()).toBe(0)
+      expect(await page.locator("#board .violated").count()).toBe(0)
     }
 
     expect(await isTooWide(page)).toBe(false)
@@ -98,11 +98,11 @@ const recordFlightsScript = `window.flights = []
 
     bubble.getAnimations().forEach((animation) => animation.finish())
     const { top, bottom } = bubble.getBoundingClientRect()
-    const rows = [...document.querySelectorAll("[data-place]")].map((row) => row.getBoundingClientRect())
+    const rows = [...document.querySelectorAll("[data-row]")].map((row) => row.getBoundingClientRect())
     flights.push({
       label: bubble.closest("svg").ariaLabel,
       covered: rows.filter((row) => row.top < bottom && row.bottom > top).length,
-      dock: document.getElementById("dock").innerText,
+      controls: document.getElementById("controls").innerText,
     })
   }).observe(document.getElementById("board"), { childList: true })`
 
@@ -114,10 +114,10 @@ browserTest.for([phone, laptop])(
     await tapMoves(page, "n1 asks n2")
     await waitForText(page, "n1 is a leader now")
 
-    const dock: unknown = expect.not.stringContaining("lead")
+    const controls: unknown = expect.not.stringContaining("lead")
     expect(await page.evaluate("flights")).toEqual([
-      { label: "From n1 to n2, on its way: “Vote for me?”.", covered: 0, dock },
-      { label: "From n2 to n1, on its way: “Yes”.", covered: 0, dock },
+      { label: "From n1 to n2, on its way: “Vote for me?”.", covered: 0, controls },
+      { label: "From n2 to n1, on its way: “Yes”.", covered: 0, controls },
     ])
   },
 )
@@ -177,7 +177,7 @@ browserTest(
     expect(await friend.locator("main").textContent()).not.toMatch(/broke|copies to|leads without|term 2/)
 
     await friend.locator("#reveal").tap()
-    await friend.locator("[data-place=n3] .missing").waitFor()
+    await friend.locator("[data-row=n3] .missing").waitFor()
     expect(await friend.evaluate("localStorage.length")).toBe(0)
 
     await friend.getByRole("link", { name: "Open in the lab" }).tap()
@@ -204,7 +204,7 @@ browserTest(
     for (const left of [4, 3, 2, 1]) {
       await page.locator("#hint").tap()
       await waitForText(page, left === 1 ? "It wins." : `in ${left} moves`)
-      await page.locator("#dock .next").tap()
+      await page.locator("#controls .next").tap()
     }
 
     await waitForText(page, "No star")

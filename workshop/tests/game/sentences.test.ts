@@ -64,7 +64,12 @@ test("all that the game says is true, and every kind of sentence occurs", async 
   audit.checkGame(level, throwing(await raftsFor(level)), parseMoves("n1 times out"))
 
   // Only the exam has this flaw.
-  const forgetful = { ...level, id: "exam", raft: "vote-not-saved", tools: [...level.tools, "restart"] } as const
+  const forgetful = {
+    ...level,
+    id: "exam",
+    raft: "vote-not-saved",
+    moveTypes: [...level.moveTypes, "restart"],
+  } as const
   audit.checkGame(forgetful, await raftsFor(forgetful), parseMoves("n1 times out; n1 asks n2; restart n2"))
 
   expect([...audit.faults.values()]).toEqual([])

@@ -19,23 +19,23 @@ import {
   nodeAfter,
   nodeBefore,
   wasSaved,
-  type Moment,
+  type Facts,
   type SentenceCheck,
-} from "./moment.ts"
+} from "./facts.ts"
 
 /** Whether the only change in a log is that `removed` at its end has given way to `added`. */
-function changesLog(moment: Moment, id: string, removed: readonly string[], added: readonly string[]): boolean {
-  const before = namesIn(nodeBefore(moment, id))
-  const after = namesIn(nodeAfter(moment, id))
+function changesLog(facts: Facts, id: string, removed: readonly string[], added: readonly string[]): boolean {
+  const before = namesIn(nodeBefore(facts, id))
+  const after = namesIn(nodeAfter(facts, id))
   const kept = before.slice(0, before.length - removed.length)
 
   return isSame(before, [...kept, ...removed]) && isSame(after, [...kept, ...added])
 }
 
 /** Whether a server commits these writes in this step, and `verb` fits their number. */
-function commits(moment: Moment, id: string, names: string, verb: string): boolean {
-  const committedBefore = committedNames(nodeBefore(moment, id))
-  const newWrites = committedNames(nodeAfter(moment, id)).filter(
+function commits(facts: Facts, id: string, names: string, verb: string): boolean {
+  const committedBefore = committedNames(nodeBefore(facts, id))
+  const newWrites = committedNames(nodeAfter(facts, id)).filter(
     (name) => isWrite(name) && !committedBefore.includes(name),
   )
   const mentioned = newWrites.filter((name) => names.includes(name))
@@ -44,8 +44,7 @@ function commits(moment: Moment, id: string, names: string, verb: string): boole
   return isSame(mentioned, parseList(names)) && verb === rightVerb
 }
 
-const isNew = (moment: Moment, names: string): boolean =>
-  parseList(names).every((name) => !wasSaved(moment.before, name))
+const isNew = (facts: Facts, names: string): boolean => parseList(names).every((name) => !wasSaved(facts.before, name))
 
 const hasUncommitted = (leader: RaftNode, name: string): boolean =>
   leader.role === "leader" && namesIn(leader).lastIndexOf(name) >= leader.commitIndex
@@ -56,61 +55,61 @@ const hasMajority = (leader: RaftNode, name: string, servers = leader.voters): b
 const logs: readonly SentenceCheck[] = [
   {
     pattern: /^(n\d) adds (.+) to its log$/,
-    isTrue: (moment, id, added) => changesLog(moment, id, [], parseList(added)),
+    isTrue: (facts, id, added) => changesLog(facts, id, [], parseList(added)),
   },
-  { pattern: /^(n\d) deletes (.+)$/, isTrue: (moment, id, removed) => changesLog(moment, id, parseList(removed), []) },
+  { pattern: /^(n\d) deletes (.+)$/, isTrue: (facts, id, removed) => changesLog(facts, id, parseList(removed), []) },
   {
     pattern: /^(n\d) replaces (.+) with (.+)$/,
-    isTrue: (moment, id, removed, added) => changesLog(moment, id, parseList(removed), parseList(added)),
+    isTrue: (facts, id, removed, added) => changesLog(facts, id, parseList(removed), parseList(added)),
   },
   {
     pattern: /^(n\d) keeps (.+)$/,
-    isTrue: (moment, id, names) => {
-      const before = namesIn(nodeBefore(moment, id))
-      const after = namesIn(nodeAfter(moment, id))
+    isTrue: (facts, id, names) => {
+      const before = namesIn(nodeBefore(facts, id))
+      const after = namesIn(nodeAfter(facts, id))
       return parseList(names).every((name) => before.includes(name) && after.includes(name))
     },
   },
   {
     pattern:
       /^(n\d) (refuses:|says yes, although) its entry (\d+) is from term (\d+), and (n\d)'s is from term (\d+)(\. So \5 has to send that entry too|)$/,
-    isTrue: (moment, id, verb, index, ownTerm, from, theirTerm, resendClause) => {
+    isTrue: (facts, id, verb, index, ownTerm, from, theirTerm, resendClause) => {
       const refuses = verb === "refuses:"
-      if (!answers(moment, id, refuses ? "no" : "yes")) return false
+      if (!answers(facts, id, refuses ? "no" : "yes")) return false
       if (refuses !== Boolean(resendClause)) return false
 
-      const request = received(moment, "AppendEntries")
+      const request = received(facts, "AppendEntries")
       if (request?.from !== from || request.prevLogIndex !== Number(index)) return false
 
-      const ownEntry = nodeAfter(moment, id).log.entries[request.prevLogIndex - 1]
+      const ownEntry = nodeAfter(facts, id).log.entries[request.prevLogIndex - 1]
       return ownEntry?.term === Number(ownTerm) && request.prevLogTerm === Number(theirTerm) && ownTerm !== theirTerm
     },
   },
   {
     pattern: /^(n\d) does not take this reply to mean that (n\d) has (.+)$/,
-    isTrue: (moment, id, from, names) =>
-      parseList(names).every((name) => believedHolders(nodeAfter(moment, id), name, [from]) === 0),
+    isTrue: (facts, id, from, names) =>
+      parseList(names).every((name) => believedHolders(nodeAfter(facts, id), name, [from]) === 0),
   },
   {
     pattern: /^(n\d) says that (.+) (is|are) saved$/,
-    isTrue: (moment, id, names, verb) =>
-      commits(moment, id, names, verb) && isNew(moment, names) && nodeAfter(moment, id).role === "leader",
+    isTrue: (facts, id, names, verb) =>
+      commits(facts, id, names, verb) && isNew(facts, names) && nodeAfter(facts, id).role === "leader",
   },
   {
     pattern: /^(n\d) believes that (.+) (is|are) saved$/,
-    isTrue: (moment, id, names, verb) =>
-      commits(moment, id, names, verb) && isNew(moment, names) && nodeAfter(moment, id).role === "follower",
+    isTrue: (facts, id, names, verb) =>
+      commits(facts, id, names, verb) && isNew(facts, names) && nodeAfter(facts, id).role === "follower",
   },
   {
     pattern: /^(n\d) learns that (.+) (is|are) saved$/,
-    isTrue: (moment, id, names, verb) =>
-      commits(moment, id, names, verb) && parseList(names).every((name) => wasSaved(moment.before, name)),
+    isTrue: (facts, id, names, verb) =>
+      commits(facts, id, names, verb) && parseList(names).every((name) => wasSaved(facts.before, name)),
   },
   {
     pattern:
       /^(n\d) does not call (.+) saved yet: as far as it knows, only (\d) of (\d) (?:servers|members) (?:has|have) it$/,
-    isTrue: (moment, id, name, copies, all) => {
-      const leader = nodeAfter(moment, id)
+    isTrue: (facts, id, name, copies, all) => {
+      const leader = nodeAfter(facts, id)
       const holders = believedHolders(leader, name)
       const numbersMatch = holders === Number(copies) && leader.voters.length === Number(all)
 
@@ -120,16 +119,16 @@ const logs: readonly SentenceCheck[] = [
   {
     pattern:
       /^(n\d) does not call (.+) saved yet: a majority has it, but it is from an earlier term. It waits for an entry from term (\d+) to reach a majority$/,
-    isTrue: (moment, id, name, term) => {
-      const leader = nodeAfter(moment, id)
+    isTrue: (facts, id, name, term) => {
+      const leader = nodeAfter(facts, id)
       const isOld = leader.log.entries.some((entry) => entry.command === name && entry.term < Number(term))
       return hasUncommitted(leader, name) && hasMajority(leader, name) && leads(leader, term) && isOld
     },
   },
   {
     pattern: /^(n\d) does not call (.+) saved yet: it also needs a majority of the old members$/,
-    isTrue: (moment, id, name) => {
-      const leader = nodeAfter(moment, id)
+    isTrue: (facts, id, name) => {
+      const leader = nodeAfter(facts, id)
       return hasUncommitted(leader, name) && hasMajority(leader, name) && !hasMajority(leader, name, leader.oldVoters)
     },
   },
@@ -144,40 +143,40 @@ const isUnconfirmed = (node: RaftNode): boolean =>
 const readsAndMembers: readonly SentenceCheck[] = [
   {
     pattern: /^(n\d) answers the read with (.+)$/,
-    isTrue: (moment, id, names) =>
-      hasEffect(moment, "readable") && isSame(committedNames(nodeAfter(moment, id)).filter(isWrite), parseList(names)),
+    isTrue: (facts, id, names) =>
+      hasEffect(facts, "readable") && isSame(committedNames(nodeAfter(facts, id)).filter(isWrite), parseList(names)),
   },
   {
     pattern: /^(n\d) turns the read away$/,
-    isTrue: (moment, id) => hasEffect(moment, "notReadable") && nodeAfter(moment, id).role !== "leader",
+    isTrue: (facts, id) => hasEffect(facts, "notReadable") && nodeAfter(facts, id).role !== "leader",
   },
   {
     pattern: /^(n\d) does not answer the read yet: no majority has confirmed that it still leads$/,
-    isTrue: (moment, id) => isUnconfirmed(nodeAfter(moment, id)),
+    isTrue: (facts, id) => isUnconfirmed(nodeAfter(facts, id)),
   },
   {
     pattern:
       /^(n\d) does not answer the read yet: it has not saved an entry from its own term, so it cannot know what is saved$/,
-    isTrue: (moment, id) => nodeAfter(moment, id).role === "leader" && !hasOwnCommit(nodeAfter(moment, id)),
+    isTrue: (facts, id) => nodeAfter(facts, id).role === "leader" && !hasOwnCommit(nodeAfter(facts, id)),
   },
   {
     pattern: /^(n\d) will make (.+) members once they have its log$/,
-    isTrue: (moment, id, names) => {
-      const { nextIndex, voters } = nodeAfter(moment, id)
+    isTrue: (facts, id, names) => {
+      const { nextIndex, voters } = nodeAfter(facts, id)
       return parseList(names).every((server) => server in nextIndex && !voters.includes(server))
     },
   },
   {
     pattern: /^(n\d) now needs (\d) of (\d) servers(?:, and also a majority of the old (\d))?$/,
-    isTrue: (moment, id, needed, all, old) => {
-      const { voters, oldVoters } = nodeAfter(moment, id)
+    isTrue: (facts, id, needed, all, old) => {
+      const { voters, oldVoters } = nodeAfter(facts, id)
       const majority = (voters.length + 1) / 2
       return voters.length === Number(all) && oldVoters.length === Number(old) && majority === Number(needed)
     },
   },
   {
     pattern: /^(n\d) needs a majority of the old members as well as of the new ones, until the change is saved$/,
-    isTrue: (moment, id) => nodeAfter(moment, id).oldVoters.length > 0,
+    isTrue: (facts, id) => nodeAfter(facts, id).oldVoters.length > 0,
   },
 ]
 

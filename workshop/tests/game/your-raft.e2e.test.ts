@@ -4,7 +4,7 @@ import * as z from "zod"
 import { levels } from "../../game/levels/index.ts"
 import type { GameRaft } from "../../game/position.ts"
 import { tryOn } from "../../game/trial.ts"
-import { linkMutant } from "../../raft/link/link.ts"
+import { loadMutantRaft } from "../../raft/loader/loader.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
 import { expectUsageError } from "../helpers/run-here.ts"
@@ -81,7 +81,7 @@ const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((va
 const challenges = levels.filter(({ challenge, real }) => challenge && real === "reference")
 
 test.each(variants)("$stage.n $variant.id is correct, so no challenge breaks it", async ({ stage, variant }) => {
-  const raft = await linkMutant(stage, variant)
+  const raft = await loadMutantRaft(stage, variant)
   for (const level of challenges) {
     const { broken } = tryOn(raft, level, await raftsFor(level), solutionOf(level))
     expect(broken, level.id).toBe(null)

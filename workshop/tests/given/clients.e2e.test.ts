@@ -8,7 +8,7 @@ import { promisify } from "node:util"
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { encodeCommand, send } from "../../raft/cluster/status.ts"
-import { bundleReference } from "../../raft/link/find-code.ts"
+import { bundleReference } from "../../raft/loader/find-code.ts"
 import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 

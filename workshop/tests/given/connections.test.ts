@@ -7,7 +7,7 @@ import { Connections } from "../../../projects/10-the-system/given/connections.t
 import type * as Listening from "../../../projects/10-the-system/given/listener.ts"
 import { encode } from "../../../solutions/01-kv-server/resp.ts"
 import { freePort } from "../../lib/ports.ts"
-import { evaluate } from "../../raft/link/evaluate.ts"
+import { evaluate } from "../../raft/loader/evaluate.ts"
 import { bundleText } from "../../run/bundle.ts"
 import { referenceSource } from "../../run/code-source.ts"
 

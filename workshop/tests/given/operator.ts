@@ -7,7 +7,7 @@ import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
-import { bundleReference } from "../../raft/link/find-code.ts"
+import { bundleReference } from "../../raft/loader/find-code.ts"
 
 const programs = new Map<number, Promise<readonly string[]>>()
 

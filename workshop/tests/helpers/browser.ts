@@ -60,7 +60,7 @@ export async function openFile(
 
 /**
  * Returns a script for a page. It lists the elements that are not wholly in the window, or that the fixed bar of
- * controls (`#dock`) covers.
+ * controls (`#controls`) covers.
  */
 export function outOfSightScript(selector: string): string {
   return `[...document.querySelectorAll(${JSON.stringify(selector)})]
@@ -70,7 +70,7 @@ export function outOfSightScript(selector: string): string {
       const isOutside = top < -1 || left < -1 || bottom > innerHeight + 1 || right > innerWidth + 1
 
       const atLowerEdge = document.elementFromPoint((left + right) / 2, bottom - 3)
-      const isCovered = atLowerEdge?.closest("#dock")?.contains(element) === false
+      const isCovered = atLowerEdge?.closest("#controls")?.contains(element) === false
 
       return isShown && (isOutside || isCovered)
     })

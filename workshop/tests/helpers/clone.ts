@@ -100,7 +100,7 @@ export function childEnvironment(): NodeJS.ProcessEnv {
 }
 
 /** The caches in `.workshop` that clones can reuse. They hold none of a student's results. */
-const caches = ["command", "linked", "suites", "zod", "outlines.bin"]
+const caches = ["command", "bundles", "suites", "zod", "outlines.bin"]
 
 const notCopied = [".git", "node_modules", "projects", "data", "private"]
 

@@ -4,12 +4,12 @@
  */
 import { expect, test } from "vitest"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import { findBug, changedRafts, findChangedRaft } from "../../raft/link/changed-rafts.ts"
+import { findBug, changedRafts, findChangedRaft } from "../../raft/loader/changed-rafts.ts"
 import { referenceSource } from "../../run/code-source.ts"
-import { linkFull, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
-import { withFrozenInput } from "../../raft/link/wrap-raft.ts"
+import { loadFullRaft, loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
+import { withFrozenInput } from "../../raft/loader/wrap-raft.ts"
 import { advise } from "../../lab/advice.ts"
-import { loadRaft } from "../../raft/scenes/load-raft.ts"
+import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames, SceneReplayer, isNotable, type ClusterState } from "../../raft/scenes/replay.ts"
 import { fromLink, parseScene, toLink, formatScene, type Scene } from "../../raft/scenes/scene.ts"
 import { firstDifference } from "../../lab/replay-difference.ts"
@@ -18,10 +18,10 @@ import { currentBranch, addAction, createTree } from "../../raft/scenes/action-t
 import { toSceneAction, toSceneActions, type SceneAction } from "../../raft/scenes/scene-action.ts"
 import { formatAction, formatActions, parseAction, parseActions } from "../../raft/scenes/notation.ts"
 
-const testing = await linkTesting(referenceSource)
-const raft = await linkRaft(referenceSource)
+const testing = await loadTesting(referenceSource)
+const raft = await loadRaft(referenceSource)
 const { stage, bug } = findBug("commit-old-term")
-const buggyRaft = await linkMutant(stage, bug)
+const buggyRaft = await loadMutantRaft(stage, bug)
 
 /**
  * Searches for a violation.
@@ -107,7 +107,7 @@ test("all actions in the course's scenes are possible; only three scenes violate
   const violatingSteps: Readonly<Record<string, number>> = { "figure-8": 46, "forgotten-vote": 7, "stale-read": 24 }
 
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
-    const { replay } = await loadRaft(scene.raft)
+    const { replay } = await loadLabRaft(scene.raft)
     const { frames } = replay({ servers, actions, seed: 0 })
 
     const impossible = frames.filter(({ possible }) => !possible)
@@ -152,7 +152,7 @@ test.each(changedRafts().filter(({ isFull }) => isFull))(
 
     /** For each action, the property that it violates, if any. */
     async function violationsOn(name: string) {
-      const { replay } = await loadRaft(name)
+      const { replay } = await loadLabRaft(name)
       const { frames } = replay({ servers, actions: parseActions(actions), seed: 0 })
       return frames.map(({ broken }) => broken?.property)
     }
@@ -172,7 +172,7 @@ test("the lab also runs bugs that it does not list, unless they are in a part of
 })
 
 test("a read may miss what is committed while it waits; the advice leads to its answer", async () => {
-  const replayer = new SceneReplayer(testing, await linkFull(referenceSource))
+  const replayer = new SceneReplayer(testing, await loadFullRaft(referenceSource))
   const stateAfter = (actions: string) => play(replayer, parseActions(actions)).at(-1) ?? expect.fail()
   const answered = { type: "answered", read: 1, upTo: 2, command: "x=1" }
 
@@ -192,7 +192,7 @@ test("a read may miss what is committed while it waits; the advice leads to its 
 })
 
 test("random play on our project 11 answers reads, and raises no alarm", async () => {
-  const replayer = new SceneReplayer(testing, await linkFull(referenceSource))
+  const replayer = new SceneReplayer(testing, await loadFullRaft(referenceSource))
   let answered = 0
 
   for (let seed = 0; seed < 20; seed++) {
@@ -211,7 +211,10 @@ test("random play on our project 11 answers reads, and raises no alarm", async (
 
 test("a scene without reads does not need chapter 5 of project 11", async () => {
   const edit = { find: "const { waiting, round, leaseUntil } = reading", replace: 'throw new Error("not written")' }
-  const unwritten = await linkFull({ ...referenceSource, edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] } })
+  const unwritten = await loadFullRaft({
+    ...referenceSource,
+    edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] },
+  })
   const frames = new SceneReplayer(testing, unwritten).play(3, parseActions(`${elected} h1 k1 g1`))
 
   expect(frames.findIndex(({ broken }) => broken)).toBe(frames.length - 1)

@@ -297,7 +297,7 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
 
   await page.getByRole("button", { name: "stop the clients" }).click()
   await page.getByText("All operations are linearizable").waitFor()
-  expect(await page.locator("#board .side").innerText()).toContain("all are checked")
+  expect(await page.locator("#board .text-row").innerText()).toContain("all are checked")
   await page.getByRole("button", { name: "Start the clients again" }).click()
   await page.getByText(/\d are checked so far/).waitFor()
 
@@ -317,7 +317,7 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
   await page.getByRole("button", { name: "heal all" }).click()
   await page.getByRole("button", { name: "stop the clients" }).click()
   await page.getByText("This must never happen").waitFor()
-  await page.locator("#board .side.bad").waitFor()
+  await page.locator("#board .text-row.bad").waitFor()
 })
 
 browserTest(
@@ -359,7 +359,7 @@ browserTest.for([phone, laptop])(
     await page.locator("#server-n1").click()
     await page.locator("#do-c1").waitFor()
 
-    expect(await page.evaluate(outOfSightScript(".server, #dock button"))).toEqual([])
+    expect(await page.evaluate(outOfSightScript(".server, #controls button"))).toEqual([])
 
     for (const id of ["open-more", "fields", "more-messages", "open-scenes"]) {
       await page.locator(`#${id}`).click()

@@ -2,16 +2,16 @@
 import { expect, test } from "vitest"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { referenceSource } from "../../run/code-source.ts"
-import { linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
+import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
-import { changedRafts } from "../../raft/link/changed-rafts.ts"
-import { loadRaft } from "../../raft/scenes/load-raft.ts"
+import { changedRafts } from "../../raft/loader/changed-rafts.ts"
+import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames, firstViolation, SceneReplayer, type ClusterState, type Replay } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { describeEnding, firstDifference, notesBefore } from "../../lab/replay-difference.ts"
 
-const testing = await linkTesting(referenceSource)
+const testing = await loadTesting(referenceSource)
 
 /** The scenes that a student's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
 const annotatedScenes: { readonly name: string; readonly scene: Scene; readonly annotated: Replay }[] = []
@@ -22,7 +22,7 @@ for (const [name, scene] of Object.entries(courseScenes())) {
   if (needsProject11) continue
 
   const { servers, actions } = scene
-  const { initial, frames } = (await loadRaft(scene.raft)).replay({ servers, actions, seed: 0 })
+  const { initial, frames } = (await loadLabRaft(scene.raft)).replay({ servers, actions, seed: 0 })
   annotatedScenes.push({ name, scene, annotated: { actions, states: applyFrames(initial, frames, actions) } })
 }
 
@@ -85,7 +85,7 @@ function falseClaims(text: string, state: ClusterState): readonly Claim[] {
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
 
 test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", async ({ stage, variant }) => {
-  const raft = await linkMutant(stage, variant)
+  const raft = await loadMutantRaft(stage, variant)
   for (const { name, scene, annotated } of annotatedScenes) {
     const replay = play(raft, scene)
     const { states } = replay
@@ -101,7 +101,7 @@ test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", 
 })
 
 test("the reference Raft keeps every note of the scenes that were written for it, and each phrase that is tested occurs", async () => {
-  const raft = await linkRaft(referenceSource)
+  const raft = await loadRaft(referenceSource)
   for (const { name, scene, annotated } of annotatedScenes.filter(({ scene }) => scene.raft === "reference")) {
     expect(firstDifference(annotated, play(raft, scene), scene.notes), name).toBe(null)
   }
@@ -115,8 +115,8 @@ test("the ending speaks of an overwritten entry only if there is one", async () 
   const endingOf = (name: string, raft: Raft) =>
     describeEnding(play(raft, courseScenes()[name] ?? expect.fail()).states)
 
-  const reference = await linkRaft(referenceSource)
-  const slow = await linkMutant(stage, variant)
+  const reference = await loadRaft(referenceSource)
+  const slow = await loadMutantRaft(stage, variant)
 
   expect(endingOf("figure-8", reference)).toContain("overwritten")
   expect(endingOf("lost-entry", slow)).not.toContain("overwritten")

@@ -6,7 +6,7 @@ import { drawPicture } from "../../maintenance/pictures/draw.ts"
 import { currentPictures, replayOnReference } from "../../maintenance/pictures/pictures.ts"
 import { filesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { course } from "../../raft/scenes/course.ts"
+import { sceneMenu } from "../../raft/scenes/scene-menu.ts"
 import { findScene } from "../../raft/scenes/saved-scenes.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
 
@@ -23,7 +23,7 @@ test("every picture is used, and every scene is in the lab's menu", () => {
   const used = documents().flatMap(({ path, pictures }) => pictures.map(({ text }) => targetOf(path, text)?.path))
   expect(files.filter((path) => path.endsWith(".svg") && !used.includes(path))).toEqual([])
 
-  const listed = course.flatMap(([, scenes]) => scenes.map((name) => `docs/scenes/${name}.json`))
+  const listed = sceneMenu.flatMap(([, scenes]) => scenes.map((name) => `docs/scenes/${name}.json`))
   expect(listed.toSorted()).toEqual(filesIn("docs/scenes"))
 })
 

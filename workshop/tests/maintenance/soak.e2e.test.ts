@@ -2,7 +2,7 @@
 import { expect, test } from "vitest"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { Load, type Connect } from "../../raft/cluster/load.ts"
+import { LoadGenerator, type Connect } from "../../raft/cluster/load-generator.ts"
 import { checkPipeline } from "../../maintenance/soak/pipelines.ts"
 import { planFaults, runSoak, type PlannedFault } from "../../maintenance/soak/run-soak.ts"
 import { makeTempFolder } from "../../lib/temp-folders.ts"
@@ -37,7 +37,7 @@ async function runLoad(reply: (words: readonly string[], correct: string | null)
 
   const connect: Connect = () => ({ command, close: () => Promise.resolve() })
   return await withCleanUp(async (after) => {
-    const load = new Load(after, { connect, addresses: [], pause: 0 })
+    const load = new LoadGenerator(after, { connect, addresses: [], pause: 0 })
     await load.progress(200)
     return await load.checkDuring(Promise.resolve()).then(() => "all is well", messageOf)
   })

@@ -8,7 +8,7 @@ import { sourcesIn } from "../../lib/files.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
-import { linkRaft, fallbacksFor } from "../../raft/link/link.ts"
+import { loadRaft, fallbacksFor } from "../../raft/loader/loader.ts"
 import { codeSourceFor, subjectFromFiles } from "../../run/code-source.ts"
 import { describeFallbacks } from "../../run/compile/fallbacks.ts"
 import { StudentFiles } from "../../run/compile/student-files.ts"
@@ -274,7 +274,7 @@ test("a tool builds on a project in another language, and says what it cannot us
   const skeletonFiles = stages.slice(0, 7).flatMap(({ n }) => Object.entries(skeleton(n)))
   const skeletons = Object.fromEntries(skeletonFiles)
   const { sourceRoot } = subjectOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
-  const raft = await linkRaft({ sourceRoot, referenceProjects: [], fallbackScope: "all" })
+  const raft = await loadRaft({ sourceRoot, referenceProjects: [], fallbackScope: "all" })
 
   expect(describeFallbacks(fallbacksFor(raft))).toContain(
     "replication in project 5 is taken from the reference solution",

@@ -7,13 +7,13 @@ import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import { documents, rewrite } from "../../book/pages.ts"
 import { repositoryAddress } from "../../book/repository.ts"
-import { pictureSources } from "../../book/series.ts"
+import { pictureSources } from "../../book/scene-pictures.ts"
 import { findLevel } from "../../game/levels/index.ts"
 import { git } from "../../lib/git.ts"
 import { freePort } from "../../lib/ports.ts"
 import { stateFolder } from "../../lib/root.ts"
 import { escape } from "../../web/markup.ts"
-import { expectClosed } from "../book/closed.ts"
+import { expectOnlyBookServed } from "../book/only-book-served.ts"
 import { addPrivateFiles } from "../classroom/leaks.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
@@ -79,7 +79,7 @@ test("it opens at the project that the student works on, and serves nothing else
   expect(firstPage).toBe(addressOf("projects/04-the-log/"))
 
   const secrets = ["private/README.md", "private/", "submissions/ada/projects/04-the-log/index.ts", "NOTES.html"]
-  await expectClosed(firstPage, [...secrets, ".git/config", "package.json"])
+  await expectOnlyBookServed(firstPage, [...secrets, ".git/config", "package.json"])
 })
 
 test("it refuses an unknown project, and to listen on another address", async () => {
@@ -90,8 +90,8 @@ test("it refuses an unknown project, and to listen on another address", async ()
 test("every play is in its page, as often as its scene says", async () => {
   const paths = documents().map(({ path }) => rewrite(path).replace(/md$/, "html"))
 
-  for (const { name, plays = [] } of pictureSources().values()) {
-    for (const { page, steps, in: places } of plays) {
+  for (const { name, animations = [] } of pictureSources().values()) {
+    for (const { page, steps, in: places } of animations) {
       const responses = paths.filter((path) => path.startsWith(page)).map((path) => fetch(addressOf(path)))
       const texts = await Promise.all(responses.map(async (response) => (await response).text()))
 
@@ -160,7 +160,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
 
       await page.goto(addressOf("lab/index.html#scene=tour&step=38"))
       await page.getByText("step 38 of").waitFor()
-      expect(await page.locator("[data-place=n1]").textContent()).toContain("x=5term 1")
+      expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5term 1")
 
       await page.locator(".in-flight", { hasText: "n2 to n3" }).getByText("I am the leader").click()
       await page.locator("#do-A23.next").click()
@@ -183,7 +183,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
       const look = async () => ({
         background: await page.evaluate("getComputedStyle(document.body).backgroundColor"),
         nameX: (await page.getByRole("link", { name: "Raft, in eleven projects" }).boundingBox())?.x,
-        links: await page.locator("#places a, .VPNavBarMenu a:not([href^=http])").allTextContents(),
+        links: await page.locator("#site-links a, .VPNavBarMenu a:not([href^=http])").allTextContents(),
       })
       const inGame = await look()
 
@@ -191,7 +191,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
       await page.locator("#reveal").click()
       await page.locator("#yours").click()
       await page.locator(".verdict.good").waitFor()
-      expect(await page.locator("#dock").innerText()).not.toContain("New here?")
+      expect(await page.locator("#controls").innerText()).not.toContain("New here?")
 
       await page.getByRole("link", { name: "Now build it" }).click()
       await page.waitForURL(addressOf("projects/04-the-log/"))
@@ -235,5 +235,5 @@ browserTest.for(["04-the-log", "07-leader-election"])("on a laptop, the code of 
 
 browserTest("the front page has its game", async () => {
   const page = await visit("", { viewport: laptop })
-  await page.frameLocator("iframe").locator("#dock .next").waitFor()
+  await page.frameLocator("iframe").locator("#controls .next").waitFor()
 })

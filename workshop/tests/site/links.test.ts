@@ -128,7 +128,7 @@ async function follow(link: Locator): Promise<Page> {
   await page.waitForURL((url) => fileAt(url.href) === file && url.hash === new URL(address).hash)
 
   const heading = /<h1 id="([^"]+)"/.exec(readFileSync(file, "utf8"))?.[1]
-  const content = page.locator(heading === undefined ? "#dock *, .reveal.ready" : `h1[id="${heading}"]`)
+  const content = page.locator(heading === undefined ? "#controls *, .reveal.ready" : `h1[id="${heading}"]`)
   const missing = page.getByText("PAGE NOT FOUND", { exact: true })
   await content.or(missing).first().waitFor({ state: "attached" })
 
@@ -201,17 +201,17 @@ browserTest.for([phone, laptop])(
     const page = await follow(introduction.locator("a.title"))
     await page.setViewportSize(viewport)
     const game = page.frameLocator("iframe[loading=lazy]")
-    await game.locator("#dock .next").waitFor()
+    await game.locator("#controls .next").waitFor()
 
     // The game's button must be visible without scrolling.
     const buttonHeight = 44
     const buttonBottom = async () => {
-      const box = await game.locator("#dock .next").boundingBox()
+      const box = await game.locator("#controls .next").boundingBox()
       return box ? box.y + buttonHeight : Infinity
     }
     await expect.poll(buttonBottom, { timeout: hangTimeoutMs }).toBeLessThan(viewport.height)
 
-    for (const selector of ["#dock .next", ".suggested", "#dock .next"]) await game.locator(selector).click()
+    for (const selector of ["#controls .next", ".suggested", "#controls .next"]) await game.locator(selector).click()
     await game.locator(".missing").waitFor()
 
     await game.getByRole("button", { name: "Now build it" }).click()

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { findBug } from "../../raft/link/changed-rafts.ts"
+import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { withCatchers } from "../../verify/catchers.ts"
 import { harnessProblems, ruleProblems, skeletonProblems, whySurvived } from "../../verify/judge.ts"
 import type { Bug } from "../../suite/mutants.ts"

@@ -5,7 +5,7 @@ import { firstViolation, violationOf } from "../../raft/scenes/replay.ts"
 import { findScene } from "../../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../../raft/scenes/scene.ts"
 import { boardView } from "../../web/board/board-view.ts"
-import { damageAt } from "../../web/board/damage.ts"
+import { highlightsAt } from "../../web/board/highlights.ts"
 import { columnsFor, spanOf } from "../../web/board/draw-row.ts"
 import type { Row } from "../../web/board/row.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
@@ -17,42 +17,44 @@ test.each([
   {
     property: "Election Safety",
     played: findScene("forgotten-vote"),
-    marked: ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
+    highlighted: ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
   },
   {
     property: "Election Safety",
     played: scene("vote-twice", "t1 V12 v21 c1 t3 V32 v23"),
-    marked: ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
+    highlighted: ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
   },
   {
     property: "Leader Completeness",
     played: findScene("figure-8"),
-    marked: ["n5 2 leads without x=2", "n1 2 x=2 was committed", "n2 2", "n3 2"],
+    highlighted: ["n5 2 leads without x=2", "n1 2 x=2 was committed", "n2 2", "n3 2"],
   },
   {
     property: "Log Matching",
     played: scene("log-prev-term-ignored", "t1 V12 v21 p1 t2 V23 v32 p2 c2 t2 V23 v32 p2 h2 A21"),
-    marked: ["n1 1 entry 1 differs", "n2 1 entry 1 differs"],
+    highlighted: ["n1 1 entry 1 differs", "n2 1 entry 1 differs"],
   },
   {
     property: "State Machine Safety",
     played: scene("apply-uncommitted", "t1 V12 v21 p1 t2 V23 v32 p2"),
-    marked: ["n2 1 applied this, and not x=1", "n1 1"],
+    highlighted: ["n2 1 applied this, and not x=1", "n1 1"],
   },
   {
     property: "Fresh Reads",
     played: findScene("stale-read"),
-    marked: ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"],
+    highlighted: ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"],
   },
-])("the board marks where $property breaks, and nothing before", async ({ property, played, marked }) => {
+])("the board marks where $property breaks, and nothing before", async ({ property, played, highlighted }) => {
   const { states } = await replayOnReference(played)
   const at = firstViolation(states)
 
   expect(violationOf(states[at])?.property).toBe(property)
 
-  const marks = damageAt(states, at).map(({ on, index, words }) => [on, index, words].filter(Boolean).join(" "))
-  expect(marks).toEqual(marked)
-  expect(damageAt(states, at - 1)).toEqual([])
+  const highlights = highlightsAt(states, at).map(({ on, index, words }) =>
+    [on, index, words].filter(Boolean).join(" "),
+  )
+  expect(highlights).toEqual(highlighted)
+  expect(highlightsAt(states, at - 1)).toEqual([])
 })
 
 const withLog = (length: number, label = "A"): Row => ({
@@ -68,8 +70,8 @@ test.each([1, 4, 5, 12, 13, 500])("a log of %i entries fits its row, and shows i
   expect(width).toBeGreaterThanOrEqual(14)
   expect(x + width).toBeLessThan(columns.width)
 
-  const markedAtStart = { ...withLog(length), mark: { on: "n1", index: 1 } }
-  expect(columnsFor([markedAtStart]).first).toBe(1)
+  const highlightedAtStart = { ...withLog(length), highlight: { on: "n1", index: 1 } }
+  expect(columnsFor([highlightedAtStart]).first).toBe(1)
 })
 
 test("words from a shared scene cannot become markup", () => {

@@ -4,13 +4,17 @@ import { describe, expect, onTestFinished, test } from "vitest"
 import { serve, type ListenOptions } from "../../web/http-server.ts"
 
 describe("a page behind a forwarded port", () => {
-  async function fetchPage(place: ListenOptions, headers: Readonly<Record<string, string>>): Promise<string> {
+  async function fetchPage(listenOptions: ListenOptions, headers: Readonly<Record<string, string>>): Promise<string> {
     const after = (cleanUp: () => unknown): void => {
       onTestFinished(() => {
         cleanUp()
       })
     }
-    const { address } = await serve(after, { files: new Map([["index.html", "the page"]]), place, preferredPort: 0 })
+    const { address } = await serve(after, {
+      files: new Map([["index.html", "the page"]]),
+      listenOptions,
+      preferredPort: 0,
+    })
 
     return await new Promise((resolve, reject) => {
       const request = get(address, { headers }, (response) => resolve(text(response)))
@@ -30,7 +34,7 @@ describe("a page behind a forwarded port", () => {
     [allowed, { host: "localhost:8020", origin: "https://lab.example" }, "the page"],
     [allowed, { host: "lab.example", origin: "https://elsewhere.example" }, "own page"],
     [allowed, { host: "lab.example.elsewhere.example" }, "not served as"],
-  ])("with %j, %j gets %j", async (place, headers, reply) => {
-    expect(await fetchPage(place, headers)).toContain(reply)
+  ])("with %j, %j gets %j", async (listenOptions, headers, reply) => {
+    expect(await fetchPage(listenOptions, headers)).toContain(reply)
   })
 })

@@ -15,7 +15,7 @@ export interface ServerSelection {
 interface BoardOptions {
   readonly columns?: Columns
   readonly selection?: ServerSelection | undefined
-  /** A line of text, from `sideView`. Without it, the log indexes are shown there. */
+  /** A line of text, from `textRowView`. Without it, the log indexes are shown there. */
   readonly above?: Markup
   /** Those on their way, the most important first. Without this option, the board has no room for messages. */
   readonly messages?: readonly ShownMessage[] | undefined
@@ -62,7 +62,7 @@ export function rowView(row: Row, columns: Columns, selection?: ServerSelection)
   const viewBox = `0 ${-rowHeight / 2} ${columns.width} ${rowHeight}`
   const drawn = new Markup(drawRow(row, columns)) // safe, because `drawRow` escapes all text
   const label = describeRow(row, columns.first)
-  const drawing = html`<svg class="drawing" viewBox="${viewBox}" data-place="${id}" role="img" aria-label="${label}">
+  const drawing = html`<svg class="drawing" viewBox="${viewBox}" data-row="${id}" role="img" aria-label="${label}">
     ${drawn}
   </svg>`
   if (!selection) return drawing
@@ -75,5 +75,5 @@ export function rowView(row: Row, columns: Columns, selection?: ServerSelection)
 }
 
 /** A line on the board for something other than a server. */
-export const sideView = (name: string, words: Markup, { isHarmed = false } = {}): Markup =>
-  html`<div class="side ${isHarmed && "bad"}"><b>${name}</b> <span>${words}</span></div>`
+export const textRowView = (name: string, words: Markup, { hasViolation = false } = {}): Markup =>
+  html`<div class="text-row ${hasViolation && "bad"}"><b>${name}</b> <span>${words}</span></div>`

@@ -5,7 +5,7 @@
  * The functions return SVG text. Lengths are in pixels, and the middle of the row is at y = 0.
  */
 import type { Index } from "../../../projects/03-planning/contract.ts"
-import { lastShownIndex, type Mark, type Row, type ShownEntry, type ShownLog } from "./row.ts"
+import { lastShownIndex, type Highlight, type Row, type ShownEntry, type ShownLog } from "./row.ts"
 import { box, boxHeight, group, translate, path, rect, termColour, text, type Span } from "./shapes.ts"
 
 export const rowHeight = 52
@@ -49,11 +49,11 @@ export function columnsFor(
   rows: readonly Row[],
   { room = 4, left = logX, most = (room * widePitch) / minPitch }: ColumnOptions = {},
 ): Columns {
-  const markedIndexes = rows.map(({ mark }) => mark?.index).filter((index) => index !== undefined)
+  const highlightedIndexes = rows.map(({ highlight }) => highlight?.index).filter((index) => index !== undefined)
   const logEnds = rows.map(({ log }) => lastShownIndex(log))
-  const highestIndex = Math.max(0, ...markedIndexes, ...logEnds)
-  const firstMarked = Math.min(...markedIndexes) // Infinity if nothing is marked
-  const last = Math.min(highestIndex, firstMarked + most - 1)
+  const highestIndex = Math.max(0, ...highlightedIndexes, ...logEnds)
+  const firstHighlighted = Math.min(...highlightedIndexes) // Infinity if nothing is marked
+  const last = Math.min(highestIndex, firstHighlighted + most - 1)
   const count = Math.min(last, most)
 
   const logWidth = room * widePitch
@@ -94,7 +94,7 @@ export function drawIndexes(columns: Columns): string {
 }
 
 export function drawRow(row: Row, columns: Columns): string {
-  const { role, term, detail, log, mark } = row
+  const { role, term, detail, log, highlight } = row
   const labels: readonly LabelLine[] = [
     { words: role, style: role === "leader" ? "s b" : "s" },
     { words: term === undefined ? undefined : `term ${term}`, style: `s b ${termColour(term ?? 0)}` },
@@ -105,17 +105,17 @@ export function drawRow(row: Row, columns: Columns): string {
     drawBackground(row, columns),
     translate(badgeX, 0, drawBadge(row)),
     drawLabels(labelX, labels),
-    log ? drawLog(log, columns, mark) : "",
+    log ? drawLog(log, columns, highlight) : "",
     drawTag(row, columns),
   ].join("")
 }
 
-const isHarmed = ({ mark }: Row): boolean => mark?.words !== undefined && mark.isWitness !== true
+const hasViolation = ({ highlight }: Row): boolean => highlight?.words !== undefined && highlight.isEvidence !== true
 
 function drawBackground(row: Row, { width }: Columns): string {
   let style = "row"
-  if (isHarmed(row)) style = "row harmed"
-  else if (row.isAway) style = "row away"
+  if (hasViolation(row)) style = "row violated"
+  else if (row.isUnreachable) style = "row away"
 
   const cornerRadius = 11
   return rect(0, -rowHeight / 2, width, rowHeight, style, cornerRadius)
@@ -152,24 +152,24 @@ export function drawLabels(x: number, labels: readonly LabelLine[]): string {
   return shown.map(({ words = "", style }, i) => text(x, firstBaseline + i * lineHeight, style, words)).join("")
 }
 
-function drawLog(log: ShownLog, columns: Columns, mark: Mark | undefined): string {
+function drawLog(log: ShownLog, columns: Columns, highlight: Highlight | undefined): string {
   const last = lastShownIndex(log)
-  if (last < columns.first && !mark?.missing) {
+  if (last < columns.first && !highlight?.missing) {
     return text(columns.left, 4, "xs grey", last === 0 ? "empty log" : `ends at entry ${last}`)
   }
 
   const snapshot = log.base >= columns.first ? drawSnapshot(log.base, columns) : ""
-  const cells = indexesIn(columns).map((index) => drawCell(log, index, spanOf(columns, index), mark))
+  const cells = indexesIn(columns).map((index) => drawCell(log, index, spanOf(columns, index), highlight))
   return snapshot + cells.join("")
 }
 
 /** Draws what a log has at one index, and the mark if it points there. */
-function drawCell(log: ShownLog, index: Index, span: Span, mark: Mark | undefined): string {
+function drawCell(log: ShownLog, index: Index, span: Span, highlight: Highlight | undefined): string {
   const entry = log.entries[index - log.base - 1]
   const drawing = entry ? drawEntry(entry, span, index <= log.commitIndex) : ""
-  if (index !== mark?.index) return drawing
+  if (index !== highlight?.index) return drawing
 
-  if (index > lastShownIndex(log) && mark.missing) return drawMissing(mark.missing, span)
+  if (index > lastShownIndex(log) && highlight.missing) return drawMissing(highlight.missing, span)
   return drawing + drawRing(span)
 }
 
@@ -238,7 +238,7 @@ const pill = { height: 16, padding: 7, baseline: 12, marginRight: 6, overhang: 1
  * upper edge, so that it covers no entry.
  */
 function drawTag(row: Row, columns: Columns): string {
-  const words = row.mark?.words ?? row.tag
+  const words = row.highlight?.words ?? row.tag
   if (words === undefined) return ""
 
   const shown = truncate(words, maxTagLength)
@@ -253,15 +253,15 @@ function drawTag(row: Row, columns: Columns): string {
 }
 
 function tagStyle(row: Row): string {
-  if (isHarmed(row)) return "bad full"
-  return row.mark?.words === undefined ? "grey" : "bad"
+  if (hasViolation(row)) return "bad full"
+  return row.highlight?.words === undefined ? "grey" : "bad"
 }
 
 /** The widths of the texts that `drawLog` writes when it has no entry to show. */
 const placeholderWidth = { emptyLog: 60, endsAtEntry: 110 }
 
-function rightEdgeOfLog({ log, mark }: Row, columns: Columns): number {
-  const last = Math.max(lastShownIndex(log), mark?.index ?? 0)
+function rightEdgeOfLog({ log, highlight }: Row, columns: Columns): number {
+  const last = Math.max(lastShownIndex(log), highlight?.index ?? 0)
   if (last >= columns.first) return spanOf(columns, last + 1).x
   return columns.left + (last === 0 ? placeholderWidth.emptyLog : placeholderWidth.endsAtEntry)
 }

@@ -15,10 +15,10 @@ export interface Row {
   readonly detail?: string | undefined
   readonly log?: ShownLog | undefined
   /** Whether the server is cut off, or not running. */
-  readonly isAway?: boolean
+  readonly isUnreachable?: boolean
   /** A few words at the row's end. A mark's words take their place. */
   readonly tag?: string | undefined
-  readonly mark?: Mark | undefined
+  readonly highlight?: Highlight | undefined
 }
 
 export interface ShownLog {
@@ -35,7 +35,7 @@ export interface ShownEntry {
 }
 
 /** Points at a server, and perhaps at one of its entries, that is involved in a violation. */
-export interface Mark {
+export interface Highlight {
   /** A server, or `client`. */
   readonly on: string
   readonly words?: string
@@ -43,14 +43,14 @@ export interface Mark {
   readonly index?: Index
   readonly missing?: ShownEntry
   /** Whether this server is only evidence, and not where the harm is. */
-  readonly isWitness?: boolean
+  readonly isEvidence?: boolean
 }
 
 /** @param nodes  all servers, including `node` */
 export function rowOf(
   node: RaftNode,
   nodes: readonly RaftNode[],
-  marks: readonly Mark[] = [],
+  highlights: readonly Highlight[] = [],
 ): Row & { log: ShownLog } {
   const { id, currentTerm, log, commitIndex } = node
   const base = Math.max(log.base.index, isProgramNode(node) ? node.snapshotIndex : 0)
@@ -61,7 +61,7 @@ export function rowOf(
     role: roleOf(node, nodes),
     term: currentTerm,
     log: { base, entries, commitIndex },
-    mark: marks.find(({ on }) => on === id),
+    highlight: highlights.find(({ on }) => on === id),
   }
 }
 
@@ -105,8 +105,8 @@ export const lastShownIndex = (log: ShownLog | undefined): Index => (log ? log.b
  * A row in words, for a screen reader.
  * @param first  the first index that is drawn
  */
-export function describeRow({ id, role, term, detail, log, tag, mark }: Row, first = 1): string {
-  const state = joinParts([id, role, describeTerm(term), detail, tag, mark?.words])
+export function describeRow({ id, role, term, detail, log, tag, highlight }: Row, first = 1): string {
+  const state = joinParts([id, role, describeTerm(term), detail, tag, highlight?.words])
   return log ? `${state}. Log: ${describeLog(log, first)}.` : `${state}.`
 }
 

@@ -81,10 +81,10 @@ function inWordsIfUnclear(message: ShownMessage, columns: Columns): ShownMessage
 
 function withCount(row: Row, messages: readonly ShownMessage[], drawn: readonly ShownMessage[]): Row {
   const incoming = messages.filter(({ to }) => to === row.id)
-  const folded = incoming.filter((message) => !drawn.includes(message)).length
-  if (folded === 0) return row
+  const notDrawn = incoming.filter((message) => !drawn.includes(message)).length
+  if (notDrawn === 0) return row
 
-  const noun = folded === 1 ? "message" : "messages"
-  const count = `${folded} ${folded < incoming.length ? "more" : noun} for ${row.id}`
+  const noun = notDrawn === 1 ? "message" : "messages"
+  const count = `${notDrawn} ${notDrawn < incoming.length ? "more" : noun} for ${row.id}`
   return { ...row, tag: row.tag === undefined ? count : `${row.tag} · ${count}` }
 }

@@ -28,19 +28,19 @@ export function focusFirst(...selectors: readonly string[]): void {
 const boundsOf = (selector: string): DOMRect | undefined => document.querySelector(selector)?.getBoundingClientRect()
 
 /**
- * On a small screen, the buttons (`#dock`) may cover the latest text (`#narration`). Scrolls as far as needed, while the
- * board (`#table`) stays in view.
+ * On a small screen, the buttons (`#controls`) may cover the latest text (`#narration`). Scrolls as far as needed, while the
+ * board (`#board-area`) stays in view.
  */
 export function uncoverNarration(): void {
-  const table = boundsOf("#table")
+  const board = boundsOf("#board-area")
   const narration = boundsOf("#narration")
-  const dock = boundsOf("#dock")
-  if (!table || !narration || !dock) return
+  const controls = boundsOf("#controls")
+  if (!board || !narration || !controls) return
 
-  const isSideBySide = narration.left >= dock.right
+  const isSideBySide = narration.left >= controls.right
   if (isSideBySide) return
 
-  const coveredHeight = narration.bottom - dock.top
-  const distance = Math.min(coveredHeight, table.top)
+  const coveredHeight = narration.bottom - controls.top
+  const distance = Math.min(coveredHeight, board.top)
   if (distance > 1) scrollBy(0, distance)
 }

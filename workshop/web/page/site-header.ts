@@ -14,10 +14,10 @@ export function showSiteHeader(current: (typeof navigation)[number]["text"]): vo
   show(
     "site",
     html`<a class="home" href="../">${courseTitle}</a>
-      <button class="menu" popovertarget="places" aria-label="Menu">
+      <button class="menu" popovertarget="site-links" aria-label="Menu">
         <svg viewBox="0 0 16 14" aria-hidden="true"><path d="M0 1h16M8 7h8M4 13h12" /></svg>
       </button>
-      <div id="places" popover>
+      <div id="site-links" popover>
         ${links}
         <button data-theme aria-label="Switch between light and dark"><span></span></button>
       </div>`,

@@ -17,22 +17,22 @@ export interface RuleChange extends BankItem {
   readonly why: string
 }
 
-type Wording = Pick<RuleChange, "id" | "text" | "why">
+type ChangeText = Pick<RuleChange, "id" | "text" | "why">
 
 /** Two changes for each verdict, so that no verdict is a better guess than another. */
-type WordingsByVerdict = Readonly<Record<ChangeVerdict, readonly [Wording, Wording]>>
+type TextsByVerdict = Readonly<Record<ChangeVerdict, readonly [ChangeText, ChangeText]>>
 
 export function changesOn(
   topic: BankItem["topic"],
-  plain: WordingsByVerdict,
-  subtle: WordingsByVerdict,
+  plain: TextsByVerdict,
+  subtle: TextsByVerdict,
 ): readonly RuleChange[] {
   return [...toChanges(plain, { topic, isSubtle: false }), ...toChanges(subtle, { topic, isSubtle: true })]
 }
 
 function toChanges(
-  wordings: WordingsByVerdict,
+  texts: TextsByVerdict,
   { topic, isSubtle }: Pick<RuleChange, "topic" | "isSubtle">,
 ): readonly RuleChange[] {
-  return verdicts.flatMap((verdict) => wordings[verdict].map((wording) => ({ ...wording, topic, verdict, isSubtle })))
+  return verdicts.flatMap((verdict) => texts[verdict].map((change) => ({ ...change, topic, verdict, isSubtle })))
 }

@@ -11,8 +11,8 @@ import { deepFreeze } from "../../../suite/freeze.ts"
 import { showOnOneLine } from "../../../suite/show.ts"
 
 /** The nemesis has broken the rules. */
-export class Foul extends Error {
-  override readonly name = "Foul"
+export class NemesisError extends Error {
+  override readonly name = "NemesisError"
 }
 
 /** More than every kind of attack on every server and message of a step. */
@@ -20,19 +20,19 @@ const maxAttacks = 100
 
 /**
  * The nemesis gets frozen data, and the simulator gets copies of its attacks. Those that are not in `attack.ts` cause a
- * `Foul`.
+ * `NemesisError`.
  */
 export function withFairPlay(create: CreateNemesis): CreateNemesis {
   return (random) => {
     const nemesis: unknown = create(nemesisRandomOf(random))
     if (typeof nemesis !== "function") {
-      throw new Foul(`expected a function that is called for every step, but got ${showOnOneLine(nemesis)}`)
+      throw new NemesisError(`expected a function that is called for every step, but got ${showOnOneLine(nemesis)}`)
     }
 
     return (seen) => {
       const attacks: unknown = Reflect.apply(nemesis, undefined, [deepFreeze(seen)])
       if (!Array.isArray(attacks) || attacks.length > maxAttacks) {
-        throw foul(seen, attacks, `expected a list of at most ${maxAttacks} attacks, or [] for none`)
+        throw invalidAttack(seen, attacks, `expected a list of at most ${maxAttacks} attacks, or [] for none`)
       }
       return Array.from(attacks, (attack) => parseAttack(attack, seen))
     }
@@ -73,19 +73,23 @@ function parseAttack(value: unknown, seen: Seen): Attack {
     const [issue] = parsed.error.issues
     const field = issue?.path[0]
     const why = issue?.message ?? ""
-    throw foul(seen, value, field === undefined || field === "kind" ? why : `\`${String(field)}\`: ${why}`)
+    throw invalidAttack(seen, value, field === undefined || field === "kind" ? why : `\`${String(field)}\`: ${why}`)
   }
 
   const attack = parsed.data
   if ("message" in attack && !seen.sent.includes(attack.message)) {
-    throw foul(seen, value, "`message` must be one of those in `sent`, not a copy or the message of another step")
+    throw invalidAttack(
+      seen,
+      value,
+      "`message` must be one of those in `sent`, not a copy or the message of another step",
+    )
   }
   if ("server" in attack && !seen.after.voters.includes(attack.server)) {
-    throw foul(seen, value, `unknown server; expected one of ${seen.after.voters.join(", ")}`)
+    throw invalidAttack(seen, value, `unknown server; expected one of ${seen.after.voters.join(", ")}`)
   }
   return attack
 }
 
-function foul({ now }: Seen, value: unknown, why: string): Foul {
-  return new Foul(`at ${(now / 1000).toFixed(3)} s, it returned ${showOnOneLine(value)}: ${why}`)
+function invalidAttack({ now }: Seen, value: unknown, why: string): NemesisError {
+  return new NemesisError(`at ${(now / 1000).toFixed(3)} s, it returned ${showOnOneLine(value)}: ${why}`)
 }

@@ -6,8 +6,8 @@ import type { Happening, Hunted } from "../../../../projects/09-simulation/given
 import { cyan, red, yellow } from "../../../lib/text/style.ts"
 import { isSnapshotCall } from "../../program/program-node.ts"
 import { isAboutProgress } from "../runs.ts"
-import { formatCell, formatTable, legend, type Row, type Trouble, describeTrouble } from "../table.ts"
-import type { TicketRun } from "./trial.ts"
+import { formatCell, formatTable, legend, type Row, type FaultState, describeFaultState } from "../table.ts"
+import type { TicketRun } from "./judge-ticket.ts"
 import { lastIndex, lastTerm } from "../../scenes/replay.ts"
 
 export const huntLegend = `${legend} !: an attack.`
@@ -20,10 +20,10 @@ type Shown = Hunted & Partial<Pick<TicketRun, "reached">>
  */
 export function formatHunt(run: Shown, maxRows = Infinity): string {
   const rows = rowsOf(run)
-  const moment = momentOf(run)
+  const keyTime = keyTimeOf(run)
 
   // What follows the moment shows why the trace went no further, or why the cluster did not recover.
-  const center = rows.findLastIndex(({ at }) => at <= moment)
+  const center = rows.findLastIndex(({ at }) => at <= keyTime)
   const to = Math.min(rows.length, Math.max(maxRows, center + Math.ceil(maxRows / 2)))
   const from = Math.max(0, to - maxRows)
 
@@ -35,7 +35,7 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
  * The time that matters most: that of the violation; or, if the cluster did not recover, of the last attack that never
  * ends. Without a violation, it is that of the last "lead" reached: a milestone on the way to the hidden bug.
  */
-function momentOf({ violation, happenings, reached = [] }: Shown): Millis {
+function keyTimeOf({ violation, happenings, reached = [] }: Shown): Millis {
   if (!violation) return reached.at(-1)?.at.now ?? 0
   if (!isAboutProgress(violation)) return violation.at
 
@@ -46,25 +46,27 @@ function momentOf({ violation, happenings, reached = [] }: Shown): Millis {
   return lastPermanent?.now ?? attackTime
 }
 
-const troubles = { crash: "down", isolate: "cut off", hurry: "wrong clock" } as const
+const faultStates = { crash: "down", isolate: "cut off", hurry: "wrong clock" } as const
 
 function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] {
   const rows: Row[] = []
-  const affected = new Map(Object.values(troubles).map((trouble) => [trouble, new Set<ServerId>()]))
+  const affected = new Map(Object.values(faultStates).map((faultState) => [faultState, new Set<ServerId>()]))
 
   for (const happening of happenings) {
-    if (happening.type === "begins") affected.get(troubles[happening.kind])?.add(happening.server)
-    if (happening.type === "ends") affected.get(troubles[happening.kind])?.delete(happening.server)
+    if (happening.type === "begins") affected.get(faultStates[happening.kind])?.add(happening.server)
+    if (happening.type === "ends") affected.get(faultStates[happening.kind])?.delete(happening.server)
 
     const at = happening.now
-    const leads = reached.filter((milestone) => milestone.at === happening).map(({ lead }) => cyan(`▶ ${lead.what}`))
-    const note = describe(happening, leads.length > 0 || at === violation?.at)
+    const preconditions = reached
+      .filter((milestone) => milestone.at === happening)
+      .map(({ precondition }) => cyan(`▶ ${precondition.what}`))
+    const note = describe(happening, preconditions.length > 0 || at === violation?.at)
     if (note === undefined) continue
     rows.push({ at, cells: happening.nodes.map((node) => cellOf(node, affected)), note })
 
     const attacks =
       happening.type === "step" ? describeAttacks(happening.attacks).map((text) => yellow(`! ${text}`)) : []
-    for (const remark of [...leads, ...attacks]) rows.push({ at, cells: [], note: remark })
+    for (const remark of [...preconditions, ...attacks]) rows.push({ at, cells: [], note: remark })
   }
 
   if (violation) rows.push({ at: violation.at, cells: [], note: red(`✘ ${violation.property}: broken`) })
@@ -73,10 +75,10 @@ function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] 
 
 function cellOf(
   { id, role, currentTerm, log, commitIndex }: RaftNode,
-  affected: ReadonlyMap<Trouble, ReadonlySet<ServerId>>,
+  affected: ReadonlyMap<FaultState, ReadonlySet<ServerId>>,
 ): string {
   const summary = { role, term: currentTerm, lastIndex: lastIndex(log), lastTerm: lastTerm(log), commitIndex }
-  const current = [...affected].filter(([, servers]) => servers.has(id)).map(([trouble]) => trouble)
+  const current = [...affected].filter(([, servers]) => servers.has(id)).map(([faultState]) => faultState)
   return formatCell(summary, current)
 }
 
@@ -93,9 +95,9 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
       return attacks.length > 0 || isWanted ? describeRoutine(seen) : undefined
     }
     case "begins": // the attack has its own row
-      return isWanted ? describeTrouble(happening.server, troubles[happening.kind], true) : undefined
+      return isWanted ? describeFaultState(happening.server, faultStates[happening.kind], true) : undefined
     case "ends":
-      return describeTrouble(happening.server, troubles[happening.kind], false)
+      return describeFaultState(happening.server, faultStates[happening.kind], false)
     case "truce":
       return "the nemesis has to stop"
   }

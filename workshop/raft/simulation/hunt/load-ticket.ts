@@ -1,14 +1,14 @@
 import { memoize } from "../../../lib/memoize.ts"
 import { referenceSource } from "../../../run/code-source.ts"
-import { raftText } from "../../link/changed-rafts.ts"
-import { linkHunting, linkRaft, linkTickets, raftIn } from "../../link/link.ts"
-import type { TicketName } from "../../link/ticket.ts"
-import type { Contest } from "./trial.ts"
+import { raftText } from "../../loader/changed-rafts.ts"
+import { loadHunting, loadRaft, loadTickets, raftFromBundle } from "../../loader/loader.ts"
+import type { TicketName } from "../../loader/ticket.ts"
+import type { HuntSetup } from "./judge-ticket.ts"
 
 /** All tickets share one copy of the simulator, which then has to be optimized only once. */
 const loadShared = memoize(async () => {
-  const { tickets } = await linkTickets()
-  const hunting = await linkHunting(await linkRaft(referenceSource))
+  const { tickets } = await loadTickets()
+  const hunting = await loadHunting(await loadRaft(referenceSource))
   return { tickets, hunting }
 })
 
@@ -16,9 +16,11 @@ const loadShared = memoize(async () => {
  * A ticket, its Raft, and our simulator. None of it depends on the student's code, so a seed means the same for
  * everybody.
  */
-export async function loadTicket(name: TicketName): Promise<Omit<Contest, "nemesis"> & { readonly name: TicketName }> {
+export async function loadTicket(
+  name: TicketName,
+): Promise<Omit<HuntSetup, "nemesis"> & { readonly name: TicketName }> {
   const { tickets, hunting } = await loadShared(undefined)
   const ticket = tickets[name]
-  const raft = raftIn(await raftText(ticket.bug))
+  const raft = raftFromBundle(await raftText(ticket.bug))
   return { name, ticket, hunting, raft }
 }

@@ -24,7 +24,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   }
 
   /** For each of the hunt's messages, the one that the schedule sends in its place. */
-  const counterparts = new Map<Message, Message>()
+  const replacements = new Map<Message, Message>()
   /** The short name of each command, by its JSON. */
   const commands = new Map<string, string>()
 
@@ -35,7 +35,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
     if (event.type === "electionTimeout") return { type: "timeout", server }
     if (event.type === "heartbeatTimeout") return { type: "heartbeat", server }
     if (event.type !== "propose") {
-      const message = counterparts.get(event) ?? event
+      const message = replacements.get(event) ?? event
       return { type: lastArrival.get(event) === happening ? "deliver" : "duplicate", message }
     }
 
@@ -62,7 +62,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
 
     const effects = acted?.transition?.effects ?? []
     const sent = effects.filter((effect) => effect.type === "send").map(({ message }) => message)
-    for (const [i, message] of happening.seen.sent.entries()) counterparts.set(message, sent[i] ?? message)
+    for (const [i, message] of happening.seen.sent.entries()) replacements.set(message, sent[i] ?? message)
   }
 
   return { servers, actions }

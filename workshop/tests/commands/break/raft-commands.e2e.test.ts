@@ -3,7 +3,7 @@ import { createHash } from "node:crypto"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
-import { linkRaft, linkTesting } from "../../../raft/link/link.ts"
+import { loadRaft, loadTesting } from "../../../raft/loader/loader.ts"
 import { referenceSource } from "../../../run/code-source.ts"
 import { LightClone } from "../../helpers/clone.ts"
 import { exitCodes, expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
@@ -188,10 +188,10 @@ test("an exception comes with its file and line, and a copied log is not reporte
 
   await clone.expectFailure("search --on reference", `RangeError: (at ${election}:${line})`)
 
-  const { initialNode, step } = await linkRaft(referenceSource)
+  const { initialNode, step } = await loadRaft(referenceSource)
   const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
 
-  const { explain } = await linkTesting(referenceSource)
+  const { explain } = await loadTesting(referenceSource)
   const trace = explain(copying, {
     servers: 3,
     actions: [{ type: "timeout", server: "n1" }],

@@ -65,10 +65,10 @@ test("the result matches a brute-force search, and the reported set of operation
 
       if (found.linearizable) return
 
-      expect(bruteForce(found.part)).toBe(false)
+      expect(bruteForce(found.counterexample)).toBe(false)
 
-      for (const omitted of found.part) {
-        const kept = found.part.filter((operation) => operation !== omitted)
+      for (const omitted of found.counterexample) {
+        const kept = found.counterexample.filter((operation) => operation !== omitted)
 
         // Other operations may or may not have happened, as if they had not been answered.
         const rest = history.map((operation) => (kept.includes(operation) ? operation : withoutAnswer(operation)))
@@ -101,13 +101,13 @@ function realHistory(count: number, clientCount: number, keys: number): readonly
     const before = store.get(key) ?? null
 
     // 50% reads, 30% writes, 10% CAS that succeed, and 10% CAS that fail.
-    const dice = random.next()
-    if (dice < 0.5) return { ...base, type: "read", result: before }
+    const roll = random.next()
+    if (roll < 0.5) return { ...base, type: "read", result: before }
     if (isLost && random.chance(0.5)) return { ...base, type: "write", value } // this write has no effect
 
-    const expected = dice < 0.9 ? before : "other"
+    const expected = roll < 0.9 ? before : "other"
     if (expected === before) store.set(key, value)
-    if (dice < 0.8) return { ...base, type: "write", value }
+    if (roll < 0.8) return { ...base, type: "write", value }
     return { ...base, type: "cas", expected, value, done: isLost ? null : expected === before }
   })
 }
@@ -135,8 +135,8 @@ test.each([
 
     if (found.linearizable) continue
 
-    expect(found.part).toContainEqual({ ...victim, result })
-    expect(found.part.length).toBeLessThan(4) // a few operations out of thousands, so the report stays readable
+    expect(found.counterexample).toContainEqual({ ...victim, result })
+    expect(found.counterexample.length).toBeLessThan(4) // a few operations out of thousands, so the report stays readable
   }
 })
 
@@ -168,7 +168,7 @@ test("the explanation includes a diagram and a description of the operations", (
   if (found.linearizable) throw new Error("a stale read was accepted")
 
   expect(found.key).toBe("x")
-  expect(found.part).toEqual([history[2], history[3]])
+  expect(found.counterexample).toEqual([history[2], history[3]])
   expect(found.explanation).toMatch(
     /\[1*-+.*\]\n.*\[2*-+.*\]\n\n1\. c.* reads x: 2; invoked at 4, returned at 5\n2\. .*: 1; invoked at 6/,
   )

@@ -1,7 +1,7 @@
 /** What is inferred from replies (see workshop/raft/program/README.md), in steps that a search reaches only rarely. */
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import { linkTesting } from "../../../raft/link/link.ts"
+import { loadTesting } from "../../../raft/loader/loader.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { choiceCommand } from "../../../raft/program/program-node.ts"
 import type { Reply } from "../../../raft/program/protocol.ts"
@@ -21,7 +21,7 @@ function open(choice: ProgramChoice) {
 }
 
 /** Opens a fake adapter that the test steers: it offers each step's reply as a choice, and gives the one chosen. */
-function puppet(steps: readonly Step[]) {
+function scriptedAdapter(steps: readonly Step[]) {
   const usual = {
     role: "follower",
     term: 0,
@@ -38,8 +38,8 @@ function puppet(steps: readonly Step[]) {
       console.log(JSON.stringify({ ...usual, ...chosen }))
     })`
 
-  const folder = makeFolder({ "puppet.cjs": script })
-  return open({ program: `"${process.execPath}" "${join(folder, "puppet.cjs")}"` })
+  const folder = makeFolder({ "adapter.cjs": script })
+  return open({ program: `"${process.execPath}" "${join(folder, "adapter.cjs")}"` })
 }
 
 const actionOf = ([server, reply]: Step) =>
@@ -107,8 +107,8 @@ const cases: readonly { what: string; trace: RegExp; steps: readonly Step[] }[] 
 
 for (const { what, trace, steps } of cases) {
   test(`a server that ${what}`, async () => {
-    const { raft, invariants } = puppet(steps)
-    const { explain } = await linkTesting(referenceSource, invariants)
+    const { raft, invariants } = scriptedAdapter(steps)
+    const { explain } = await loadTesting(referenceSource, invariants)
 
     expect(explain(raft, { servers: 3, actions: steps.map(actionOf) })).toMatch(trace)
   })
@@ -119,7 +119,7 @@ test("the lab forgets a commit that was taken back", async () => {
     [leads("n1", 1), commits("n3", 1)],
     [...rivals, compacts("n1", 2), commits("n2", 2)],
   ]
-  const { replay } = await loadProgram(puppet(branches.flat()))
+  const { replay } = await loadProgram(scriptedAdapter(branches.flat()))
 
   for (const steps of branches) {
     const { frames } = replay({ servers: 3, actions: steps.map(actionOf).map(toExactProposal), seed: 1 })

@@ -7,7 +7,7 @@ import { once } from "node:events"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { root } from "../../../lib/root.ts"
-import { linkTesting } from "../../../raft/link/link.ts"
+import { loadTesting } from "../../../raft/loader/loader.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { referenceSource } from "../../../run/code-source.ts"
 import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
@@ -53,7 +53,7 @@ describe("a Raft gets its trace if it", () => {
     onTestFinished(() => program?.close())
     const { raft, invariants } = program ?? expect.fail()
 
-    const testing = await linkTesting(referenceSource, invariants)
+    const testing = await loadTesting(referenceSource, invariants)
     const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
 
     expect(testing.explain(raft, schedule)).toMatch(/never hangs: broken.* receives Vote .* gives no reply/s)

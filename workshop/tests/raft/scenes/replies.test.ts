@@ -1,14 +1,14 @@
 import { expect, test } from "vitest"
 import { describeRefusal } from "../../../game/reasons.ts"
 import { paraphrase } from "../../../lab/page/descriptions.ts"
-import { loadRaft } from "../../../raft/scenes/load-raft.ts"
+import { loadLabRaft } from "../../../raft/scenes/load-raft.ts"
 import { applyFrames } from "../../../raft/scenes/replay.ts"
 import { expectedAnswer } from "../../../raft/scenes/replies.ts"
 import { courseScenes } from "../../../raft/scenes/saved-scenes.ts"
 import { isYes, type Scene } from "../../../raft/scenes/scene.ts"
 import { parseActions } from "../../../raft/scenes/notation.ts"
 
-const { replay } = await loadRaft("reference")
+const { replay } = await loadLabRaft("reference")
 
 /** Replays a scene, and returns each request with its reply and the state in which its receiver was. */
 function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {

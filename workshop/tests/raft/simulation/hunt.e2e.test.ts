@@ -11,24 +11,24 @@ import { otherNemeses } from "../../../../tests/09-simulation/nemeses.ts"
 import { root } from "../../../lib/root.ts"
 import { withFairPlay } from "../../../raft/simulation/hunt/fair-play.ts"
 import { loadTicket } from "../../../raft/simulation/hunt/load-ticket.ts"
-import { ticketNames, type TicketName } from "../../../raft/link/ticket.ts"
-import { formatCounts, isWon, runOnce, runTrial } from "../../../raft/simulation/hunt/trial.ts"
-import { loadRaft } from "../../../raft/scenes/load-raft.ts"
+import { ticketNames, type TicketName } from "../../../raft/loader/ticket.ts"
+import { formatCounts, isWon, runOnce, runSeeds } from "../../../raft/simulation/hunt/judge-ticket.ts"
+import { loadLabRaft } from "../../../raft/scenes/load-raft.ts"
 import { parseScene } from "../../../raft/scenes/scene.ts"
-import { linkHunting, linkMixture, linkRaft, linkSimulation } from "../../../raft/link/link.ts"
+import { loadHunting, loadMixture, loadRaft, loadSimulation } from "../../../raft/loader/loader.ts"
 import { checkLinearizable } from "../../../raft/linearizability/index.ts"
 import { referenceSource } from "../../../run/code-source.ts"
 import { mixtures } from "../../../run/load-mutants.ts"
 import { LightClone } from "../../helpers/clone.ts"
 import { expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
 
-const correct = await linkRaft(referenceSource)
-const hunting = await linkHunting(correct)
-const solution = await linkSimulation(referenceSource, correct)
+const correct = await loadRaft(referenceSource)
+const hunting = await loadHunting(correct)
+const solution = await loadSimulation(referenceSource, correct)
 
-async function trial(name: TicketName, nemesis: CreateNemesis) {
-  const contest = { ...(await loadTicket(name)), nemesis }
-  return runTrial(contest.ticket, (seed) => runOnce(contest, seed), "until decided")
+async function judge(name: TicketName, nemesis: CreateNemesis) {
+  const setup = { ...(await loadTicket(name)), nemesis }
+  return runSeeds(setup.ticket, (seed) => runOnce(setup, seed), "until decided")
 }
 
 /** One attack of any kind, on any server or message. */
@@ -70,16 +70,16 @@ const naiveNemeses = {
 
 describe.each(ticketNames)("ticket %s", (name) => {
   test.each(Object.entries(otherNemeses[name]))("is also won by the nemesis %s", async (_, nemesis) => {
-    expect(isWon(await trial(name, nemesis))).toBe(true)
+    expect(isWon(await judge(name, nemesis))).toBe(true)
   })
 
   test.each(Object.entries(naiveNemeses))("is not won by a nemesis that %s", async (_, nemesis) => {
-    expect(isWon(await trial(name, nemesis))).toBe(false)
+    expect(isWon(await judge(name, nemesis))).toBe(false)
   })
 })
 
 test("a nemesis that comes nowhere sees only the first lead", async () => {
-  expect(formatCounts(await trial("B", crashesEverything))).toEqual([
+  expect(formatCounts(await judge("B", crashesEverything))).toEqual([
     expect.stringMatching(/in +0 of 13 runs, a leader crashed for good/),
   ])
 })
@@ -103,7 +103,7 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of our ne
   let seed = 0
 
   for (const mixture of mixtures()) {
-    const raft = await linkMixture(mixture)
+    const raft = await loadMixture(mixture)
     for (const nemesis of nemeses) {
       // The nemeses for tickets get three servers, and the others three to five.
       let servers = 3
@@ -172,7 +172,7 @@ describe("workshop hunt", () => {
     await clone.expectSuccess("hunt a", /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
 
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
-    const { replay } = await loadRaft(scene.raft)
+    const { replay } = await loadLabRaft(scene.raft)
     const { frames } = replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
     expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
 

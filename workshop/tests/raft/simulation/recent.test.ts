@@ -1,12 +1,12 @@
 /** Tests `onRecentEntries`, which keeps long simulations fast by showing a property only the ends of the logs. */
 import { expect, test } from "vitest"
-import { findBug } from "../../../raft/link/changed-rafts.ts"
-import { linkMutant, linkRaft, linkSimulation, linkTesting } from "../../../raft/link/link.ts"
+import { findBug } from "../../../raft/loader/changed-rafts.ts"
+import { loadMutantRaft, loadRaft, loadSimulation, loadTesting } from "../../../raft/loader/loader.ts"
 import { onRecentEntries } from "../../../raft/simulation/recent.ts"
 import { referenceSource } from "../../../run/code-source.ts"
 import type { Property } from "../../../../projects/08-testing/contract.ts"
 
-const { search, properties } = await linkTesting(referenceSource)
+const { search, properties } = await loadTesting(referenceSource)
 
 test.each([
   ["Log Matching", "vote-twice"],
@@ -14,7 +14,7 @@ test.each([
   ["State Machine Safety", "vote-any-log"],
 ])("%s is broken in the same step, and in the same words, by %s", async (name, id) => {
   const { stage, bug } = findBug(id)
-  const raft = await linkMutant(stage, bug)
+  const raft = await loadMutantRaft(stage, bug)
   const selected = properties.filter((property) => property.name === name)
 
   function findings(wanted: readonly Property[]) {
@@ -33,7 +33,7 @@ test.each([
 })
 
 test("a property reads no more entries as the logs grow", async () => {
-  const raft = await linkRaft(referenceSource)
+  const raft = await loadRaft(referenceSource)
   let longestLogSeen = 0
 
   const reader: Property = {
@@ -46,7 +46,7 @@ test("a property reads no more entries as the logs grow", async () => {
     },
   }
 
-  const { simulate } = await linkSimulation(referenceSource, raft)
+  const { simulate } = await loadSimulation(referenceSource, raft)
   const { statistics } = simulate({
     seed: 1,
     servers: 3,

@@ -7,7 +7,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import { mutantsOfExports } from "../../run/load-mutants.ts"
 import type { Bug, Variant } from "../../suite/mutants.ts"
-import { linkedText, mutantText } from "./link.ts"
+import { bundleEntryText, mutantText } from "./loader.ts"
 import { parseRaftName } from "./raft-name.ts"
 
 export interface ChangedRaft {
@@ -26,7 +26,7 @@ export interface RaftChange {
   readonly planted?: Planted
   /** The number of servers with which a search is known to find harm. */
   readonly unsafe: number | undefined
-  readonly link: () => Promise<string>
+  readonly bundle: () => Promise<string>
 }
 
 export interface Planted {
@@ -34,7 +34,7 @@ export interface Planted {
   readonly bug: Bug | Variant
 }
 
-const linkableStages = [...raftStages, fullStage]
+const loadableStages = [...raftStages, fullStage]
 
 /** The correct variants that `changedRafts` lists. They look like bugs. */
 const safeVariants = ["silent-to-the-past"]
@@ -45,7 +45,7 @@ const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
 const voteNotSaved: RaftChange = {
   raft: { id: "vote-not-saved", what: "does not save its vote, so a restart forgets it", isFull: false, isSafe: false },
   unsafe: 3,
-  link: () => linkedText(referenceSource, "forgetful"),
+  bundle: () => bundleEntryText(referenceSource, "forgetful"),
 }
 
 /**
@@ -55,14 +55,14 @@ const voteNotSaved: RaftChange = {
 const ticketA: RaftChange = {
   raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
   unsafe: 3,
-  link: () => linkedText(referenceSource, "ticketA"),
+  bundle: () => bundleEntryText(referenceSource, "ticketA"),
 }
 
 const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): RaftChange => ({
   raft: { id: bug.id, what: bug.what, isFull: stage === fullStage, isSafe },
   planted: { stage, bug },
   unsafe: "unsafe" in bug ? bug.unsafe : undefined,
-  link: () => mutantText(stage, bug),
+  bundle: () => mutantText(stage, bug),
 })
 
 function changesIn(stage: Stage): readonly RaftChange[] {
@@ -123,7 +123,7 @@ function commandFor(change: RaftChange): string {
 }
 
 function findForLab(id: string): RaftChange {
-  const change = id === ticketA.raft.id ? ticketA : findChange(id, linkableStages)
+  const change = id === ticketA.raft.id ? ticketA : findChange(id, loadableStages)
   if (runsInLab(change)) return change
   throw new UsageError(
     `--bug ${id}: of project 11, the lab runs only snapshots, membership changes and reads. To run real servers with this bug, add --cluster --project 11`,
@@ -132,7 +132,7 @@ function findForLab(id: string): RaftChange {
 
 /** The changes that are known to do harm in the lab, and a few that do none. A kit without suites has none. */
 export function changedRafts(): readonly ChangedRaft[] {
-  const all = kit?.suites === false ? [] : [voteNotSaved, ...linkableStages.flatMap(changesIn)]
+  const all = kit?.suites === false ? [] : [voteNotSaved, ...loadableStages.flatMap(changesIn)]
   return all.filter(({ raft, unsafe }) => raft.isSafe || unsafe !== undefined).map(({ raft }) => raft)
 }
 
@@ -149,7 +149,7 @@ export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft
 export async function raftText(id: string): Promise<string> {
   const name = parseRaftName(id)
   if (name.kind === "written" && name.subject === "reference") {
-    return await linkedText(referenceSource, name.isFull ? "full" : "raft")
+    return await bundleEntryText(referenceSource, name.isFull ? "full" : "raft")
   }
-  return await findForLab(id).link()
+  return await findForLab(id).bundle()
 }

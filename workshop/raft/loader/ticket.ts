@@ -15,14 +15,14 @@ export interface Ticket {
   /** The id of a changed Raft: see `changed-rafts.ts`. */
   readonly bug: string
   /** What must happen before the bug can do harm, in order. */
-  readonly leads: readonly Lead[]
+  readonly preconditions: readonly Precondition[]
   /** The rule that the Raft breaks. */
-  readonly rule: Invariant
+  readonly invariant: Invariant
   /** Explains the bug, and how it causes what the ticket reports. */
   readonly cause: string
 }
 
-export interface Lead {
+export interface Precondition {
   /** A clause, such as `two servers were candidates in the same term`. */
   readonly what: string
   /** A question that helps to get there. */

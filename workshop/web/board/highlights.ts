@@ -4,7 +4,7 @@
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { freshReads } from "../../raft/scenes/reads.ts"
 import { entryAt, firstViolation, lastIndex, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
-import { labelOf, shownEntry, type Mark } from "./row.ts"
+import { labelOf, shownEntry, type Highlight } from "./row.ts"
 import { isSame } from "../../lib/is-same.ts"
 
 interface IndexedEntry {
@@ -21,17 +21,18 @@ function hasEntry({ log }: RaftNode, { index, entry }: IndexedEntry): boolean {
 type Winner = Pick<RaftNode, "id"> & Partial<Pick<RaftNode, "votesGranted">>
 
 /** Marks two winners of the same term, and any other server whose vote both of them counted. */
-export function markRivals(first: Winner, second: Winner, term: Term): readonly Mark[] {
-  const marks: Mark[] = [
+export function highlightTwoLeaders(first: Winner, second: Winner, term: Term): readonly Highlight[] {
+  const highlights: Highlight[] = [
     { on: first.id, words: `won term ${term}` },
     { on: second.id, words: `also won term ${term}` },
   ]
 
   for (const voter of first.votesGranted ?? []) {
     if (voter === first.id || voter === second.id) continue
-    if (second.votesGranted?.includes(voter)) marks.push({ on: voter, words: "both counted its vote", isWitness: true })
+    if (second.votesGranted?.includes(voter))
+      highlights.push({ on: voter, words: "both counted its vote", isEvidence: true })
   }
-  return marks
+  return highlights
 }
 
 /**
@@ -39,21 +40,21 @@ export function markRivals(first: Winner, second: Winner, term: Term): readonly 
  * @param verb  the words before the entry's name, such as "leads without"
  * @param status  what was promised of the entry, such as "saved"
  */
-export function markMissing(
+export function highlightMissingEntry(
   nodes: readonly RaftNode[],
   server: string,
   lost: IndexedEntry,
   verb: string,
   status = "committed",
-): readonly Mark[] {
+): readonly Highlight[] {
   const { index, entry } = lost
   const label = labelOf(entry)
 
   const holders = nodes.filter((node) => node.id !== server && hasEntry(node, lost))
   const committer = holders.find(({ commitIndex }) => commitIndex >= index)
-  const copies = holders.map((node): Mark => {
-    const mark = { on: node.id, index, isWitness: true }
-    return node === committer ? { ...mark, words: `${label} was ${status}` } : mark
+  const copies = holders.map((node): Highlight => {
+    const highlight = { on: node.id, index, isEvidence: true }
+    return node === committer ? { ...highlight, words: `${label} was ${status}` } : highlight
   })
 
   return [{ on: server, words: `${verb} ${label}`, index, missing: shownEntry(entry) }, ...copies]
@@ -63,7 +64,7 @@ export function markMissing(
  * The damage that can be seen after step `at` of a scene. The checkers decide whether there is any; this only finds its
  * place.
  */
-export function damageAt(states: readonly ClusterState[], at: number): readonly Mark[] {
+export function highlightsAt(states: readonly ClusterState[], at: number): readonly Highlight[] {
   const firstBrokenAt = firstViolation(states)
   const state = states[at]
   if (firstBrokenAt === -1 || at < firstBrokenAt || !state) return []
@@ -72,8 +73,8 @@ export function damageAt(states: readonly ClusterState[], at: number): readonly 
   const { action, frame } = state
   const violation = at === firstBrokenAt ? violationOf(state) : frame?.broken
   if (violation && action) {
-    const marks = finders[violation.property]?.(history)
-    if (marks) return marks
+    const highlights = finders[violation.property]?.(history)
+    if (highlights) return highlights
 
     const server = "message" in action ? action.message.to : action.server
     return [{ on: server, words: frame?.after ? "breaks a rule here" : violation.property }]
@@ -85,7 +86,7 @@ export function damageAt(states: readonly ClusterState[], at: number): readonly 
 }
 
 /** Looks for one kind of damage in the last of `states`. Returns `undefined` if there is none. */
-type DamageFinder = (states: readonly ClusterState[]) => readonly Mark[] | undefined
+type HighlightFinder = (states: readonly ClusterState[]) => readonly Highlight[] | undefined
 
 const currentNodes = (states: readonly ClusterState[]): readonly RaftNode[] => states.at(-1)?.nodes ?? []
 
@@ -116,56 +117,56 @@ function committedIn(
 }
 
 /** A leader whose term was won by another server first. That server may have stepped down since. */
-const findTwoLeaders: DamageFinder = (states) => {
+const findTwoLeaders: HighlightFinder = (states) => {
   const pastNodes = states.map(({ frame }) => frame?.after)
   const leaders = currentNodes(states).filter(({ role }) => role === "leader")
 
   for (const leader of leaders) {
     const term = leader.currentTerm
     const firstWinner = pastNodes.find((node) => node?.role === "leader" && node.currentTerm === term)
-    if (firstWinner && firstWinner.id !== leader.id) return markRivals(firstWinner, leader, term)
+    if (firstWinner && firstWinner.id !== leader.id) return highlightTwoLeaders(firstWinner, leader, term)
   }
   return undefined
 }
 
 /** A server that lacks a committed entry, although it leads a later term or has committed that index. */
-const findLostEntry: DamageFinder = (states) => {
+const findLostEntry: HighlightFinder = (states) => {
   const nodes = currentNodes(states)
   for (const committed of committedIn(states)) {
     const without = nodes.filter((node) => node.log.base.index < committed.index && !hasEntry(node, committed))
 
     const leader = without.find(({ role, currentTerm }) => role === "leader" && currentTerm > committed.term)
-    if (leader) return markMissing(nodes, leader.id, committed, "leads without")
+    if (leader) return highlightMissingEntry(nodes, leader.id, committed, "leads without")
 
     const other = without.find(({ commitIndex }) => commitIndex >= committed.index)
-    if (other) return markMissing(nodes, other.id, committed, "commits without")
+    if (other) return highlightMissingEntry(nodes, other.id, committed, "commits without")
   }
   return undefined
 }
 
 /** The server that acted last has applied another entry than the one that was first applied at that index. */
-const findWrongAppliedEntry: DamageFinder = (states) => {
+const findWrongAppliedEntry: HighlightFinder = (states) => {
   const after = states.at(-1)?.frame?.after
   if (!after) return undefined
 
   const applied = committedIn(states, "lastApplied")
   const expected = applied.filter(({ index }) => index > after.log.base.index && index <= after.lastApplied)
   const missing = expected.find((entry) => !hasEntry(after, entry))
-  return missing && markMissing(currentNodes(states), after.id, missing, "applied this, and not")
+  return missing && highlightMissingEntry(currentNodes(states), after.id, missing, "applied this, and not")
 }
 
 /** An entry that the last step removed from a log, other than by compaction. */
-const findDeletedEntry: DamageFinder = (states) => {
+const findDeletedEntry: HighlightFinder = (states) => {
   const after = states.at(-1)?.frame?.after
   const before = states.at(-2)?.nodes.find(({ id }) => id === after?.id)
   if (!after || !before) return undefined
 
   const deleted = indexedEntries(before).find((entry) => entry.index > after.log.base.index && !hasEntry(after, entry))
-  return deleted && markMissing([], after.id, deleted, "has deleted")
+  return deleted && highlightMissingEntry([], after.id, deleted, "has deleted")
 }
 
 /** Two logs that differ at or before an index where their terms agree. */
-const findDifferentLogs: DamageFinder = (states) => {
+const findDifferentLogs: HighlightFinder = (states) => {
   const after = states.at(-1)?.frame?.after
   if (!after) return undefined
 
@@ -185,16 +186,16 @@ const findDifferentLogs: DamageFinder = (states) => {
 }
 
 /** A committed entry that the answering server has not applied; a client's command, if there is one. */
-const findStaleAnswer: DamageFinder = (states) => {
+const findStaleAnswer: HighlightFinder = (states) => {
   const after = states.at(-1)?.frame?.after
   if (!after) return undefined
 
   const unapplied = committedIn(states).filter(({ index }) => index > after.lastApplied)
   const missed = unapplied.find(({ entry }) => typeof entry.command === "string") ?? unapplied[0]
-  return missed && markMissing(currentNodes(states), after.id, missed, "answered without")
+  return missed && highlightMissingEntry(currentNodes(states), after.id, missed, "answered without")
 }
 
-const finders: Readonly<Record<string, DamageFinder>> = {
+const finders: Readonly<Record<string, HighlightFinder>> = {
   "Election Safety": findTwoLeaders,
   "Leader Append-Only": findDeletedEntry,
   "Log Matching": findDifferentLogs,

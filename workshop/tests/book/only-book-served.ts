@@ -9,7 +9,7 @@ async function statusOf(address: string, path: string, headers = {}): Promise<nu
   return response.resume().statusCode
 }
 
-const waysOut = [
+const pathTraversals = [
   "/",
   "/../../",
   "/lab/../",
@@ -22,12 +22,12 @@ const waysOut = [
 ]
 
 /** Checks that a book's server has a front page, but not for other hosts, and none of these files of its repository. */
-export async function expectClosed(address: string, files: readonly string[]): Promise<void> {
+export async function expectOnlyBookServed(address: string, files: readonly string[]): Promise<void> {
   expect(new URL(address).hostname).toBe("127.0.0.1")
   expect(await statusOf(address, "/")).toBe(200)
   expect(await statusOf(address, "/", { host: "elsewhere.example" })).toBe(403)
 
   for (const file of files) {
-    for (const way of waysOut) expect(await statusOf(address, way + file), way + file).toBe(404)
+    for (const way of pathTraversals) expect(await statusOf(address, way + file), way + file).toBe(404)
   }
 }

@@ -1,5 +1,5 @@
 /** The scenes in `docs/scenes/`, in the order of the course, as the lab's menu lists them. */
-export const course: readonly (readonly [heading: string, scenes: readonly string[]])[] = [
+export const sceneMenu: readonly (readonly [heading: string, scenes: readonly string[]])[] = [
   ["Introduction", ["replicated-log", "tour", "tour-stale"]],
   ["1 · Key-value server", ["lost-update"]],
   ["4 · The log", ["conflict", "late-message"]],

@@ -117,11 +117,11 @@ const fallbacks = new WeakMap<object, readonly Fallback[]>()
 /**
  * Returns the functions in a linked module that were filled in with ours because the student has not written them yet.
  */
-export function fallbacksFor(linked: object): readonly Fallback[] {
-  return fallbacks.get(linked) ?? []
+export function fallbacksFor(loaded: object): readonly Fallback[] {
+  return fallbacks.get(loaded) ?? []
 }
 
-interface Linked {
+interface ExportsByEntry {
   readonly raft: RaftUnderTest
   readonly full: Raft
   readonly forgetful: Raft
@@ -134,60 +134,61 @@ interface Linked {
 }
 
 /** Links projects 3 to 7 into one Raft implementation. */
-export const linkRaft = (source: CodeSource) => link(source, "raft")
+export const loadRaft = (source: CodeSource) => loadEntry(source, "raft")
 
 /**
  * Links a Raft with project 11's snapshots, membership changes and reads. Project 8 does not recognize some of its
  * effects.
  */
-export const linkFull = (source: CodeSource) => link(source, "full")
+export const loadFullRaft = (source: CodeSource) => loadEntry(source, "full")
 
 /** Project 8's functions. By default, they also search for steps that break one of the course's invariants. */
-export async function linkTesting(source: CodeSource, invariants?: Invariants): Promise<TestingWithInvariants> {
-  const tools = await link(source, "testing")
-  const reference = source === referenceSource ? tools : await link(referenceSource, "testing")
+export async function loadTesting(source: CodeSource, invariants?: Invariants): Promise<TestingWithInvariants> {
+  const tools = await loadEntry(source, "testing")
+  const reference = source === referenceSource ? tools : await loadEntry(referenceSource, "testing")
 
   const combined = withInvariants(reference, tools, invariants)
   fallbacks.set(combined, fallbacksFor(tools))
   return combined
 }
 
-export const linkCrossing = (source: CodeSource) => link(source, "crossing")
+export const loadCrossing = (source: CodeSource) => loadEntry(source, "crossing")
 
 /** Project 10's client, which project 11 also uses. */
-export const linkClient = (source: CodeSource) => link(source, "client")
+export const loadClient = (source: CodeSource) => loadEntry(source, "client")
 
 /** Project 9's functions. Simulated servers reply to clients using `serve` from the Raft under test. */
-export const linkSimulation = (source: CodeSource, raft: Served): Promise<Simulation> => linkServing(source, raft)
+export const loadSimulation = (source: CodeSource, raft: WithConsensus): Promise<Simulation> =>
+  loadSimulationWith(source, raft)
 
 /** Hunts run only on our simulator, since project 9's contract has no place for a nemesis to step in. */
-export const linkHunting = (raft: Served): Promise<Hunting> => linkServing(referenceSource, raft)
+export const loadHunting = (raft: WithConsensus): Promise<Hunting> => loadSimulationWith(referenceSource, raft)
 
-type Served = Pick<RaftUnderTest, "consensus">
+type WithConsensus = Pick<RaftUnderTest, "consensus">
 
-function linkServing(source: CodeSource, { consensus }: Served): Promise<Linked["simulation"]> {
+function loadSimulationWith(source: CodeSource, { consensus }: WithConsensus): Promise<ExportsByEntry["simulation"]> {
   const require = (name: string): unknown => (name === simulatedProject ? consensus : ourRequire(name))
-  return link(source, "simulation", Object.assign(require, ourRequire))
+  return loadEntry(source, "simulation", Object.assign(require, ourRequire))
 }
 
 /** A student's three nemeses, or whichever of them the project exports. */
-export const linkNemeses = async (source: CodeSource): Promise<Partial<Simulation>> =>
-  await linkServing(source, await linkRaft(referenceSource))
+export const loadNemeses = async (source: CodeSource): Promise<Partial<Simulation>> =>
+  await loadSimulationWith(source, await loadRaft(referenceSource))
 
 /** Project 9's tickets. They are linked, and not imported, so that a kit has them only in sealed form. */
-export const linkTickets = () => link(referenceSource, "tickets")
+export const loadTickets = () => loadEntry(referenceSource, "tickets")
 
 /** Evaluates a linked Raft. */
-export const raftIn = (text: string): RaftUnderTest => evaluate(text, ourRequire) as RaftUnderTest
+export const raftFromBundle = (text: string): RaftUnderTest => evaluate(text, ourRequire) as RaftUnderTest
 
 /** The reference Raft with a planted bug or a variant in one of its stages. */
-export async function linkMutant(stage: Stage, mutant: Bug | Variant): Promise<RaftUnderTest> {
-  return raftIn(await mutantText(stage, mutant))
+export async function loadMutantRaft(stage: Stage, mutant: Bug | Variant): Promise<RaftUnderTest> {
+  return raftFromBundle(await mutantText(stage, mutant))
 }
 
 /** A correct Raft that differs from the reference in each project. */
-export async function linkMixture(mixture: Mixture): Promise<RaftUnderTest> {
-  return raftIn(await editedRaft(mixture, "raft"))
+export async function loadMixture(mixture: Mixture): Promise<RaftUnderTest> {
+  return raftFromBundle(await editedRaft(mixture, "raft"))
 }
 
 /** The entry that includes a stage's mutants. */
@@ -198,7 +199,7 @@ export const mutantText = (stage: Stage, mutant: Bug | Variant) =>
 
 /** Returns the code for the reference Raft with edits applied. Kits store this code under `name`. */
 async function editedRaft({ name, source }: Omit<Mixture, "choices">, entry: EntryName): Promise<string> {
-  const text = kit ? sealedBundle(name) : await linkedText(source, entry).catch(throwLoadError)
+  const text = kit ? sealedBundle(name) : await bundleEntryText(source, entry).catch(throwLoadError)
   if (text === undefined) throw new UsageError(`this kit does not contain the Raft ${name}`)
   return text
 }
@@ -208,13 +209,17 @@ async function editedRaft({ name, source }: Omit<Mixture, "choices">, entry: Ent
  * one process can hold any number of Rafts.
  * @throws UsageError if the files do not load, or if a student's file throws while it loads
  */
-async function link<E extends EntryName>(source: CodeSource, entry: E, require = ourRequire): Promise<Linked[E]> {
-  const code = await linkedCode(source, entry).catch(throwLoadError)
+async function loadEntry<E extends EntryName>(
+  source: CodeSource,
+  entry: E,
+  require = ourRequire,
+): Promise<ExportsByEntry[E]> {
+  const code = await bundleEntry(source, entry).catch(throwLoadError)
 
   try {
-    const linked = evaluate(code.text, require) as Linked[E]
-    fallbacks.set(linked, code.fallbacks)
-    return linked
+    const loaded = evaluate(code.text, require) as ExportsByEntry[E]
+    fallbacks.set(loaded, code.fallbacks)
+    return loaded
   } catch (error) {
     const location = error instanceof Error && !isUnwritten(error) && studentFrameOf(error)
     throw location ? new UsageError(`${formatLocation(location)}: ${messageOf(error)}`) : error
@@ -222,10 +227,10 @@ async function link<E extends EntryName>(source: CodeSource, entry: E, require =
 }
 
 /** Links an entry for a suite in the grader's sandbox. Only our own code can be linked. */
-export async function linkedFor(source: CodeSource, name: string): Promise<string> {
+export async function bundleForSandbox(source: CodeSource, name: string): Promise<string> {
   const entry = allEntries.find((known) => known === name)
   if (!entry) throw new Error(`unknown entry ${name}`)
-  return await withFrozenConstants(await linkedText({ ...source, sourceRoot: root }, entry))
+  return await withFrozenConstants(await bundleEntryText({ ...source, sourceRoot: root }, entry))
 }
 
 /**
@@ -238,11 +243,11 @@ const withFrozenConstants = memoize(async (text: string) => {
 })
 
 /** Returns the bundled module as text, to be evaluated here or in a thread. */
-export async function linkedText(source: CodeSource, entry: EntryName): Promise<string> {
-  return (await linkedCode(source, entry)).text
+export async function bundleEntryText(source: CodeSource, entry: EntryName): Promise<string> {
+  return (await bundleEntry(source, entry)).text
 }
 
-export async function linkedCode(
+export async function bundleEntry(
   source: CodeSource,
   entry: EntryName,
 ): Promise<{ text: string; fallbacks: readonly Fallback[] }> {
@@ -268,5 +273,5 @@ export async function linkedCode(
   // A suite needs about a hundred bundles, and building them would take most of its time.
   const key = JSON.stringify([entries[entry], edits])
   const name = createHash("sha256").update(key).digest("hex").slice(0, 32)
-  return { text: await cachedBundle(root, join(stateFolder, "linked", name), key, make), fallbacks: [] }
+  return { text: await cachedBundle(root, join(stateFolder, "bundles", name), key, make), fallbacks: [] }
 }

@@ -6,20 +6,20 @@
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import type { CreateNemesis } from "../../../../projects/09-simulation/contract.ts"
 import type { Happening, Hunted, Hunting } from "../../../../projects/09-simulation/given/hunt.ts"
-import { Foul, withFairPlay } from "./fair-play.ts"
-import type { Lead, Ticket } from "../../link/ticket.ts"
+import { NemesisError, withFairPlay } from "./fair-play.ts"
+import type { Precondition, Ticket } from "../../loader/ticket.ts"
 
 /** Project 9, rules 61 to 63. The best nemeses that strike at random won about one run in ten: see ADR 40. */
-export const runsPerTrial = 20
+export const runsPerTicket = 20
 export const runsToWin = 8
 
 export interface TicketRun extends Hunted {
   readonly seed: number
   /** The leads that this run reached, from the first on. */
-  readonly reached: readonly { readonly lead: Lead; readonly at: Happening }[]
+  readonly reached: readonly { readonly precondition: Precondition; readonly at: Happening }[]
 }
 
-export interface Contest {
+export interface HuntSetup {
   readonly hunting: Hunting
   readonly ticket: Ticket
   /** The ticket's Raft, or any other. */
@@ -27,32 +27,36 @@ export interface Contest {
   readonly nemesis: CreateNemesis
 }
 
-/** @throws Foul, or whatever the nemesis throws */
-export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: number): TicketRun {
+/** @throws NemesisError, or whatever the nemesis throws */
+export function runOnce({ hunting, ticket, raft, nemesis }: HuntSetup, seed: number): TicketRun {
   const hunted = hunting.hunt({ seed, servers: 3, raft, nemesis: withFairPlay(nemesis) })
 
   const reached = []
-  for (const lead of ticket.leads) {
-    const at = lead.find(hunted.happenings)
+  for (const precondition of ticket.preconditions) {
+    const at = precondition.find(hunted.happenings)
     if (!at) break
-    reached.push({ lead, at })
+    reached.push({ precondition, at })
   }
   return { ...hunted, seed, reached }
 }
 
 /** A summary of one nemesis's runs with successive seeds. */
-export interface Trial {
+export interface TicketResult {
   readonly runs: number
   /** The seeds of those that broke the Raft. */
   readonly broken: readonly number[]
   /** Whether the nemesis never attacked. */
   readonly isIdle: boolean
   /** How many reached each lead, up to the first lead that is rare. The later ones would give the bug away. */
-  readonly counts: readonly { readonly lead: Lead; readonly reached: number; readonly isRare: boolean }[]
+  readonly counts: readonly {
+    readonly precondition: Precondition
+    readonly reached: number
+    readonly isRare: boolean
+  }[]
   /** How many ended without a majority. */
-  readonly paralysed: number
+  readonly withoutMajority: number
   /** The run that broke the Raft soonest. */
-  readonly hit: TicketRun | undefined
+  readonly earliestViolation: TicketRun | undefined
   /** Of the other runs, the first that came furthest. */
   readonly nearMiss: TicketRun | undefined
 }
@@ -61,13 +65,17 @@ export interface Trial {
 type Extent = "all runs" | "until decided"
 
 /** @param run  is called with the seeds from 1 on */
-export function runTrial({ leads }: Ticket, run: (seed: number) => TicketRun, extent: Extent = "all runs"): Trial {
+export function runSeeds(
+  { preconditions: preconditions }: Ticket,
+  run: (seed: number) => TicketRun,
+  extent: Extent = "all runs",
+): TicketResult {
   const runs: ReturnType<typeof summaryOf>[] = []
   const broken: number[] = []
   let hit: TicketRun | undefined
   let nearMiss: TicketRun | undefined
 
-  while (runs.length < runsPerTrial) {
+  while (runs.length < runsPerTicket) {
     const next = run(runs.length + 1)
     runs.push(summaryOf(next))
 
@@ -78,14 +86,14 @@ export function runTrial({ leads }: Ticket, run: (seed: number) => TicketRun, ex
       nearMiss = next
     }
 
-    const runsLeft = runsPerTrial - runs.length
+    const runsLeft = runsPerTicket - runs.length
     const isDecided = broken.length >= runsToWin || broken.length + runsLeft < runsToWin
     if (extent === "until decided" && isDecided) break
   }
 
-  const counts = leads.map((lead, i) => {
+  const counts = preconditions.map((precondition, i) => {
     const reached = runs.filter((summary) => summary.reached > i).length
-    return { lead, reached, isRare: reached / runs.length < runsToWin / runsPerTrial }
+    return { precondition, reached, isRare: reached / runs.length < runsToWin / runsPerTicket }
   })
 
   const rare = counts.findIndex(({ isRare }) => isRare)
@@ -94,8 +102,8 @@ export function runTrial({ leads }: Ticket, run: (seed: number) => TicketRun, ex
     broken,
     isIdle: runs.every(({ isIdle }) => isIdle),
     counts: rare === -1 ? counts : counts.slice(0, rare + 1),
-    paralysed: runs.filter(({ lacksMajority }) => lacksMajority).length,
-    hit,
+    withoutMajority: runs.filter(({ lacksMajority }) => lacksMajority).length,
+    earliestViolation: hit,
     nearMiss,
   }
 }
@@ -107,17 +115,17 @@ const summaryOf = ({ happenings, reached, lacksMajority }: TicketRun) => ({
   lacksMajority,
 })
 
-export const isWon = ({ broken }: Trial): boolean => broken.length >= runsToWin
+export const isWon = ({ broken }: TicketResult): boolean => broken.length >= runsToWin
 
 /**
  * Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different
  * grade each time.
  */
-export function judgeTicket(ticket: Ticket, run: (seed: number) => TicketRun, extent: Extent): Trial {
-  const trial = runTrial(ticket, run, extent)
-  const sample = trial.hit ?? trial.nearMiss
+export function judgeTicket(ticket: Ticket, run: (seed: number) => TicketRun, extent: Extent): TicketResult {
+  const result = runSeeds(ticket, run, extent)
+  const sample = result.earliestViolation ?? result.nearMiss
   if (sample) requireRepeatable(sample, run(sample.seed))
-  return trial
+  return result
 }
 
 /** A run's attacks and their times, as a string that can be compared. */
@@ -127,16 +135,22 @@ function attackSignature({ happenings }: TicketRun): string {
   return JSON.stringify(attacked.map(({ now, attacks }) => ({ now, attacks })))
 }
 
-/** @throws Foul */
+/** @throws NemesisError */
 function requireRepeatable(first: TicketRun, again: TicketRun): void {
   if (attackSignature(first) === attackSignature(again)) return
-  throw new Foul(
+  throw new NemesisError(
     `it made different attacks in two runs with seed ${first.seed}. Use \`random\`, not \`Math.random\`, and keep its memory inside the function that creates it`,
   )
 }
 
 /** One line for each counter. */
-export function formatCounts({ runs, counts, broken, isIdle, paralysed }: Trial): readonly string[] {
+export function formatCounts({
+  runs,
+  counts,
+  broken,
+  isIdle,
+  withoutMajority: paralysed,
+}: TicketResult): readonly string[] {
   const lines: string[] = []
   const addLine = (count: number, what: string): void => {
     lines.push(`in ${String(count).padStart(2)} of ${runs} runs, ${what}`)
@@ -144,7 +158,7 @@ export function formatCounts({ runs, counts, broken, isIdle, paralysed }: Trial)
 
   if (isIdle) addLine(runs, "your nemesis never attacked")
   if (paralysed > 0) addLine(paralysed, "most servers stayed down, so no progress was expected")
-  for (const { lead, reached } of counts) addLine(reached, lead.what)
+  for (const { precondition, reached } of counts) addLine(reached, precondition.what)
   if (broken.length > 0 || !counts.some(({ isRare }) => isRare)) addLine(broken.length, "the Raft broke")
   return lines
 }

@@ -1,7 +1,7 @@
 /** Marks a paper. The same code marks an exam and a student's practice. */
 import { verdicts } from "./bank/changes/change.ts"
-import { markBreak } from "./break-marking.ts"
-import { markLogs } from "./logs-marking.ts"
+import { gradeBreak } from "./break-grading.ts"
+import { gradeLogs } from "./logs-grading.ts"
 import { safeEntriesIn, winnersIn } from "./logs-question.ts"
 import {
   changesIn,
@@ -10,7 +10,7 @@ import {
   pointsFor,
   type ExamAnswers,
   type ChangesQuestion,
-  type Marked,
+  type Graded,
   type OwnChange,
   type ExamQuestion,
 } from "./questions.ts"
@@ -18,66 +18,70 @@ import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
 /** @param number  the question's number, from 1 */
-export function markQuestion(question: ExamQuestion, number: number, answers: ExamAnswers, rafts: ExamRafts): Marked {
+export function gradeQuestion(question: ExamQuestion, number: number, answers: ExamAnswers, rafts: ExamRafts): Graded {
   const written = answerFieldsOf(question, number).map((field) => answers[field] ?? "")
-  const marked = markByProgram(question, written, rafts)
+  const graded = gradeAutomatically(question, written, rafts)
 
   const byHand = (answers[pointsField(number)] ?? "").trim()
-  if (byHand === "") return marked
+  if (byHand === "") return graded
 
   const points = Number(byHand.replace(",", "."))
   const maxPoints = pointsFor[question.kind]
   if (!/^\d+([.,]\d+)?$/.test(byHand) || points > maxPoints) {
-    return { ...marked, points: null, slips: [`“${byHand}” are not points: expected a number from 0 to ${maxPoints}.`] }
+    return {
+      ...graded,
+      points: null,
+      reviewNotes: [`“${byHand}” are not points: expected a number from 0 to ${maxPoints}.`],
+    }
   }
 
-  const remarks = [...marked.remarks]
+  const remarks = [...graded.remarks]
   if (question.kind !== "explain") remarks.push({ text: "A person has looked at this answer, and given the points." })
-  return { points, remarks, slips: [] }
+  return { points, remarks, reviewNotes: [] }
 }
 
-function markByProgram(question: ExamQuestion, written: readonly string[], rafts: ExamRafts): Marked {
+function gradeAutomatically(question: ExamQuestion, written: readonly string[], rafts: ExamRafts): Graded {
   const [first = "", second = ""] = written
   switch (question.kind) {
     case "break":
-      return markBreak(question, first, rafts)
+      return gradeBreak(question, first, rafts)
     case "logs":
-      return markLogs(question, first, second)
+      return gradeLogs(question, first, second)
     case "changes":
-      return markChanges(question, written)
+      return gradeChanges(question, written)
     case "explain":
-      return { points: null, remarks: [], slips: [] }
+      return { points: null, remarks: [], reviewNotes: [] }
   }
 }
 
 /** Guessing gets about one of the four right, so the first right answer earns nothing. */
-function markChanges(question: ChangesQuestion, written: readonly string[]): Marked {
-  const parts = changesIn(question).map((change, i) => markChange(change, "abcd".charAt(i), written[i] ?? ""))
+function gradeChanges(question: ChangesQuestion, written: readonly string[]): Graded {
+  const parts = changesIn(question).map((change, i) => gradeChange(change, "abcd".charAt(i), written[i] ?? ""))
   const right = parts.filter(({ isRight }) => isRight).length
 
   return {
     points: (pointsFor.changes * Math.max(0, right - 1)) / (parts.length - 1),
     remarks: parts.map(({ remark }) => remark),
-    slips: parts.flatMap(({ slips }) => slips),
+    reviewNotes: parts.flatMap(({ reviewNotes }) => reviewNotes),
   }
 }
 
-function markChange({ verdict, why }: OwnChange, part: string, answer: string) {
+function gradeChange({ verdict, why }: OwnChange, part: string, answer: string) {
   const text = answer.trim()
   const given = readVerdict(text)
   const isRight = given === verdict
 
-  const slips: string[] = []
+  const reviewNotes: string[] = []
   if (given) {
     const hasOnlyWords = /^[\p{L}\s.]*$/u.test(withoutRemarks(text))
     const isDoubtful = (!isRight && !hasOnlyWords) || hasDoubtfulRemark(text, isRight)
-    if (isDoubtful) slips.push(`${part}) ${describeDoubt(text, given)}`)
+    if (isDoubtful) reviewNotes.push(`${part}) ${describeDoubt(text, given)}`)
   } else if (text !== "") {
-    slips.push(`${part}) “${text}” cannot be read: expected unsafe, slow or harmless.`)
+    reviewNotes.push(`${part}) “${text}” cannot be read: expected unsafe, slow or harmless.`)
   }
 
   const remark = { text: `${part}) ${isRight ? "Right: it" : "It"} is ${verdict}. ${why}` }
-  return { isRight, remark, slips }
+  return { isRight, remark, reviewNotes }
 }
 
 /** A verdict may be written in full, or as its first letter. */

@@ -38,7 +38,7 @@ interface Epoch {
 }
 
 /** Runs clients that send GET, SET, CAS and INCR commands until they are stopped, and checks what they observe. */
-export class Load {
+export class LoadGenerator {
   /** The number of requests that got a reply. */
   answered = 0
   /** The number of requests whose outcome is unknown. */

@@ -13,23 +13,23 @@ import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
 import { playUntilDecided, positionOn, puzzleForFlaw, wins } from "./break-question.ts"
 import { serverIds } from "./history.ts"
-import { pointsFor, pointsForLongWin, type BreakQuestion, type Marked } from "./questions.ts"
+import { pointsFor, pointsForLongWin, type BreakQuestion, type Graded } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, readMoves, suggestMove, type WrittenMoves } from "./written-answers.ts"
 
-export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Marked {
+export function gradeBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Graded {
   const written = readMoves(answer)
-  const marked = markMoves(question, written, rafts)
-  if (written.isPlain || marked.points === pointsFor.break || marked.slips.length > 0) return marked
+  const graded = gradeMoves(question, written, rafts)
+  if (written.isPlain || graded.points === pointsFor.break || graded.reviewNotes.length > 0) return graded
 
-  return { ...marked, slips: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
+  return { ...graded, reviewNotes: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
 }
 
 /**
  * An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot
  * be made.
  */
-function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Marked {
+function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Graded {
   const flaw = findItem(flaws, question.flaw)
   const puzzle = puzzleForFlaw(flaw, rafts)
   const start = positionOn(question, rafts)
@@ -46,9 +46,10 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
   const { limit } = question
   if (harm && legal.length > limit) {
     const text = `${harm.sentence} But that took ${legal.length} moves, and the limit is ${limit}.`
-    return { points: pointsForLongWin, remarks: [...remarks, { text }], slips: [] }
+    return { points: pointsForLongWin, remarks: [...remarks, { text }], reviewNotes: [] }
   }
-  if (harm) return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], slips: [] }
+  if (harm)
+    return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], reviewNotes: [] }
 
   const shortestWin = flaw.plan.length
   const rest = legal.length === 0 ? undefined : solve(puzzle, end, { depth: shortestWin - 1 })
@@ -64,13 +65,14 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
   if (suggestion !== undefined) outcome += ` Did you mean “${suggestion}”?`
   if (legal.length > 0) outcome += ` ${describeNearness(points, shortestWin, stopReason !== null)}`
 
-  const marked = { points, remarks: [...remarks, { text: outcome }], slips: [] }
-  if (stopReason === null) return marked
+  const graded = { points, remarks: [...remarks, { text: outcome }], reviewNotes: [] }
+  if (stopReason === null) return graded
 
   const advice = failed ? describeRepair(puzzle, start, moves, legal.length) : describeIfWins(puzzle, start, moves)
-  const slip = [stopReason, failed?.text, advice].filter((sentence) => sentence !== undefined)
-  if (advice && moves.length > limit) slip.push(`As written, it has ${moves.length} moves, and the limit is ${limit}.`)
-  return { ...marked, slips: [slip.join(" ")] }
+  const reviewNote = [stopReason, failed?.text, advice].filter((sentence) => sentence !== undefined)
+  if (advice && moves.length > limit)
+    reviewNote.push(`As written, it has ${moves.length} moves, and the limit is ${limit}.`)
+  return { ...graded, reviewNotes: [reviewNote.join(" ")] }
 }
 
 /** @param wasStopped  whether marking stopped at a move that cannot be made or read */

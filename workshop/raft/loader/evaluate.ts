@@ -3,16 +3,16 @@ import { Script } from "node:vm"
 import { deepFreeze } from "../../suite/freeze.ts"
 import type { Location } from "../../lib/location.ts"
 
-/** The source maps of the evaluated modules, in base 64. Stack traces call the module at position N `linked-N.cjs`. */
+/** The source maps of the evaluated modules, in base 64. Stack traces call the module at position N `bundle-N.cjs`. */
 const maps: string[] = []
 
 /**
- * Evaluates a CommonJS module from `link.ts`, which may call `freeze`.
+ * Evaluates a CommonJS module from `loader.ts`, which may call `freeze`.
  * @returns its exports
  */
 export function evaluate(text: string, require: NodeJS.Require): unknown {
   const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
-  const filename = map === undefined ? "linked.cjs" : `linked-${maps.length}.cjs`
+  const filename = map === undefined ? "bundle.cjs" : `bundle-${maps.length}.cjs`
   if (map !== undefined) maps.push(map)
 
   // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an
@@ -34,7 +34,7 @@ const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
 /** The topmost stack frame in a student's project, in any language, such as `projects/04-the-log/index.ts:12`. */
 export function studentFrameOf({ stack = "" }: Error): Location | undefined {
   for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
-    const moduleNumber = /linked-(\d+)\.cjs$/.exec(file)?.[1]
+    const moduleNumber = /bundle-(\d+)\.cjs$/.exec(file)?.[1]
     const map = maps[Number(moduleNumber)]
     const location =
       map === undefined ? { file, line: Number(row) } : originalLocation(map, Number(row), Number(column))

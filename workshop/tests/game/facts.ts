@@ -7,7 +7,7 @@ import type { Input, Position, Result } from "../../game/position.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 
 /** One step or, for the sentences at the end of a move, the whole move. */
-export interface Moment {
+export interface Facts {
   readonly move: Move
   readonly before: Position
   readonly after: Position
@@ -21,14 +21,14 @@ export interface Moment {
 export interface SentenceCheck {
   readonly pattern: RegExp
   /** Gets the pattern's groups in order. A group that took no part in the match is an empty string. */
-  readonly isTrue: (moment: Moment, ...groups: string[]) => boolean
+  readonly isTrue: (facts: Facts, ...groups: string[]) => boolean
 }
 
 const findNode = ({ nodes }: Position, id: string): RaftNode =>
   nodes.find((node) => node.id === id) ?? expect.fail(`there is no server ${id}`)
 
-export const nodeBefore = (moment: Moment, id: string): RaftNode => findNode(moment.before, id)
-export const nodeAfter = (moment: Moment, id: string): RaftNode => findNode(moment.after, id)
+export const nodeBefore = (facts: Facts, id: string): RaftNode => findNode(facts.before, id)
+export const nodeAfter = (facts: Facts, id: string): RaftNode => findNode(facts.after, id)
 
 /** What the game calls an entry. A client's write has a capital letter. */
 export function nameOf({ command }: Entry): string {
@@ -55,18 +55,18 @@ export const leads = (node: RaftNode, term: string): boolean =>
   node.role === "leader" && node.currentTerm === Number(term)
 
 /** The message that arrives, if it is of this type. */
-export function received<Type extends AnyMessage["type"]>({ input }: Moment, type: Type) {
-  const isOfType = (value: Moment["input"]): value is Extract<AnyMessage, { type: Type }> => value?.type === type
+export function received<Type extends AnyMessage["type"]>({ input }: Facts, type: Type) {
+  const isOfType = (value: Facts["input"]): value is Extract<AnyMessage, { type: Type }> => value?.type === type
   return isOfType(input) ? input : undefined
 }
 
-export const messageOf = ({ input }: Pick<Moment, "input">): AnyMessage | undefined =>
+export const messageOf = ({ input }: Pick<Facts, "input">): AnyMessage | undefined =>
   input && "from" in input ? input : undefined
 
-export const messagesIn = ({ effects }: Pick<Moment, "effects">): readonly AnyMessage[] =>
+export const messagesIn = ({ effects }: Pick<Facts, "effects">): readonly AnyMessage[] =>
   effects.filter((effect) => effect.type === "send").map(({ message }) => message)
 
-export const replyIn = (step: Pick<Moment, "effects">): AnyMessage | undefined =>
+export const replyIn = (step: Pick<Facts, "effects">): AnyMessage | undefined =>
   messagesIn(step).find(({ type }) => type.includes("Response"))
 
 /** Whether a reply says yes. A reply that has no field for that says yes if it has the term of its request. */
@@ -78,16 +78,16 @@ export function agrees(reply: AnyMessage | undefined, request?: AnyMessage): boo
 }
 
 /** Whether the server `id` gets a request, and gives this answer. */
-export function answers(moment: Moment, id: string, answer: "yes" | "no" | "nothing"): boolean {
-  const request = messageOf(moment)
+export function answers(facts: Facts, id: string, answer: "yes" | "no" | "nothing"): boolean {
+  const request = messageOf(facts)
   if (request?.to !== id) return false
 
-  const isYes = agrees(replyIn(moment), request)
+  const isYes = agrees(replyIn(facts), request)
   if (isYes === undefined) return answer === "nothing"
   return answer === (isYes ? "yes" : "no")
 }
 
-export const hasEffect = ({ effects }: Pick<Moment, "effects">, type: string): boolean =>
+export const hasEffect = ({ effects }: Pick<Facts, "effects">, type: string): boolean =>
   effects.some((effect) => effect.type === type)
 
 /** How many of `servers` a leader believes to have an entry. If it lacks the entry: NaN, which fails any comparison. */

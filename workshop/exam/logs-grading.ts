@@ -2,18 +2,18 @@
 import { formatList } from "../lib/text/list.ts"
 import { serverIds } from "./history.ts"
 import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn, type Logs } from "./logs-question.ts"
-import { pointsFor, type LogsQuestion, type Marked } from "./questions.ts"
+import { pointsFor, type LogsQuestion, type Graded } from "./questions.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
-export function markLogs({ logs }: LogsQuestion, winners: string, safe: string): Marked {
+export function gradeLogs({ logs }: LogsQuestion, winners: string, safe: string): Graded {
   const parts = [
-    markList("a", winners, {
+    gradeList("a", winners, {
       all: serverIds,
       right: winnersIn(logs),
       namesIn: serversInWord,
       describe: (id) => describeChances(logs, id),
     }),
-    markList("b", safe, {
+    gradeList("b", safe, {
       all: entryNamesIn(logs),
       right: safeEntriesIn(logs),
       // Entries may be written with their terms, and without spaces: "K1M2".
@@ -25,7 +25,7 @@ export function markLogs({ logs }: LogsQuestion, winners: string, safe: string):
   return {
     points: parts.reduce((sum, { points }) => sum + (points ?? 0), 0),
     remarks: parts.flatMap(({ remarks }) => remarks),
-    slips: parts.flatMap(({ slips }) => slips),
+    reviewNotes: parts.flatMap(({ reviewNotes }) => reviewNotes),
   }
 }
 
@@ -55,13 +55,13 @@ function pointsForList(mistakes: number, named: readonly string[]): number {
   return mistakes === 1 && named.length > 0 ? 1 : 0
 }
 
-function markList(part: string, answer: string, { all, right, namesIn, describe }: ListKey): Marked {
+function gradeList(part: string, answer: string, { all, right, namesIn, describe }: ListKey): Graded {
   const text = withoutRemarks(answer).toLowerCase().trim()
   const words = text.match(/[\p{L}\p{N}]+/gu) ?? []
   const named = words.filter((word) => !/^(and|only|none|nobody|nothing)$/.test(word)).flatMap(namesIn)
   if (named.some((name) => !all.includes(name))) {
-    const slip = `${part}) “${answer.trim()}” cannot be read: expected some of ${formatList(all)}.`
-    return { points: 0, remarks: [{ text: slip }], slips: [slip] }
+    const reviewNote = `${part}) “${answer.trim()}” cannot be read: expected some of ${formatList(all)}.`
+    return { points: 0, remarks: [{ text: reviewNote }], reviewNotes: [reviewNote] }
   }
 
   const wrong = all.filter((name) => named.includes(name) !== right.includes(name))
@@ -75,7 +75,7 @@ function markList(part: string, answer: string, { all, right, namesIn, describe 
   return {
     points,
     remarks: [{ text: [`${part})`, ...doubts, verdict, ...wrong.map(describe)].join(" ") }],
-    slips: doubts.map((doubt) => `${part}) ${doubt} The key has ${formatList(right)}.`),
+    reviewNotes: doubts.map((doubt) => `${part}) ${doubt} The key has ${formatList(right)}.`),
   }
 }
 
@@ -95,8 +95,8 @@ function describeFate(logs: Logs, name: string): string {
     case "can be lost":
       return `${name} can be lost: ${fate.rival} does not have it, and can win.`
     case "safe": {
-      const what = fate.shield === name ? "it" : `${fate.shield}, which comes after it`
-      return `${name} is safe: ${formatList(holdersOf(logs, fate.shield))} have ${what}, and they refuse every log without ${fate.shield}.`
+      const what = fate.protectedBy === name ? "it" : `${fate.protectedBy}, which comes after it`
+      return `${name} is safe: ${formatList(holdersOf(logs, fate.protectedBy))} have ${what}, and they refuse every log without ${fate.protectedBy}.`
     }
     case "unclear":
       throw new Error(`no paper has an entry like ${name}`)

@@ -5,7 +5,7 @@ import type { Operation } from "../../../projects/09-simulation/contract.ts"
 export type Value = string | null
 
 /** An operation as the search sees it: which values of the key allow it, and which value it leaves behind. */
-export interface Claim {
+export interface Constraint {
   readonly operation: Operation
   readonly invoked: number
   /** `null` if it never returned. */
@@ -13,39 +13,47 @@ export interface Claim {
   /** Whether it must have taken effect between `invoked` and `returned`. If not, it may never have taken effect. */
   readonly required: boolean
   /** The value that the key must have beforehand; `undefined` if no particular value is needed. */
-  readonly needs: Value | undefined
+  readonly requiredValue: Value | undefined
   /** The value that the key must not have beforehand; `undefined` if no value is ruled out. */
-  readonly refuses: Value | undefined
+  readonly forbiddenValue: Value | undefined
   /** The key's value afterwards; `undefined` if it is unchanged. */
-  readonly leaves: string | undefined
+  readonly newValue: string | undefined
 }
 
 /** An operation that got no reply may or may not have taken effect. */
-export function toClaim(operation: Operation): Claim {
+export function toConstraint(operation: Operation): Constraint {
   const { invoked, returned } = operation
   const required = returned !== null
-  const claim = { operation, invoked, returned, required, needs: undefined, refuses: undefined, leaves: undefined }
+  const constraint = {
+    operation,
+    invoked,
+    returned,
+    required,
+    requiredValue: undefined,
+    forbiddenValue: undefined,
+    newValue: undefined,
+  }
 
   switch (operation.type) {
     case "read":
-      return { ...claim, needs: required ? operation.result : undefined }
+      return { ...constraint, requiredValue: required ? operation.result : undefined }
     case "write":
-      return { ...claim, leaves: operation.value }
+      return { ...constraint, newValue: operation.value }
     case "cas": {
       const { expected, value, done } = operation
-      if (done === false) return { ...claim, refuses: expected }
-      return { ...claim, needs: expected, leaves: value === expected ? undefined : value }
+      if (done === false) return { ...constraint, forbiddenValue: expected }
+      return { ...constraint, requiredValue: expected, newValue: value === expected ? undefined : value }
     }
   }
 }
 
-export function allows(value: Value, { needs, refuses }: Claim): boolean {
-  return (needs === undefined || value === needs) && value !== refuses
+export function allows(value: Value, { requiredValue, forbiddenValue }: Constraint): boolean {
+  return (requiredValue === undefined || value === requiredValue) && value !== forbiddenValue
 }
 
-/** A search problem: do `claims` have a valid order, given that the key's initial value is one of `starts`? */
+/** A search problem: do `constraints` have a valid order, given that the key's initial value is one of `starts`? */
 export interface Problem {
-  readonly claims: readonly Claim[]
+  readonly constraints: readonly Constraint[]
   readonly starts: readonly Value[]
 }
 
@@ -56,7 +64,7 @@ export interface Problem {
  * Of the other operations, read-only ones are omitted and writes become optional. If a write returned before the first
  * operation in `kept` was invoked, only the value it may have left behind matters. This keeps problems small.
  */
-export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): Problem {
+export function weaken({ constraints, starts }: Problem, kept: ReadonlySet<Constraint>): Problem {
   let begin = Infinity
   let end = -Infinity
   for (const { invoked, returned } of kept) {
@@ -64,18 +72,18 @@ export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): P
     end = Math.max(end, returned ?? Infinity)
   }
 
-  const others: Claim[] = []
+  const others: Constraint[] = []
   /** The possible values at `begin`, each with the last time at which it may have been written. */
   const lastWritten = new Map(starts.map((value) => [value, -1]))
-  for (const claim of claims) {
-    const { invoked, returned, leaves } = claim
-    if (leaves === undefined || kept.has(claim) || invoked > end) continue
-    if (returned === null || returned >= begin) others.push({ ...claim, required: false })
-    else lastWritten.set(leaves, Math.max(returned, lastWritten.get(leaves) ?? -1))
+  for (const constraint of constraints) {
+    const { invoked, returned, newValue } = constraint
+    if (newValue === undefined || kept.has(constraint) || invoked > end) continue
+    if (returned === null || returned >= begin) others.push({ ...constraint, required: false })
+    else lastWritten.set(newValue, Math.max(returned, lastWritten.get(newValue) ?? -1))
   }
 
   const latestFirst = [...lastWritten].sort(([, a], [, b]) => b - a)
-  return { claims: [...others, ...kept], starts: latestFirst.map(([value]) => value) }
+  return { constraints: [...others, ...kept], starts: latestFirst.map(([value]) => value) }
 }
 
 /**
@@ -87,25 +95,25 @@ export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): P
  * kept), a change from exactly that value (which is kept), or some other change, in which case the earlier value was
  * already allowed.
  */
-export function usefulClaims({ claims, starts }: Problem): readonly Claim[] {
-  const useful = new Set(claims.filter(({ required }) => required))
-  const optional = claims.filter(({ required, leaves }) => !required && leaves !== undefined)
-  const byValueLeft = groupBy<Claim, Value | undefined>(optional, ({ leaves }) => leaves)
-  const byValueNeeded = groupBy(optional, ({ needs }) => needs)
-  const possible = new Set<Value | undefined>([...starts, ...claims.map(({ leaves }) => leaves)])
+export function usefulConstraints({ constraints, starts }: Problem): readonly Constraint[] {
+  const useful = new Set(constraints.filter(({ required }) => required))
+  const optional = constraints.filter(({ required, newValue }) => !required && newValue !== undefined)
+  const byValueLeft = groupBy<Constraint, Value | undefined>(optional, ({ newValue }) => newValue)
+  const byValueNeeded = groupBy(optional, ({ requiredValue }) => requiredValue)
+  const possible = new Set<Value | undefined>([...starts, ...constraints.map(({ newValue }) => newValue)])
 
-  const add = (more: readonly Claim[] = []) => {
-    for (const claim of more) useful.add(claim)
+  const add = (more: readonly Constraint[] = []) => {
+    for (const constraint of more) useful.add(constraint)
   }
   // The set grows during this loop, since anything a useful operation needs is also useful.
-  for (const { needs, refuses } of useful) {
-    if (needs !== undefined) add(byValueLeft.get(needs))
-    if (refuses !== undefined && possible.has(refuses)) {
-      add(byValueNeeded.get(refuses))
+  for (const { requiredValue, forbiddenValue } of useful) {
+    if (requiredValue !== undefined) add(byValueLeft.get(requiredValue))
+    if (forbiddenValue !== undefined && possible.has(forbiddenValue)) {
+      add(byValueNeeded.get(forbiddenValue))
       add(byValueNeeded.get(undefined)) // overwrites
     }
   }
-  return claims.filter((claim) => useful.has(claim))
+  return constraints.filter((constraint) => useful.has(constraint))
 }
 
 export function groupBy<T, Key>(list: readonly T[], keyOf: (item: T) => Key): ReadonlyMap<Key, readonly T[]> {

@@ -40,6 +40,6 @@ export function parseRaftName(name: string): Changed | Written {
   if (name === "mine-11") return { kind: "written", subject: "mine", isFull: true }
   if (name === "reference-11") return { kind: "written", subject: "reference", isFull: true }
 
-  const isFolder = /[./\\]/.test(name)
+  const isFolder = /[.//\\]/.test(name)
   return isWhose(name) || isFolder ? { kind: "written", subject: name, isFull: false } : { kind: "changed", id: name }
 }

@@ -13,20 +13,20 @@ import { formatList } from "../../lib/text/style.ts"
 const firstSeed = 9_000_000
 const seedCount = 1_000_000
 
-export const isUnusual = (seed: number): boolean => seed >= firstSeed && seed < firstSeed + seedCount
+export const isEdgeCaseSeed = (seed: number): boolean => seed >= firstSeed && seed < firstSeed + seedCount
 
 /** Maps a seed to the first half of that range, which leaves room to count up. */
-export const unusualSeed = (seed: number): number => firstSeed + (seed % (seedCount / 2))
+export const edgeCaseSeed = (seed: number): number => firstSeed + (seed % (seedCount / 2))
 
-export interface Unusual {
+export interface EdgeCaseCluster {
   readonly raft: Raft
   /** What the reader of a trace must know. */
   readonly what: string
 }
 
-type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => Unusual
+type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => EdgeCaseCluster
 
-export function unusualCluster(raft: Raft, servers: number, seed: number): Unusual {
+export function edgeCaseCluster(raft: Raft, servers: number, seed: number): EdgeCaseCluster {
   const random = new Random(seed)
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   const create = random.pick([lateTerm, longLogs, longConflict, changingMembers, otherNames, afterSnapshot])
@@ -109,7 +109,7 @@ const changingMembers: CreateCluster = (raft, ids, random) => {
 }
 
 /** Names that contain each other, that are numbers, that differ only in case, and that end alike. */
-export const unusualNames: readonly ((n: number) => ServerId)[] = [
+export const edgeCaseNames: readonly ((n: number) => ServerId)[] = [
   (n) => `n${n.toString(2)}`,
   (n) => "1".repeat(n),
   (n) => String(n - 1),
@@ -118,7 +118,7 @@ export const unusualNames: readonly ((n: number) => ServerId)[] = [
 ]
 
 const otherNames: CreateCluster = (raft, ids, random) => {
-  const nameOf = random.pick(unusualNames)
+  const nameOf = random.pick(edgeCaseNames)
   const names = ids.map((_, i) => nameOf(i + 1))
   const view = (from: readonly ServerId[], to: readonly ServerId[]): View => ({
     name: (id) => to[from.indexOf(id)] ?? id,

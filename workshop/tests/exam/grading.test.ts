@@ -1,9 +1,9 @@
 /** Tests how written answers are read and marked. A "slip" is an unclear answer, which a person must review. */
 import { describe, expect, test } from "vitest"
-import { markBreak } from "../../exam/break-marking.ts"
-import { markLogs } from "../../exam/logs-marking.ts"
+import { gradeBreak } from "../../exam/break-grading.ts"
+import { gradeLogs } from "../../exam/logs-grading.ts"
 import { safeEntriesIn, winnersIn } from "../../exam/logs-question.ts"
-import { markQuestion } from "../../exam/marking.ts"
+import { gradeQuestion } from "../../exam/grading.ts"
 import type { BreakQuestion, ExamQuestion } from "../../exam/questions.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { readMoves } from "../../exam/written-answers.ts"
@@ -21,14 +21,14 @@ describe("an answer that breaks a Raft", () => {
     solution,
     limit: 9,
   }
-  const mark = (answer: string) => markBreak(question, answer, rafts)
+  const grade = (answer: string) => gradeBreak(question, answer, rafts)
 
   test.each([
     "restart n5; write to n1; write to n1; n1 copies to n4; elect n2 with n5 n3",
     "write to n1; elect n3 with n4 n5; n1 copies to n2",
     `${solution}; n4 copies to n1; so A is lost`,
   ])("%j is right too", (answer) => {
-    expect(mark(answer)).toMatchObject({ points: 8, slips: [] })
+    expect(grade(answer)).toMatchObject({ points: 8, reviewNotes: [] })
   })
 
   test.each([
@@ -49,7 +49,7 @@ describe("an answer that breaks a Raft", () => {
       reason: /^Move 1, “n2 sleeps”, is not on the sheet of moves. Without it, the answer wins/,
     },
   ])("$answer earns $points, and a person is told why it stops", ({ answer, points, reason }) => {
-    expect(mark(answer)).toMatchObject({ points, slips: [expect.stringMatching(reason)] })
+    expect(grade(answer)).toMatchObject({ points, reviewNotes: [expect.stringMatching(reason)] })
   })
 
   test.each([
@@ -57,18 +57,18 @@ describe("an answer that breaks a Raft", () => {
     ["n1 sends AppendEntries to n2", "n1 copies to n2"],
     ["n3 crashes", "restart n3"],
     ["make n2 the leader", "elect n2 with …"],
-  ])("%j cannot be read, and %j is suggested", (answer, wording) => {
-    expect(mark(answer).remarks.at(-1)?.text).toContain(`Did you mean “${wording}”?`)
+  ])("%j cannot be read, and %j is suggested", (answer, suggestion) => {
+    expect(grade(answer).remarks.at(-1)?.text).toContain(`Did you mean “${suggestion}”?`)
   })
 
   test("a win beyond the limit earns a part", () => {
-    const markAfter = (waste: string) =>
-      markBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
+    const gradeAfter = (waste: string) =>
+      gradeBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
 
-    expect(markAfter("n1 copies to n2 n3").points).toBe(8)
-    expect(markAfter("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, slips: [] })
-    expect(markAfter("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
-    expect(mark(`n1 copies to n2 n3 n4 n5; ${solution}`).points).toBe(8)
+    expect(gradeAfter("n1 copies to n2 n3").points).toBe(8)
+    expect(gradeAfter("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, reviewNotes: [] })
+    expect(gradeAfter("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
+    expect(grade(`n1 copies to n2 n3 n4 n5; ${solution}`).points).toBe(8)
   })
 
   test.each([
@@ -80,7 +80,7 @@ describe("an answer that breaks a Raft", () => {
     "write to n1 -> copy n1 to n2",
     `(${solution})`,
   ])("%j may mean something else, so a person is told", (answer) => {
-    expect(mark(answer).slips).toEqual([expect.stringContaining("was read as")])
+    expect(grade(answer).reviewNotes).toEqual([expect.stringContaining("was read as")])
   })
 
   test.each([
@@ -89,7 +89,7 @@ describe("an answer that breaks a Raft", () => {
     "restart n2",
     "write to n1; n1 copies to n2; n1 copies to n3; n1 copies to n4",
   ])("%j earns nothing", (answer) => {
-    expect(mark(answer)).toMatchObject({ points: 0, slips: [] })
+    expect(grade(answer)).toMatchObject({ points: 0, reviewNotes: [] })
   })
 })
 
@@ -130,8 +130,8 @@ describe("who can win, and what is safe", () => {
   const figure8c = parseLogs("C1F2H4", "C1F2", "C1F2", "C1", "C1K3")
   const figure8e = parseLogs("C1F2H4", "C1F2H4", "C1F2H4", "C1", "C1K3")
 
-  const mark = (winners: string, safe: string) => markLogs({ kind: "logs", logs: figure8e }, winners, safe)
-  const slipsOf = (winners: string, safe: string) => mark(winners, safe).slips
+  const grade = (winners: string, safe: string) => gradeLogs({ kind: "logs", logs: figure8e }, winners, safe)
+  const reviewNotesOf = (winners: string, safe: string) => grade(winners, safe).reviewNotes
 
   test("Figure 8: the old entry is safe in (e), but not in (c)", () => {
     expect(winnersIn(figure8c)).toEqual(["n1", "n2", "n3", "n5"])
@@ -140,18 +140,18 @@ describe("who can win, and what is safe", () => {
     expect(winnersIn(figure8e)).toEqual(["n1", "n2", "n3"])
     expect(safeEntriesIn(figure8e)).toEqual(["C", "F", "H"])
 
-    expect(mark("N3, 2 and n1", "h4 CF (K loses)")).toMatchObject({ points: 6, slips: [] })
-    expect(mark("n1 n2", "C F H K")).toMatchObject({
+    expect(grade("N3, 2 and n1", "h4 CF (K loses)")).toMatchObject({ points: 6, reviewNotes: [] })
+    expect(grade("n1 n2", "C F H K")).toMatchObject({
       points: 2,
       remarks: [
         { text: expect.stringMatching(/n3 can win/) },
         { text: expect.stringMatching(/K can be lost: n1 does not have it/) },
       ],
     })
-    expect(mark("n1", "")).toMatchObject({ points: 0, slips: [] })
-    expect(mark("n1 n2 n3", "all")).toMatchObject({
+    expect(grade("n1", "")).toMatchObject({ points: 0, reviewNotes: [] })
+    expect(grade("n1 n2 n3", "all")).toMatchObject({
       points: 3,
-      slips: [expect.stringContaining("“all” cannot be read")],
+      reviewNotes: [expect.stringContaining("“all” cannot be read")],
     })
   })
 
@@ -167,17 +167,17 @@ describe("who can win, and what is safe", () => {
     "n1 n2 n3 (n5)",
     "n1 none",
   ])("the servers %j go to a person", (answer) => {
-    expect(slipsOf(answer, "{C, K}")).toEqual([expect.stringContaining(`a) “${answer}”`)])
+    expect(reviewNotesOf(answer, "{C, K}")).toEqual([expect.stringContaining(`a) “${answer}”`)])
   })
 
   test.each(["C-H", "≤ H", "H (and all before it)", "C F H?", "1 2 3"])("the entries %j go to a person", (answer) => {
-    expect(slipsOf("n1, n4 & n5.", answer)).toEqual([expect.stringContaining(`b) “${answer}”`)])
+    expect(reviewNotesOf("n1, n4 & n5.", answer)).toEqual([expect.stringContaining(`b) “${answer}”`)])
   })
 })
 
 test("a verdict goes to a person if it may mean two things, and not if it is only wrong", () => {
   const question: ExamQuestion = { kind: "changes", changes: ["ten-entries", "first-entry-only"] }
-  const isListed = (answer: string) => markQuestion(question, 1, { "1a": answer }, rafts).slips.length > 0
+  const isListed = (answer: string) => gradeQuestion(question, 1, { "1a": answer }, rafts).reviewNotes.length > 0
   const doubtful = ["u/s", "safe", "unsafe -> slow", "harmless (but slower)", "slow (or unsafe)", "¬unsafe", "✓", "2"]
   const clear = ["", "Unsafe.", "S", "slow (it never catches up)"]
 

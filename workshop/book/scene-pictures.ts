@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
 import { root } from "../lib/root.ts"
-import { course } from "../raft/scenes/course.ts"
+import { sceneMenu } from "../raft/scenes/scene-menu.ts"
 
 const details = z.array(z.enum(["terms", "commands", "commit", "names", "messages", "roles"]))
 
@@ -25,7 +25,7 @@ const step = z.strictObject({
 })
 
 /** What happens after a picture, for the reader to step through in the book. */
-const play = z.strictObject({
+const animation = z.strictObject({
   /** How the path of its page begins. Another page with the same picture may not have explained what follows. */
   page: z.string(),
   /** Whether it plays in the picture's place, in the answer to the next "Predict", or in both. */
@@ -38,10 +38,10 @@ const play = z.strictObject({
   steps: z.record(z.string().regex(/^\d+$/), z.union([z.string(), step.omit({ at: true, verdict: true })])),
 })
 
-const picture = step.extend({ plays: z.array(play).optional() })
+const picture = step.extend({ animations: z.array(animation).optional() })
 
 /** Pictures that have the same columns and show the same details, so that they can be compared. */
-const series = z.strictObject({
+const group = z.strictObject({
   /** The servers to show, from top to bottom. Default: all. */
   servers: z.array(z.string()).optional(),
   /** What the reader has not met yet, or does not need. `names` are the types of messages. */
@@ -55,13 +55,13 @@ const series = z.strictObject({
 })
 
 export type Picture = Readonly<z.infer<typeof picture>>
-export type Play = Readonly<z.infer<typeof play>>
-export type Series = Readonly<z.infer<typeof series>>
+export type PictureAnimation = Readonly<z.infer<typeof animation>>
+export type PictureGroup = Readonly<z.infer<typeof group>>
 
-const sceneWithPictures = z.object({ pictures: z.array(series).default([]) })
+const sceneWithPictures = z.object({ pictures: z.array(group).default([]) })
 
 /** @throws Error naming the file and the invalid field */
-export function seriesOf(scene: string): readonly Series[] {
+export function pictureGroupsOf(scene: string): readonly PictureGroup[] {
   const path = `docs/scenes/${scene}.json`
   const parsed = sceneWithPictures.safeParse(JSON.parse(readFileSync(join(root, path), "utf8")))
   if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`)
@@ -71,10 +71,10 @@ export function seriesOf(scene: string): readonly Series[] {
 export const pathOf = (picture: string): string => `docs/pictures/${picture}.svg`
 
 /** The file with the drawings of a picture's plays: for each play, a list of SVG texts. */
-export const playsPathOf = (picture: string): string => `docs/pictures/plays/${picture}.json`
+export const animationsPathOf = (picture: string): string => `docs/pictures/animations/${picture}.json`
 
 /** A play's steps, beginning with its picture. */
-export function stepsOf(first: Picture, { steps }: Play): readonly Picture[] {
+export function stepsOf(first: Picture, { steps }: PictureAnimation): readonly Picture[] {
   const all = [first]
   for (const [at, step] of Object.entries(steps)) {
     const { away, crashed } = all.at(-1) ?? first
@@ -93,8 +93,8 @@ export interface PictureSource extends Picture {
 export function pictureSources(): ReadonlyMap<string, PictureSource> {
   const sources = new Map<string, PictureSource>()
 
-  for (const scene of course.flatMap(([, scenes]) => scenes)) {
-    const pictures = seriesOf(scene).flatMap(({ draw }) => Object.entries(draw))
+  for (const scene of sceneMenu.flatMap(([, scenes]) => scenes)) {
+    const pictures = pictureGroupsOf(scene).flatMap(({ draw }) => Object.entries(draw))
     for (const [name, picture] of pictures) sources.set(pathOf(name), { ...picture, name, scene })
   }
 
