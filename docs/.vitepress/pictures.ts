@@ -26,7 +26,8 @@ export function inlinePictures(state: State, from: string): void {
     const animation = findAnimation(source, from, "answer")
     if (!source || !animation) continue
 
-    // If the answer has a picture of how the scene ends, the play takes its place. If not, it follows the first words.
+    // If the answer has a picture of how the scene ends, the animation takes its place. If not, it follows the first
+    // words.
     const answer = answerAfter(state.tokens, paragraph)
     const ending = images.find((image) => answer.includes(image.paragraph) && image.source?.scene === source.scene)
     const player = playerView(source, animation, ending?.drawing, { from, id: `answer-${i + 1}` })

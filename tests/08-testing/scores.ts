@@ -20,7 +20,7 @@ export interface MutantRaft {
   readonly stage: number
   readonly id: string
   readonly what: string
-  /** Bundled and loaded ("linked") on first use, because there are hundreds of them. */
+  /** Bundled and loaded on first use, because there are hundreds of them. */
   readonly raft: () => Promise<RaftUnderTest>
 }
 
@@ -151,7 +151,7 @@ function planted(stage: Stage, bug: Bug): MutantRaft {
   return { stage: stage.n, id, what, raft: loadOnce(() => loadMutantRaft(stage, bug)) }
 }
 
-/** Links a Raft only once. Each of its steps tells the watchdog that the test has not hung. */
+/** Loads a Raft only once. Each of its steps tells the watchdog that the test has not hung. */
 function loadOnce(load: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
   let loaded: Promise<RaftUnderTest> | undefined
   return () => {

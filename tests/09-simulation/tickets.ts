@@ -1,6 +1,7 @@
 /**
  * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that students must reproduce). A
- * ticket's `leads` are the stages on the way to the failure; each `find` returns where a run reached that stage.
+ * ticket's `preconditions` are the stages on the way to the failure; each `find` returns where a run reached that
+ * stage.
  */
 
 import type { RaftNode } from "../../projects/03-planning/contract.ts"

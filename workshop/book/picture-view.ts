@@ -7,7 +7,7 @@ import { html, inlinePicture, Markup } from "../web/markup.ts"
 import { pathToRoot, rewrite } from "./pages.ts"
 import { animationsPathOf, stepsOf, type PictureSource, type PictureAnimation } from "./scene-pictures.ts"
 
-/** Where a picture stands. */
+/** Where a picture is in the book. */
 export interface Placement {
   /** The path of the document. */
   readonly from: string
@@ -30,7 +30,7 @@ function labAddress({ scene }: PictureSource, at: number, { from, id }: Placemen
 const labLinkView = (source: PictureSource, placement: Placement): Markup =>
   html`<a class="lab" href="${labAddress(source, source.at, placement)}" target="_self">Open this step in the lab</a>`
 
-/** Pictures are made of spans, because they stand in paragraphs. */
+/** Pictures are made of spans, because they are inside paragraphs. */
 export const stillView = (source: PictureSource, drawing: Markup, placement: Placement): Markup =>
   html`<span class="picture" id="${placement.id}">${drawing}${labLinkView(source, placement)}</span>`
 

@@ -14,11 +14,11 @@ const step = z.strictObject({
   /** The number of actions played. */
   at: z.int().min(0),
   caption: z.string(),
-  /** The servers to mark as cut off. */
+  /** The servers to draw as cut off. */
   away: z.array(z.string()).default([]),
-  /** Whether to mark them as crashed instead. */
+  /** Whether to draw them as crashed instead. */
   crashed: z.boolean().optional(),
-  /** Whether to leave out messages, since the trace is not about those of this step. */
+  /** Whether to leave out messages, since those of this step do not matter to the scene. */
   quiet: z.boolean().optional(),
   /** Whether to show how the receiver of the next message will reply. */
   verdict: z.boolean().default(false),
@@ -28,11 +28,11 @@ const step = z.strictObject({
 const animation = z.strictObject({
   /** How the path of its page begins. Another page with the same picture may not have explained what follows. */
   page: z.string(),
-  /** Whether it plays in the picture's place, in the answer to the next "Predict", or in both. */
+  /** Whether it is shown in the picture's place, in the answer to the next "Predict", or in both. */
   in: z.array(z.enum(["picture", "answer"])).min(1),
   /** For a question that asks "what if": the actions that follow the picture, and the Raft, in place of the scene's. */
   whatIf: z.strictObject({ actions: z.string(), raft: z.string().optional() }).optional(),
-  /** In place of the series' own list. */
+  /** In place of the list of the picture's group. */
   hide: details.optional(),
   /** By the number of actions played. With only a caption, the same servers are away as in the step before. */
   steps: z.record(z.string().regex(/^\d+$/), z.union([z.string(), step.omit({ at: true, verdict: true })])),
@@ -70,10 +70,10 @@ export function pictureGroupsOf(scene: string): readonly PictureGroup[] {
 
 export const pathOf = (picture: string): string => `docs/pictures/${picture}.svg`
 
-/** The file with the drawings of a picture's plays: for each play, a list of SVG texts. */
+/** The file with the drawings of a picture's animations: for each animation, a list of SVG texts. */
 export const animationsPathOf = (picture: string): string => `docs/pictures/animations/${picture}.json`
 
-/** A play's steps, beginning with its picture. */
+/** An animation's steps, beginning with its picture. */
 export function stepsOf(first: Picture, { steps }: PictureAnimation): readonly Picture[] {
   const all = [first]
   for (const [at, step] of Object.entries(steps)) {

@@ -44,7 +44,7 @@ const findBesideLab: FindFile = async (name) => {
   )
 }
 
-/** Project 2's page embeds our traffic light and one with a planted bug. A kit may lack either. */
+/** Project 2's page embeds the reference traffic light and one with a planted bug. A kit may lack either. */
 const findInCrossing: FindFile = async (name) => {
   try {
     return (await staticCrossingFiles()).get(name)
@@ -52,7 +52,7 @@ const findInCrossing: FindFile = async (name) => {
     if (!(error instanceof UsageError)) throw error
 
     return formatNotice(
-      "Our traffic light is not in this kit",
+      "The reference traffic light is not in this kit",
       html`Once you have written yours, see it with <code>npx workshop lab traffic-light</code>`,
     )
   }

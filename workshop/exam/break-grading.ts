@@ -1,4 +1,6 @@
-/** Marks an answer to "break this Raft" by replaying it. Any answer that reaches the goal within the limit is right. */
+/**
+ * Grades an answer to "break this Raft" by replaying it. Any answer that reaches the goal within the limit is right.
+ */
 import { count } from "../lib/text/style.ts"
 import { remarksOnFlaw } from "../game/game.ts"
 import { harmIn } from "../game/harm.ts"
@@ -75,7 +77,7 @@ function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves
   return { ...graded, reviewNotes: [reviewNote.join(" ")] }
 }
 
-/** @param wasStopped  whether marking stopped at a move that cannot be made or read */
+/** @param wasStopped  whether grading stopped at a move that cannot be made or read */
 function describeNearness(movesGained: number, shortestWin: number, wasStopped: boolean): string {
   if (movesGained === 0) {
     return `${wasStopped ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
@@ -91,7 +93,8 @@ function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): stri
 }
 
 /**
- * Mentions conflicting entries that a follower has kept. The game's own trace omits them, since it tells only changes.
+ * Mentions conflicting entries that a follower has kept. The game's own narration omits them, since it tells only
+ * changes.
  */
 function describeKept({ move, after, failure }: Played): readonly string[] {
   if (move.kind !== "copy" || failure) return []
@@ -108,8 +111,8 @@ const describeIfWins = (puzzle: Puzzle, start: Position, moves: readonly Move[])
   wins(puzzle, start, moves) ? "Without it, the answer wins." : undefined
 
 /**
- * Helps a person to tell a slip from a misunderstanding: would the answer win without that move, or with one other
- * server in it?
+ * Helps a person to tell a slip of the pen from a misunderstanding: would the answer win without that move, or with one
+ * other server in it?
  */
 function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[], at: number): string | undefined {
   const without = describeIfWins(puzzle, start, moves.toSpliced(at, 1))

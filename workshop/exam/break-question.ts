@@ -63,7 +63,7 @@ function movesTowardsLostWrite(position: Position, movesLeft: number): readonly 
   })
 }
 
-/** The position on the paper. */
+/** The position on the exam paper. */
 export function positionOn({ flaw, start }: Pick<BreakQuestion, "flaw" | "start">, rafts: ExamRafts): Position {
   return startOf({ servers: serverIds.length, start }, rafts.withFlaw(findItem(flaws, flaw)))
 }
@@ -88,13 +88,14 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
 
 /**
  * How many moves an answer may have beyond the shortest win. That is enough for a needless write and copy, but not for
- * making all logs equal, after which the same moves win on every paper.
+ * making all logs equal, after which the same moves win on every exam paper.
  */
 const spareMoves = 2
 
 /**
  * Tries random positions until one has a win by the flaw's plan, has no shorter one, and is not too easy to guess.
- * @param neighbours  other papers' questions. Their solutions do not win this one, nor does its solution win theirs
+ * @param neighbours  other exam papers' questions. Their solutions do not win this one, nor does its solution win
+ *   theirs
  */
 export function makeBreakQuestion(
   flaw: Flaw,
@@ -123,7 +124,7 @@ export function makeBreakQuestion(
     const question = { kind: "break", flaw: flaw.id, start: formatMoves(history.moves) } as const
     const start = positionOn(question, rafts)
 
-    // The flaw must not have left its mark on the logs already.
+    // The flaw must not have changed the logs already.
     if (!isSame(logsIn(start), logsIn(history.position)) || !isSame(start.saved, history.position.saved)) continue
     if (others.some(({ moves }) => wins(puzzle, start, moves))) continue
 

@@ -1,5 +1,5 @@
 /**
- * Decides what a whole class is asked, and makes each student's own questions. The same seed always gives the same
+ * Decides what a whole class is asked, and makes each student's own questions. The same seed always gives the same exam
  * papers.
  */
 import { createHash } from "node:crypto"
@@ -39,11 +39,11 @@ export function parseTopics(text: string): readonly Topic[] {
   return allTopics.filter((topic) => names.includes(topic))
 }
 
-/** What one question has in common on all papers. */
+/** What one question has in common on all exam papers. */
 export type Slot =
   | { readonly kind: "break"; readonly flaw: Flaw }
   | { readonly kind: "logs" }
-  /** `before` is the number of such questions that come earlier on the paper. */
+  /** `before` is the number of such questions that come earlier on the exam paper. */
   | {
       readonly kind: "changes"
       readonly own: readonly OwnChange[]
@@ -52,7 +52,9 @@ export type Slot =
     }
   | ExplainQuestion
 
-/** Seeds a generator with a hash of the key, so that one paper tells nothing about the seed, or about another paper. */
+/**
+ * Seeds a generator with a hash of the key, so that one exam paper tells nothing about the seed, or about another one.
+ */
 export const randomFor = (...key: readonly (string | number)[]): Random =>
   new Random(createHash("sha256").update(JSON.stringify(key)).digest().readInt32BE())
 
@@ -71,7 +73,7 @@ export function planExam(seed: string, { topics, questions, own = {} }: ExamChoi
     items.filter(({ topic }) => topics.includes(topic))
 
   const flawsToAsk = alternateFlaws(random.shuffled(own.flaws ?? onTopic(flaws)))
-  const coversSafety = topics.includes("consensus") || topics.includes("elections") // section 5.4 of the paper
+  const coversSafety = topics.includes("consensus") || topics.includes("elections") // section 5.4 of the Raft paper
   const waiting: Record<(typeof order)[number], Slot[]> = {
     break: flawsToAsk.map((flaw) => ({ kind: "break", flaw })),
     logs: coversSafety ? [{ kind: "logs" }, { kind: "logs" }] : [],
@@ -124,11 +126,11 @@ function alternateFlaws(remaining: readonly Flaw[], previous?: Flaw): readonly F
   return [flaw, ...alternateFlaws(others, flaw)]
 }
 
-/** Students often sit in the order of the list. Within this distance, one's key never works on the other's paper. */
+/** Students often sit in the order of the list. Within this distance, one's key never works on the other's exam. */
 const neighbourDistance = 4
 
 /**
- * Makes the papers of one exam. No two of them have the same position or the same logs.
+ * Makes each student's exam paper. No two of them have the same position or the same logs.
  * @returns a function from a text that identifies a student to that student's questions
  */
 export function createPaperMaker(
@@ -177,16 +179,16 @@ function keyOf(question: ExamQuestion, rafts: ExamRafts): string {
 }
 
 /**
- * The teacher's own changes come first, and then our plain and subtle ones in turns.
- * @param forPaper  a generator with the same seed for all questions of a paper, so that no change is asked twice
+ * The teacher's own changes come first, and then the course's plain and subtle ones in turns.
+ * @param forPaper  a generator with the same seed for all questions of an exam paper, so that no change is asked twice
  */
 function chooseChanges({ own, among, before }: Extract<Slot, { kind: "changes" }>, forPaper: Random, random: Random) {
   const all = forPaper.shuffled(among)
   const subtle = all.filter(({ isSubtle }) => isSubtle)
   const plain = all.filter(({ isSubtle }) => !isSubtle)
-  const ours = plain.flatMap((change, i) => [change, ...subtle.slice(i, i + 1)])
+  const fromBank = plain.flatMap((change, i) => [change, ...subtle.slice(i, i + 1)])
 
-  const forWholePaper = [...forPaper.shuffled(own), ...ours.map(({ id }) => id)]
+  const forWholePaper = [...forPaper.shuffled(own), ...fromBank.map(({ id }) => id)]
   const start = before * changesPerQuestion
   return random.shuffled(forWholePaper.slice(start, start + changesPerQuestion))
 }

@@ -1,4 +1,4 @@
-/** Marks a paper. The same code marks an exam and a student's practice. */
+/** Grades the answers on an exam paper. The same code grades an exam and a student's practice. */
 import { verdicts } from "./bank/changes/change.ts"
 import { gradeBreak } from "./break-grading.ts"
 import { gradeLogs } from "./logs-grading.ts"

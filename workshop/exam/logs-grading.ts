@@ -1,4 +1,4 @@
-/** Marks "who can win, and which entries are safe?". */
+/** Grades the question "Who can win, and which entries are safe?". */
 import { formatList } from "../lib/text/list.ts"
 import { serverIds } from "./history.ts"
 import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn, type Logs } from "./logs-question.ts"
@@ -99,6 +99,6 @@ function describeFate(logs: Logs, name: string): string {
       return `${name} is safe: ${formatList(holdersOf(logs, fate.protectedBy))} have ${what}, and they refuse every log without ${fate.protectedBy}.`
     }
     case "unclear":
-      throw new Error(`no paper has an entry like ${name}`)
+      throw new Error(`no exam paper has an entry like ${name}`)
   }
 }

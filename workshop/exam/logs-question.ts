@@ -1,6 +1,6 @@
 /**
- * "Who can win, and which entries are safe?" The answers follow from section 5.4.1 of the paper alone. No Raft is run
- * to find them.
+ * "Who can win, and which entries are safe?" The answers follow from section 5.4.1 of the Raft paper alone. No Raft is
+ * run to find them.
  */
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { Random } from "../lib/random.ts"
@@ -38,12 +38,12 @@ export type Fate =
   /** `rival` lacks the entry and can win now. As the leader, it can replace the entry everywhere. */
   | { readonly kind: "can be lost"; readonly rival: ServerId }
   /**
-   * `protectedBy` is the entry itself or one after it. A majority has it, and every log without it is less up to date than
-   * one that ends with it. So the next leader has it. That leader can only bring the other logs nearer to its own, so
-   * the same holds ever after.
+   * `protectedBy` is the entry itself or one after it. A majority has it, and every log without it is less up to date
+   * than one that ends with it. So the next leader has it. That leader can only bring the other logs nearer to its own,
+   * so the same holds ever after.
    */
   | { readonly kind: "safe"; readonly protectedBy: string }
-  /** Neither proof applies. No paper has such an entry. */
+  /** Neither proof applies. No exam paper has such an entry. */
   | { readonly kind: "unclear" }
 
 export function fateOf(logs: Logs, name: string): Fate {
@@ -82,7 +82,7 @@ function hasLosingBranch(logs: Logs): boolean {
 }
 
 /**
- * A student may guess that the safe entries are those with at least 3, 4 or 5 copies, which is often true. On each
+ * A student may guess that the safe entries are those with at least 3, 4 or 5 copies, which is often true. On each exam
  * paper, only one of these guesses may earn points, so each fails on two thirds of the papers.
  */
 const copyCounts = [3, 4, 5]
@@ -106,7 +106,7 @@ const maxCopiesPerTerm = 3
 
 /**
  * In each term, a server that can win leads, adds entries, and gets a part of its log to some others. So these logs can
- * really occur. A paper may need thousands of tries, for which `randomHistory` is too slow.
+ * really occur. An exam paper may need thousands of tries, for which `randomHistory` is too slow.
  */
 function randomLogs(random: Random): Logs {
   let written = 0
@@ -149,7 +149,7 @@ export function makeLogsQuestion(random: Random): LogsQuestion {
     if (names.length > letters.length || !otherCountsMislead(logs, allowedCount)) continue
     if (names.some((name) => fateOf(logs, name).kind === "unclear")) continue
 
-    // With names in the order of writing, "A" would be a right answer on most papers.
+    // With names in the order of writing, "A" would be a right answer on most exam papers.
     const newNames = random.shuffled(letters)
     const renamed = (log: Log): Log =>
       log.map(({ term, command }) => ({ term, command: newNames[names.indexOf(command)] ?? command }))

@@ -1,4 +1,4 @@
-/** A paper to practise on. It is a form, and its address holds the answers, so the page needs no script. */
+/** An exam paper to practise on. It is a form, and its address holds the answers, so the page needs no script. */
 import { html, titleView, type Markup } from "../web/markup.ts"
 import { gradeQuestion } from "./grading.ts"
 import { createPaperMaker, planExam, type ExamChoice } from "./exam-paper.ts"
@@ -9,7 +9,7 @@ import { gradedView, modelAnswerView, examQuestionView, type AnswerFieldView } f
 import { replayView } from "./views/replay-view.ts"
 import { sheetView } from "./views/sheet.ts"
 
-/** The same number gives everybody the same paper, so that students can talk about it. */
+/** The same number gives everybody the same exam paper, so that students can talk about it. */
 export function practicePaper(number: number, choice: ExamChoice, rafts: ExamRafts): readonly ExamQuestion[] {
   const seed = `practice ${number}`
   return createPaperMaker(seed, planExam(seed, choice), rafts)("")
@@ -25,7 +25,7 @@ function gradeIfAnswered(
   return isAnswered && question.kind !== "explain" ? gradeQuestion(question, n, answers, rafts) : undefined
 }
 
-/** "Check" leads back to the top of its question, so the result stands there, in short. */
+/** "Check" leads back to the top of its question, so a summary of the result is shown there. */
 function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Graded): Markup {
   const most = pointsFor[kind]
   return html`<p class="result">
@@ -34,9 +34,9 @@ function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Grad
   </p>`
 }
 
-/** The "Check" button, and the marks once the question has an answer. */
+/** The "Check" button, and the points once the question has an answer. */
 function checkView(question: ExamQuestion, n: number, graded: Graded | undefined, rafts: ExamRafts): Markup | false {
-  if (question.kind === "explain") return false // only a person can mark it
+  if (question.kind === "explain") return false // only a person can grade it
 
   const replay = graded && question.kind === "break" ? replayView(question, n, graded, rafts) : undefined
   return html`<button id="check-${n}" class="next" formaction="#q${n}">Check</button>

@@ -6,8 +6,8 @@ import { explanations } from "./bank/explanations.ts"
 import { findItem } from "./bank/topics.ts"
 
 /**
- * Break a flawed Raft. `start` are the moves that lead to the position on the paper, and `solution` is one shortest
- * win.
+ * Break a flawed Raft. `start` are the moves that lead to the position on the exam paper, and `solution` is one
+ * shortest win.
  */
 const breakQuestion = z.object({
   kind: z.literal("break"),
@@ -29,8 +29,8 @@ const nonEmptyText = z.string().trim().min(1, "expected some text")
 const printedText = (maxLength: number) =>
   nonEmptyText.max(maxLength, `expected at most ${maxLength} characters, so that it fits the page: shorten it`)
 
-// A paper has our changes and explanations by their ids. It has a teacher's own in full, so that marking needs no other
-// file.
+// An exam paper has the course's changes and explanations by their ids. It has a teacher's own in full, so that grading
+// needs no other file.
 export const ownChange = z.strictObject({ text: printedText(250), verdict: z.enum(verdicts), why: nonEmptyText })
 
 export const ownExplanation = z.strictObject({
@@ -79,7 +79,7 @@ const parts: Readonly<Record<ExamQuestion["kind"], readonly string[]>> = {
 }
 
 /**
- * The places in which a student answers, such as `1`, or `2a` and `2b`.
+ * The fields in which a student answers, such as `1`, or `2a` and `2b`.
  * @param number  the question's number, from 1
  */
 export const answerFieldsOf = ({ kind }: ExamQuestion, number: number): readonly string[] =>
@@ -93,10 +93,10 @@ export type ExamAnswers = Readonly<Record<string, string>>
 
 /** The result for one question. */
 export interface Graded {
-  /** `null` until a person has marked an explanation. */
+  /** `null` until a person has graded an explanation. */
   readonly points: number | null
   /** Why, for the student. A remark may be about one of the student's moves. */
   readonly remarks: readonly { readonly move?: string; readonly text: string }[]
-  /** What may be a slip of the pen, for a person to look at. */
+  /** Why a person should review the answer: it may have a slip of the pen, or two meanings. */
   readonly reviewNotes: readonly string[]
 }

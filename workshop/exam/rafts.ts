@@ -26,9 +26,9 @@ export async function loadExamRafts(): Promise<ExamRafts> {
 }
 
 /**
- * Our leader ignores a refusal of entries that the follower has confirmed, since in a correct Raft that is a late
- * reply. With a flaw, the follower may really lack them. Figure 2's leader then sends them again, and so does the one
- * on the sheet of moves.
+ * The reference leader ignores a refusal of entries that the follower has confirmed, since in a correct Raft that is a
+ * late reply. With a flaw, the follower may really lack them. Figure 2's leader then sends them again, and so does the
+ * one on the sheet of moves.
  */
 const withEveryRefusalHeeded = (raft: GameRaft): GameRaft => ({
   ...raft,

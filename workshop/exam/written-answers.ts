@@ -63,7 +63,7 @@ const clues: readonly (readonly [pattern: RegExp, form: string])[] = [
   [/cop[yi]|replicat|append|send|log/, "X copies to Y"],
 ]
 
-/** Guesses at the move that an unreadable text means. The guess is shown, and never marked. */
+/** Guesses at the move that an unreadable text means. The guess is shown, and never graded. */
 export function suggestMove(text: string): string | undefined {
   const [, form] = clues.find(([pattern]) => pattern.test(text)) ?? []
   const [first = "…", ...others] = text.match(/\bn\d\b/g) ?? []

@@ -1,6 +1,6 @@
 /**
- * Finds the moments at which a flaw matters. A flawed and a correct Raft get the same state and the same input, and
- * their results are compared. Nothing here knows which flaw it is looking at.
+ * Finds the steps in which a level's flaw (its planted bug) matters. A flawed and a correct Raft get the same state and
+ * the same input, and their results are compared. Nothing here knows which flaw it is looking at.
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt, lastIndex } from "../raft/scenes/replay.ts"

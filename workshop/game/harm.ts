@@ -1,4 +1,4 @@
-/** The four kinds of harm that a player can aim for. */
+/** The four kinds of safety violation that a player can aim for. The game calls them "harm". */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { highlightMissingEntry, highlightTwoLeaders } from "../web/board/highlights.ts"

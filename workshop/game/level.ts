@@ -30,10 +30,13 @@ export interface Level extends GameSetup {
   readonly introduction?: string
   /** Each says more than the one before. After the last, a hint is the next move. */
   readonly hints: readonly string[]
-  /** A shortest win, whose length is the par; `null` if this Raft cannot be broken. */
+  /** A shortest win, whose length earns a star; `null` if this Raft cannot be broken. */
   readonly solution: string | null
   readonly rule: TaughtRule
-  /** The reasons that a player can give for "it cannot be broken". A level with these keeps its par a secret. */
+  /**
+   * The reasons that a player can give for "it cannot be broken". A level with these does not reveal the length of its
+   * shortest win.
+   */
   readonly claims?: readonly SafetyClaim[]
   /** The export of a project that follows the rule. With this, a win can be replayed on the student's own Raft. */
   readonly decidedIn?: { readonly project: number; readonly name: string }
@@ -61,7 +64,7 @@ export interface LevelGroup {
   readonly levels: readonly Level[]
 }
 
-/** The par is the number of moves in a shortest win; `null` if the level cannot be broken. */
+/** The number of moves in a shortest win; `null` if the level cannot be broken. */
 export const fewestMovesOf = ({ solution }: Level): number | null =>
   solution === null ? null : parseMoves(solution).length
 

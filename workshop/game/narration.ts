@@ -1,5 +1,6 @@
 /**
- * A move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a server can send it.
+ * A narration is a move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a
+ * server can send it.
  */
 import type { Message, Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
@@ -23,7 +24,7 @@ export interface Sentence {
   readonly isRefusal?: true
 }
 
-/** A message on its way. Its ends are servers, `client`, or `network` for one that is held back. */
+/** A message in flight. Its ends are servers, `client`, or `network` for one that is held back. */
 export interface MessageInFlight {
   readonly from: string
   readonly to: string
@@ -33,7 +34,7 @@ export interface MessageInFlight {
   readonly message?: Message
 }
 
-/** One moment of a narration: a message travels, if there is one. Then the page shows the sentences and `after`. */
+/** One segment of a narration: a message travels, if there is one. Then the page shows the sentences and `after`. */
 export interface Segment {
   readonly flight: MessageInFlight | null
   readonly sentences: readonly Sentence[]

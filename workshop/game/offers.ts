@@ -64,7 +64,7 @@ function nonLeaderMoves(node: RaftNode, moveTypes: readonly MoveType[]): readonl
 const otherVoters = ({ id, voters }: RaftNode): readonly ServerId[] => voters.filter((voter) => voter !== id)
 
 /**
- * The smallest groups with which a server forms a majority. Listing them slows a search down, so callers first test
+ * The smallest groups with which a server forms a majority. Listing them slows a search down, so callers first check
  * that the level needs them.
  */
 const majorityPartners = (node: RaftNode) => combinationsOf(otherVoters(node), majorityOf(node) - 1)

@@ -91,7 +91,7 @@ function checkNames({ nodes }: Position, move: Move): MoveFailure | null {
   return hasDuplicate ? { kind: "named twice" } : null
 }
 
-/** An error from the Raft, as opposed to one of ours. */
+/** An error from the Raft, as opposed to a bug in the game. */
 class StepError extends Error {
   readonly server: ServerId
 
@@ -253,7 +253,7 @@ class Turn {
     if (!held) return { kind: "nothing held" }
 
     this.position = { ...this.position, held: null }
-    // A candidate's request stays in flight, like all ballots.
+    // A candidate's request stays in flight, like all vote requests.
     const sent = this.#deliver(held, held.type === "RequestVote" ? "duplicate" : "deliver")
     for (const reply of sent.filter(isReply)) this.#deliver(reply)
     return null

@@ -1,5 +1,5 @@
 /**
- * Finds the shortest win by breadth-first search. Tests use it to prove that a level has no shorter solution, the game
+ * Finds the shortest win by breadth-first search. Tests use it to check that a level has no shorter solution, the game
  * for hints, and the exam to tell how near an answer came.
  */
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"

@@ -57,7 +57,8 @@ function firstHarmIn(moves: readonly Played[], openingLength: number): RaftTrial
 function turningPointIn(moves: readonly Played[], { flawed, real }: Rafts): TurningPoint | null {
   for (const [at, { steps }] of moves.entries()) {
     for (const step of steps) {
-      // A student's Raft may differ from ours in harmless ways, so look only at steps in which the flaw matters.
+      // A student's Raft may differ from the reference in harmless ways, so look only at steps in which the flaw
+      // matters.
       const flawedResult = resultOn(flawed, step)
       const realResult = resultOn(real, step)
       if (!differenceIn(step, flawedResult, realResult)) continue

@@ -74,7 +74,8 @@ function judge({ broken, turningPoint }: RaftTrial, project: number, name: strin
   }
 
   const { at, instead, how, because } = turningPoint
-  // `because` lists the handlers and triggers that acted. It lacks those that only wait, and the functions of project 4.
+  // `because` lists the handlers and triggers that acted. It lacks those that only wait, and the functions of project
+  // 4.
   const acted = how === "does" ? because.filter((part) => part.startsWith(`${name}.`)) : []
   const names = acted.length > 0 ? acted : [name]
   const parts = names.map((part) => `\`${part}\``).join(" and ")

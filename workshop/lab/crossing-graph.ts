@@ -53,12 +53,12 @@ export async function loadCrossingGraph(name: string): Promise<CrossingGraph> {
   if (!isWhose(name) && !isPath) {
     const { bug } = findBug(name, [stage])
     const crossing = await loadCrossing(codeSourceOf(stage, bug))
-    return graphOf(crossing, `our crossing with a planted bug: ${bug.what}`)
+    return graphOf(crossing, `the reference crossing with a planted bug: ${bug.what}`)
   }
 
   try {
     return await loadForPage(name, "crossing", stage, "reference", async ({ fallbackScope, ...source }, what) => {
-      // Fill in only optional functions, since each crossing's state has its own format.
+      // Only optional functions fall back to the reference, since each crossing's state has its own format.
       const crossing = await loadCrossing(fallbackScope ? { ...source, fallbackScope: stage.n } : source)
       return graphOf(crossing, what)
     })

@@ -19,7 +19,10 @@ export interface LabData {
   /** The changed Rafts that can be selected. */
   readonly changed: readonly ChangedRaft[]
   readonly scenes: Readonly<Record<string, Scene>>
-  /** Whether this is the built site, where Raft runs in the browser and only our implementations are available. */
+  /**
+   * Whether this is the built site, where Raft runs in the browser and only the reference implementations are
+   * available.
+   */
   readonly isSite: boolean
 }
 
@@ -36,7 +39,10 @@ export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promi
   return await pageFiles({ ...labPage, name: "lab" }, pageData)
 }
 
-/** Returns the built site's `lab/` folder. The site has no server, so the reference Raft implementations run in the browser. */
+/**
+ * Returns the built site's `lab/` folder. The site has no server, so the reference Raft implementations run in the
+ * browser.
+ */
 export async function staticLabFiles(): Promise<Files> {
   const lab = await labFiles({ scene: newScene(3), raft: "mine", isSite: true })
   const crossing = await staticCrossingFiles()
@@ -44,13 +50,15 @@ export async function staticLabFiles(): Promise<Files> {
   return inFolder("lab", [...lab, ...crossing, ...rafts])
 }
 
-/** The traffic light as the book embeds it: our own, and one with a bug. */
+/** The traffic light as the book embeds it: the reference solution, and one with a planted bug. */
 export async function staticCrossingFiles(): Promise<Files> {
   const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossingGraph))
   return await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })
 }
 
-/** Returns an ES module for each of our Rafts. It exports the `raft`, and project 8's `tools`. */
+/**
+ * Returns an ES module for each reference Raft and each changed Raft. It exports the `raft`, and project 8's `tools`.
+ */
 async function raftModules(): Promise<Files> {
   const testing = toExpression(await bundleEntryText(referenceSource, "testing"))
   const changedIds = changedRafts().map(({ id }) => id)

@@ -127,7 +127,10 @@ function messageKey(message: AnyMessage): string {
   return JSON.stringify([type, from, to, term, entries, isYes(message), matchIndex])
 }
 
-/** The last note for a replay that differs from the original run; `null` if it violates a property, which is shown instead. */
+/**
+ * The last note for a replay that differs from the original run; `null` if it violates a property, which is shown
+ * instead.
+ */
 export function describeEnding(states: readonly ClusterState[]): string | null {
   if (firstViolation(states) !== -1) return null
 

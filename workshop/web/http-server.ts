@@ -25,7 +25,7 @@ export type FindFile = (path: string) => Promise<string | Uint8Array | undefined
 export interface ServeOptions {
   /** A request's path is only ever looked up, and never opened on the disk. So it cannot lead to any other file. */
   readonly files: Files
-  /** Is asked for a path that `files` does not have. */
+  /** Called for a path that `files` does not have. */
   readonly find?: FindFile | undefined
   /** Renders `index.html` from the URL's query, for a page that has no script. */
   readonly render?: (query: URLSearchParams) => string

@@ -3,7 +3,7 @@
  * animates the change from one to the next.
  */
 
-/** How long an answer's play shows its first step, which the reader knows, and each later one, in milliseconds. */
+/** How long an answer's animation shows its first step, which the reader knows, and each later one, in milliseconds. */
 const pauses = { first: 700, later: 3200 }
 
 /** For each player that runs by itself, or waits to: the function that stops it. */
@@ -59,7 +59,7 @@ export function showStep(player: Element, position: number): void {
   player.querySelector("a")?.setAttribute("href", current.dataset.lab ?? "")
 }
 
-/** With reduced motion, nothing runs by itself, and an answer shows how its play ends. */
+/** With reduced motion, nothing runs by itself, and an answer shows how its animation ends. */
 function playAnswer({ target: answer }: Event): void {
   if (!(answer instanceof HTMLDetailsElement)) return
 

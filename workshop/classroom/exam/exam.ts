@@ -1,5 +1,5 @@
 /**
- * An exam as a whole. Answers are marked against the stored papers, so they do not depend on making the same ones
+ * An exam as a whole. Answers are graded against the stored papers, so they do not depend on making the same ones
  * again.
  */
 import { existsSync, readFileSync } from "node:fs"

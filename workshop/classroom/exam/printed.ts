@@ -57,7 +57,7 @@ function pagesOf(paper: ExamPaper, title: string, rafts: ExamRafts): readonly Ma
     if (page === 0) return cover
 
     const onPage = views.slice((page - 1) * questionsPerPage, page * questionsPerPage)
-    return onPage.length > 0 ? onPage : html`<p class="soft">This page is for your notes. It is not marked.</p>`
+    return onPage.length > 0 ? onPage : html`<p class="soft">This page is for your notes. It is not graded.</p>`
   }
 
   return Array.from({ length: pageCount(paper) }, (_, i) => {
@@ -118,7 +118,7 @@ function commonPartView(question: ExamQuestion): Markup {
       return html`<p>${text} ${goalTexts[goal]}</p>
         <p>
           Each paper has another position, whose shortest win has ${plan.length} moves. The key gives one win. There are
-          usually others, so let the program mark this question.
+          usually others, so let the program grade this question.
         </p>`
     }
     case "logs":

@@ -1,4 +1,4 @@
-/** A class's marks, and the files that show them. */
+/** A class's exam scores, and the files that show them. */
 import type { Files } from "../../lib/files.ts"
 import { gradeQuestion } from "../../exam/grading.ts"
 import { pointsField, totalPoints, type Graded, type ExamQuestion } from "../../exam/questions.ts"
@@ -51,7 +51,7 @@ export const feedbackFolder = "feedback"
 /** `feedback.csv` and `review.html` for the teacher, and a page for each student. */
 export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: ExamRafts): Files {
   const files: Files = new Map([
-    ["marks.csv", formatMarks(exam, results)],
+    ["marks.csv", formatScores(exam, results)],
     ["review.html", formatReview(exam, results, rafts)],
   ])
 
@@ -64,7 +64,7 @@ export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: E
   return files
 }
 
-function formatMarks({ papers }: Exam, results: readonly ExamResult[]): string {
+function formatScores({ papers }: Exam, results: readonly ExamResult[]): string {
   const { questions } = papers[0]
   const questionColumns = questions.map((_, i) => `question ${i + 1}`)
   const head = ["student", "id", "email", "paper", ...questionColumns, "total", "of", "look at"]
@@ -100,7 +100,7 @@ function formatFeedback({ title }: Exam, result: ExamResult, rafts: ExamRafts): 
     title,
     html`<h1>
         ${title}:
-        ${total === "not graded" ? "not yet fully marked" : `${total} of ${totalPoints(paper.questions)} points`}
+        ${total === "not graded" ? "not yet fully graded" : `${total} of ${totalPoints(paper.questions)} points`}
       </h1>
       <p>${formatPerson(person)}, paper ${paper.code}. The boxes show your answers as they were typed in.</p>
       <details>
@@ -116,7 +116,7 @@ function reviewView(result: ExamResult, graded: GradedQuestion, rafts: ExamRafts
     <h2>${formatPerson(result.person)}, paper ${result.paper.code}, question ${graded.number}</h2>
     <p class="bad">${graded.reviewNotes.join(" ")}</p>
     <details>
-      <summary>The question, the answer and its marks</summary>
+      <summary>The question, the answer and its points</summary>
       ${answeredView(result, graded, rafts)}
     </details>
   </div>`
@@ -134,7 +134,7 @@ function formatReview({ title }: Exam, results: readonly ExamResult[], rafts: Ex
       <p>
         Each of these has a move that cannot be made, or text that cannot be read or may mean two things. That may be a
         slip of the pen, a typing error, or a real mistake. Compare it with the paper. You can correct the answer, give
-        points in a column such as “${pointsField(1)}”, or let the program's points stand. Then mark again.
+        points in a column such as “${pointsField(1)}”, or let the program's points stand. Then grade again.
       </p>
       ${cases.length > 0 ? cases : html`<p><b>There are none.</b></p>`}`,
   )

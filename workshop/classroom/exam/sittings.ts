@@ -1,5 +1,5 @@
 /**
- * Works out whose answers are whose. Marks must never go to the wrong student, so a doubtful row is reported instead.
+ * Works out whose answers are whose. Points must never go to the wrong student, so a doubtful row is reported instead.
  */
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { ExamAnswers } from "../../exam/questions.ts"
@@ -22,7 +22,7 @@ type Student = ExamPaper
 export interface Sittings {
   /** Students without answers are missing. */
   readonly byStudent: ReadonlyMap<Student, Sitting>
-  /** Answers that are not marked, and why. */
+  /** Answers that are not graded, and why. */
   readonly refused: readonly string[]
   /** Decisions that the teacher should know of. */
   readonly notes: readonly string[]

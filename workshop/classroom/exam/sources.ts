@@ -1,6 +1,6 @@
 /**
- * Remembers which files of answers were marked. Each marking replaces the one before it, so a file that is left out by
- * mistake would take its marks away.
+ * Remembers which files of answers were graded. Each run of `exam mark` replaces the one before it, so a file that is
+ * left out by mistake would take its points away.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join, relative, resolve, sep } from "node:path"
@@ -20,7 +20,7 @@ export function recordSources(folder: string, sources: readonly string[]): void 
   writeFileSync(join(folder, sourcesFile), formatJson(sources.map((path) => relative(folder, path))))
 }
 
-/** @throws UsageError if the last marking read a file or folder that this one would not */
+/** @throws UsageError if the last run read a file or folder that this one would not */
 export function requireEarlierSources(folder: string, sources: readonly string[]): void {
   const file = join(folder, sourcesFile)
   if (!existsSync(file)) return
@@ -29,12 +29,12 @@ export function requireEarlierSources(folder: string, sources: readonly string[]
   const missing = earlier.map((path) => resolve(folder, path)).filter((path) => !isAmong(sources, path))
   if (missing.length > 0) {
     throw new UsageError(
-      `the last marking also read ${formatList(missing)}. Name all files with answers each time, or add --replace to drop those marks`,
+      `the last run also read ${formatList(missing)}. Name all files with answers each time, or add --replace to drop those points`,
     )
   }
 }
 
-/** Whether somebody has typed answers into the exam's own table, which this marking does not read. */
+/** Whether somebody has typed answers into the exam's own table, which this run does not read. */
 export function hasUnreadAnswers(folder: string, sources: readonly string[], exam: Exam): boolean {
   const file = join(folder, answersFile)
   if (!existsSync(file) || isAmong(sources, file)) return false

@@ -127,7 +127,8 @@ export class SubmissionJudge {
   }
 
   /**
-   * A failure counts against a student only if the reference solution passes that test, on this machine and in the same sandbox.
+   * A failure counts against a student only if the reference solution passes that test, on this machine and in the same
+   * sandbox.
    */
   async #requireReferenceToPass(stage: Stage, { tests, language }: Run): Promise<void> {
     const keyOf = ({ id }: TestInfo): string => `${id} ${language ?? ""}`

@@ -59,7 +59,7 @@ async function raftTexts(): Promise<Texts> {
     for (const mutant of [...bugs, ...variants]) {
       texts[mutantName(stage, mutant)] = await bundleMinified(codeSourceOf(stage, mutant), entryFor(stage))
     }
-    // The edits are already applied in the linked Rafts.
+    // The edits are already applied in the bundled Rafts.
     texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))
   }
 

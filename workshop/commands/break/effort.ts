@@ -31,15 +31,15 @@ export function effortFor(
 }
 
 /**
- * Announces that more seeds will be tried in unusual clusters, after a search that found nothing. Such a cluster starts
- * with large terms, long logs, other names or a membership change. These seeds come last because their counterexamples
- * are harder to read.
+ * Announces that more seeds will be tried in edge-case clusters, after a search that found nothing. Such a cluster
+ * starts with large terms, long logs, other names or a membership change. These seeds come last because their
+ * counterexamples are harder to read.
  * @returns the first of these seeds and their number, or `undefined` if there are none to try
  */
 export function announceEdgeCases({ allowsEdgeCases }: Chosen, seed: number, count: number) {
   if (!allowsEdgeCases || isEdgeCaseSeed(seed) || count < 1) return undefined
 
-  print(dim(wrap("Now in unusual clusters: large numbers, long logs, other names, changing members…", 0)))
+  print(dim(wrap("Now in edge-case clusters: large numbers, long logs, other names, changing members…", 0)))
   return { seed: edgeCaseSeed(seed), count: Math.floor(count) }
 }
 
@@ -55,7 +55,7 @@ const enoughTries = { schedules: 200, runs: 50 }
 
 export interface Tried {
   readonly unit: keyof typeof enoughTries
-  /** For the tries in unusual clusters that follow a search, this is the number of usual ones. */
+  /** For the tries in edge-case clusters that follow a search, this is the number of ordinary ones. */
   readonly count: number
 }
 

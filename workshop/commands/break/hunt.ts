@@ -85,7 +85,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   }
 }
 
-/** Loads the student's nemesis. Whatever it throws becomes a `NemesisError` (a mistake in the nemesis) that says where. */
+/** Loads the student's nemesis. Whatever it throws becomes a `NemesisError` that says where. */
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
   const create = (await loadNemeses(studentsCode))[`nemesis${name}`]
   if (typeof create !== "function") {
@@ -149,7 +149,7 @@ async function attackTicketRaft(name: TicketName, setup: HuntSetup, options: Hun
     return false
   }
 
-  // The trace names the step that breaks the ticket's rule. Nothing is searched, so no steps need watching.
+  // The trace names the step that breaks the ticket's invariant. Nothing is searched, so no steps need watching.
   const testing = await loadTesting(referenceSource, { invariants: [ticket.invariant], watchedSteps: 0 })
   printHuntTrace(testing, { raft }, result.earliestViolation, {
     subject: undefined,

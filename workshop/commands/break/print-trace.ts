@@ -24,7 +24,7 @@ type Subject = Pick<Chosen, "program" | "edgeCase"> & { readonly raft: Raft }
  */
 export function printTrace(
   testing: Testing,
-  { raft, program, edgeCase: edgeCase }: Subject,
+  { raft, program, edgeCase }: Subject,
   schedule: Schedule,
   choice: Choice,
   earlierCount = 0,

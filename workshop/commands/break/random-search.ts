@@ -94,7 +94,7 @@ export class RandomSearch {
     const elapsedMs = performance.now() - this.#started + 1
     const size = Math.max(1, Math.floor((batchMs * this.schedules) / elapsedMs))
 
-    // Each unusual seed has a cluster of its own, so it cannot share a batch.
+    // Each edge-case seed has a cluster of its own, so it cannot share a batch.
     if (isEdgeCaseSeed(firstSeed) || isEdgeCaseSeed(firstSeed + size)) return 1
     return Math.min(size, this.effort.maxTries - this.schedules)
   }

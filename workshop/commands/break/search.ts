@@ -28,7 +28,7 @@ export interface RandomOptions extends ToolChoice {
 
 const defaultSchedules = 20_000
 
-/** After a search that finds nothing, one more schedule runs in an unusual cluster for every so many. */
+/** After a search that finds nothing, one more schedule runs in an edge-case cluster for every so many. */
 const schedulesPerEdgeCase = 10
 
 const loadTool = (source: CodeSource, { program }: Chosen) => loadTesting(source, program?.invariants)
@@ -43,7 +43,7 @@ export async function search(options: RandomOptions): Promise<boolean> {
   )
 }
 
-/** @param usualCount  how many schedules came before, if these are the additional ones in unusual clusters */
+/** @param usualCount  how many schedules came before, if these are the additional ones in edge-case clusters */
 function searchWith(
   options: RandomOptions,
   chosen: Chosen,
@@ -60,7 +60,7 @@ function searchWith(
   const { schedules, effort, never = [] } = searcher
   let passed = false
   if (!isFound) {
-    // An unusual cluster may lack a quorum, so it is no surprise if some situations never occur there.
+    // An edge-case cluster may lack a quorum, so it is no surprise if some situations never occur there.
     const untested = isEdgeCaseSeed(options.seed) ? [] : never
     const tried = { unit: "schedules", count: usualCount ?? schedules } as const
     passed = printNoViolation(`${searcher.formatProgress()}: no violation.`, untested, tried)

@@ -46,7 +46,7 @@ const defaultSeeds = 1_000
 
 /**
  * A hunt is a short run in which a nemesis chooses the faults. After hunts that find nothing, one more runs in an
- * unusual cluster for every so many.
+ * edge-case cluster for every so many.
  */
 const huntsPerEdgeCase = 3
 
@@ -73,7 +73,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   })
 }
 
-/** @param usualCount  how many runs came before, if these are the additional ones in unusual clusters */
+/** @param usualCount  how many runs came before, if these are the additional ones in edge-case clusters */
 function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools, usualCount?: number): boolean {
   const { seed, untilFailure } = options
   const effort = effortFor(options, options.seeds, defaultSeeds)
@@ -153,7 +153,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     line.show(() => `… seed ${next}`)
 
     const plan = planRun(options, next, untilFailure)
-    const { raft, edgeCase: edgeCase } = withClusterForSeed({ ...chosen, raft: watched }, plan.servers, next)
+    const { raft, edgeCase } = withClusterForSeed({ ...chosen, raft: watched }, plan.servers, next)
     const setting = { ...tools, raft, isProgram: program !== undefined, isEdgeCaseSeed: edgeCase !== undefined, onTime }
     const checksOnlyRecentEntries = tools.areReference && plan.faults !== "nemesis"
     return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)

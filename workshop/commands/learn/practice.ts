@@ -14,7 +14,9 @@ interface PracticeOptions extends PageCommandOptions {
   readonly questions: number
 }
 
-/** `workshop exam practice`: serves exam papers with public seeds, and marks the answers at once. Runs until Ctrl-C. */
+/**
+ * `workshop exam practice`: serves exam papers with public seeds, and grades the answers at once. Runs until Ctrl-C.
+ */
 export async function practice(options: PracticeOptions): Promise<void> {
   if (kit?.suites === false) {
     throw new UsageError(

@@ -50,7 +50,7 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
   const topics = parseTopics(options.topics)
   const own = options.private === undefined ? {} : readOwnQuestions(options.private)
   if (existsSync(out) && (!statSync(out).isDirectory() || readdirSync(out).length > 0)) {
-    throw new UsageError(`--out ${out}: expected a new folder. If its papers were printed, you need it to mark them`)
+    throw new UsageError(`--out ${out}: expected a new folder. If its papers were printed, you need it to grade them`)
   }
 
   const rafts = await loadExamRafts()
@@ -70,7 +70,7 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
     { name: "key.html", text: formatKey(exam), purpose: "the answers and the rubric" },
     { name: answersFile, text: formatAnswerTable(exam, false), purpose: "type the students' answers into it" },
     { name: "key.csv", text: formatAnswerTable(exam, true), purpose: "the same table, with the key's answers" },
-    { name: examFile, text: formatJson(exam), purpose: "the seed and the questions: keep it, since marking needs it" },
+    { name: examFile, text: formatJson(exam), purpose: "the seed and the questions: keep it, since grading needs it" },
   ]
   writeFiles(out, [[".gitignore", "*\n"]]) // the folder may be in a repository that students can read
   for (const { name, text } of files) writeFiles(out, [[name, text]])
@@ -93,7 +93,7 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
 }
 
 /**
- * `workshop exam mark`: marks the answers, and adds the totals to `grades.csv`.
+ * `workshop exam mark`: grades the answers, and adds the totals to `grades.csv`.
  * @returns whether every answer has its points
  */
 export async function mark(
@@ -135,13 +135,13 @@ export async function mark(
     namesOf(waiting.map(({ person }) => person)),
     `no total until a person fills in ${describeMissing(waiting)}`,
   )
-  warnAbout(namesOf(absent), "no answers, so no mark")
+  warnAbout(namesOf(absent), "no answers, so no score")
   warnAbout(unusedFields(entries, exam), "no student has an answer to these; is a column missing?")
   warnAboutExamOnly(examOnly)
   warnAboutEditedGrades(grades)
 
   for (const note of notes) warn(note)
-  for (const problem of refused) print(`${icon.fail} not marked: ${problem}`)
+  for (const problem of refused) print(`${icon.fail} not graded: ${problem}`)
   print(
     `\n${bold(join(folder, "marks.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(grades, "grades.csv")}`,
   )
@@ -176,7 +176,7 @@ function printResults(results: readonly ExamResult[], review: string): void {
   const reviewNotes = results.flatMap((result) =>
     describeReviewNotes(result).map((reviewNote) => `${formatPerson(result.person)}, ${reviewNote}`),
   )
-  print(`${icon.pass} ${count(results.length, "paper")} marked`)
+  print(`${icon.pass} ${count(results.length, "paper")} graded`)
   if (reviewNotes.length === 0) return
 
   print(`\n${count(reviewNotes.length, "answer")} for a person to look at, in ${bold(review)}:`)

@@ -11,7 +11,7 @@ import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 /** `workshop present`: shows a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(
   what: string,
-  { open, save, ...place }: PageCommandOptions & { readonly save?: string },
+  { open, save, ...listenOptions }: PageCommandOptions & { readonly save?: string },
 ): Promise<void> {
   const name = what.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1") // "2", "02" and "Day 2" all mean day-2
   if (!deckNames().includes(name)) {
@@ -29,7 +29,7 @@ export async function present(
   }
 
   await servePage(open, async (after) => {
-    const address = (await serve(after, { files, listenOptions: place, preferredPort: 8030 })).address + page
+    const address = (await serve(after, { files, listenOptions, preferredPort: 8030 })).address + page
     const keys = dim("S opens the speaker view, F enters full screen, ? shows all keys. To print:")
     const printAddress = `${address}?view=print`
     return { address, heading: `${bold("Slides")} · ${name}`, help: `${keys} ${cyan(printAddress)}` }

@@ -1,6 +1,6 @@
 import type { BankItem } from "./topics.ts"
 
-/** A question that a person marks. */
+/** A question that a person grades. */
 export interface Explanation extends BankItem {
   readonly text: string
   /** What a good answer says. */

@@ -1,6 +1,6 @@
 /**
- * The flawed Rafts that a paper asks the student to break. The sheet of moves, and `text`, must say all that each one
- * does.
+ * The flawed Rafts that an exam asks the student to break. The printed sheet that explains the moves
+ * (`views/sheet.ts`), and `text`, must say all that each one does.
  */
 import type { Goal } from "../../game/harm.ts"
 import type { MoveType } from "../../game/moves.ts"
@@ -11,11 +11,11 @@ export interface Flaw extends BankItem {
   readonly raft: string
   readonly text: string
   readonly goal: Extract<Goal, "lost write" | "two leaders">
-  /** The kinds of move that lead from a cluster without a leader to the position on the paper. */
+  /** The kinds of move that lead from a cluster without a leader to the position on the exam paper. */
   readonly opening: readonly MoveType[]
   /**
-   * The kinds of move in a shortest win from there. All papers have such a win, so they differ only in which servers to
-   * choose.
+   * The kinds of move in a shortest win from there. All exam papers have such a win, so they differ only in which
+   * servers to choose.
    */
   readonly plan: readonly MoveType[]
 }

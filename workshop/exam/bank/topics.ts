@@ -5,12 +5,12 @@ export type Topic = (typeof topics)[number]
 
 /** Something that a question is made from. */
 export interface BankItem {
-  /** An id never changes, since the papers that teachers have printed refer to it. */
+  /** An id never changes, since the exam papers that teachers have printed refer to it. */
   readonly id: string
   readonly topic: Topic
 }
 
-/** @throws Error if the papers are from a later version of the workshop */
+/** @throws Error if the exam papers are from a later version of the workshop */
 export function findItem<T extends BankItem>(items: readonly T[], id: string): T {
   const item = items.find((candidate) => candidate.id === id)
   if (!item) throw new Error(`this version of the workshop has no question "${id}"`)

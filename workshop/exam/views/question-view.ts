@@ -1,4 +1,4 @@
-/** A question looks the same on paper, in practice, and with its marks. Only the places for the answers differ. */
+/** A question looks the same on paper, in practice, and when it is graded. Only the fields for the answers differ. */
 import { count } from "../../lib/text/style.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { flaws, type Flaw } from "../bank/flaws.ts"
@@ -20,7 +20,7 @@ import {
 import type { ExamRafts } from "../rafts.ts"
 import { describePast, logsView, startView } from "./position-view.ts"
 
-/** Makes the place for an answer of so many lines. */
+/** Makes the field for an answer of so many lines. */
 export type AnswerFieldView = (field: string, lines: number) => Markup
 
 const linesForMoves = 7
@@ -34,8 +34,8 @@ export const titles: Readonly<Record<ExamQuestion["kind"], string>> = {
 }
 
 /**
- * @param after  what follows the question, such as its marks
- * @param before  what stands between its heading and its text
+ * @param after  what follows the question, such as its points
+ * @param before  what comes between its heading and its text
  */
 export function examQuestionView(
   question: ExamQuestion,
@@ -92,7 +92,7 @@ function breakView(question: BreakQuestion, rafts: ExamRafts, fieldView: PartFie
     ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
     <p class="soft">
       It can be done in ${plan.length} moves. ${longWin}. Moves that bring the goal nearer earn up to ${plan.length - 1}
-      points, even if you do not reach it. Marking stops at a move that cannot be made.
+      points, even if you do not reach it. Grading stops at a move that cannot be made.
     </p>`
 }
 
@@ -151,7 +151,7 @@ export function gradedView(question: ExamQuestion, { points, remarks }: Graded, 
     const code = move !== undefined && html`<code>${move}</code>`
     return html`<p>${code} ${text}</p>`
   })
-  const heading = points === null ? "Not marked yet" : `${points} of ${most} points`
+  const heading = points === null ? "Not graded yet" : `${points} of ${most} points`
 
   return html`<div class="graded ${points === most ? "full" : ""}">
     <h3>${heading}</h3>
@@ -159,7 +159,7 @@ export function gradedView(question: ExamQuestion, { points, remarks }: Graded, 
   </div>`
 }
 
-/** The key's answer, where the marks do not give it already. */
+/** The key's answer, where the remarks do not give it already. */
 export function modelAnswerView(question: ExamQuestion): Markup | undefined {
   if (question.kind === "explain") return rubricView(question)
   return question.kind === "break" ? html`<p>One answer that works: <code>${question.solution}</code></p>` : undefined

@@ -1,5 +1,5 @@
 /**
- * Shows a marked answer on the board, one move at a time. Radio buttons choose the move, so that the page needs no
+ * Shows a graded answer on the board, one move at a time. Radio buttons choose the move, so that the page needs no
  * script.
  */
 import { harmIn } from "../../game/harm.ts"

@@ -8,7 +8,7 @@ const { isSite, isNewcomer = false, cloneCommands = [], projects } = pageData as
 
 const pageOf = (project: number): string => `../projects/${projects[project - 1] ?? ""}/`
 
-/** Stands above "Now build it", which would otherwise send a newcomer into the middle of the course unwarned. */
+/** Is shown above "Now build it", which would otherwise send a newcomer into the middle of the course unwarned. */
 export function whereToBeginView(project: number | undefined): Markup | false {
   if (!isNewcomer || project === undefined) return false
 

@@ -24,7 +24,7 @@ const enqueue = createQueue()
 
 function draw(): void {
   showView(screen.view())
-  // While messages travel, there may be no button for the focus. It waits on the dock until there is.
+  // While messages travel, there may be no button for the focus. It waits on `#controls` until there is.
   if (document.activeElement?.id === "controls") focusFirst("#controls .next", ".suggested")
   if (hasActed) uncoverNarration()
 }

@@ -8,7 +8,7 @@ import { commandName, isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { requestOf } from "../../raft/scenes/scene-action.ts"
 
-/** A message of a Raft behind `--program` has none of our fields, only a name and a description. */
+/** A message of a Raft behind `--program` has none of the usual fields, only a name and a description. */
 export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
   "body" in message
 
@@ -99,7 +99,7 @@ export function describeAction(action: Action): Markup {
   return html`<b>${action.server}</b> ${text[requestOf(action) ?? action.type]}`
 }
 
-/** `reading` is shown in parts. The others are our own bookkeeping for a Raft behind `--program`. */
+/** `reading` is shown in parts. The others are the workshop's bookkeeping for a Raft behind `--program`. */
 const hiddenFields = new Set([
   "reading",
   "report",

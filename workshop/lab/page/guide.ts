@@ -163,7 +163,7 @@ function narrationView(session: LabSession, content: GuideContent): Markup {
   return joinWithSpaces(parts)
 }
 
-/** A way on for a student whose code does not load. */
+/** A button that lets a student go on although their code does not load. */
 function referenceRaftView({ raft }: LabSession): Markup | false {
   const [reference] = referenceAndStudentNames.find(([_reference, theirs]) => theirs === raft) ?? []
   return reference !== undefined && html`<button data-raft="${reference}">Use the reference Raft for now</button>`
@@ -252,5 +252,7 @@ function otherRaftView({ scene, raft, difference, replay, data: { changed, isSit
 
   const [basicRafts, fullRafts] = referenceAndStudentNames
   const [reference, yours] = bug.isFull ? fullRafts : basicRafts
-  return isSite ? button(reference, "a correct Raft") : button(yours, "your Raft (or ours, until you write it)")
+  return isSite
+    ? button(reference, "a correct Raft")
+    : button(yours, "your Raft (or the reference, until you write it)")
 }

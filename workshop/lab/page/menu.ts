@@ -10,8 +10,8 @@ const option = (value: string, label: string, chosen: string): Markup =>
   html`<option value="${value}" ${value === chosen && "selected"}>${label}</option>`
 
 function groupOf({ isFull, isSafe }: ChangedRaft): string {
-  if (isSafe) return "ours with a harmless change"
-  return isFull ? "ours with a planted bug in project 11" : "ours with a planted bug"
+  if (isSafe) return "the reference with a harmless change"
+  return isFull ? "the reference with a planted bug in project 11" : "the reference with a planted bug"
 }
 
 function changedOptions(changed: readonly ChangedRaft[], chosen: string): readonly Markup[] {
@@ -36,7 +36,7 @@ function link(hash: string, label: string, isCurrent: boolean): Markup {
 export function menuView(session: LabSession): Markup {
   const { scene, replay, running } = session
   const firstClause = replay.what.replace(/[:;] .*/, "")
-  const whose = replay.fallbacks ? `${firstClause}, completed by ours` : firstClause
+  const whose = replay.fallbacks ? `${firstClause}, completed by the reference` : firstClause
 
   const stop = running?.isRandom && html`<button data-do="play">Stop</button>`
   const scenes = panelView("Scenes", scenesView(session))
@@ -85,7 +85,7 @@ function raftSelectView(changed: readonly ChangedRaft[], chosen: string): Markup
     option("mine", "mine", chosen),
     option("reference", "reference", chosen),
     option("mine-11", "mine, with project 11", chosen),
-    option("reference-11", "ours, with project 11", chosen),
+    option("reference-11", "reference, with project 11", chosen),
   ]
 
   return html`<select id="raft">

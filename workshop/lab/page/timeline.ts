@@ -151,7 +151,8 @@ const symbols = {
 } as const
 
 /**
- * Explains the diagram's marks. A Raft in another program adds marks of its own, which are explained once they appear.
+ * Explains the diagram's symbols. A Raft behind `--program` adds symbols of its own, which are explained once they
+ * appear.
  */
 export function formatLegend(states: readonly ClusterState[]): string {
   const isFull = states[0]?.nodes.some(hasProject11) === true

@@ -10,13 +10,13 @@ export type Layout = PictureGroup & Columns
 
 export const shows = ({ hide }: PictureGroup, detail: PictureGroup["hide"][number]): boolean => !hide.includes(detail)
 
-/** An entry without what the series hides. */
+/** An entry without what the picture's group hides. */
 export const withoutHiddenDetails = (group: PictureGroup, { label, term }: ShownEntry): ShownEntry => ({
   label: shows(group, "commands") ? label : undefined,
   term: shows(group, "terms") ? term : undefined,
 })
 
-/** A message without what the series hides. */
+/** A message without what the picture's group hides. */
 export function messageIn(group: PictureGroup, message: Message): ShownMessage {
   const { from, to, term, words, carries } = shownMessage(message)
   const name = shows(group, "names") ? message.type : undefined

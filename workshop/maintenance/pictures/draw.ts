@@ -92,7 +92,7 @@ function messagesByGutter(
   return byGutter
 }
 
-/** The rows of the board, without what the series hides. */
+/** The rows of the board, without what the picture's group hides. */
 function rowsOf(scene: Replayed, group: PictureGroup, picture: Picture): readonly Row[] {
   const state = stateAt(scene, picture.at)
   const highlights = shows(group, "commands") ? highlightsAt(scene.states, picture.at) : [] // they name commands
@@ -195,7 +195,7 @@ function wrapCaption(caption: string, width: number): readonly string[] {
   return caption.match(wordsThatFit) ?? []
 }
 
-/** @throws Error if the series names a step that the scene does not have */
+/** @throws Error if the group names a step that the scene does not have */
 export function drawPicture(scene: Replayed, group: PictureGroup, picture: Picture): string {
   return drawInLayout(scene, sharedLayoutFor(scene, group, [picture]), picture, styleSheet())
 }

@@ -1,4 +1,7 @@
-/** Loads the Raft and the tools that a command's options select. */
+/**
+ * Loads the Raft and the tools that a command's options select. The "tools" are project 8's fuzzer and model checker,
+ * and project 9's simulator.
+ */
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, referenceSource } from "../../run/code-source.ts"
@@ -21,8 +24,8 @@ export interface Choice extends ProgramChoice {
   /** `mine` (the default), `reference`, a folder, or several: `n1=mine,n2=reference`. */
   readonly subject: string | undefined
   /**
-   * Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not
-   * written yet.
+   * Which version of the earlier projects to use with project 7. Default: the subject's own, which falls back to the
+   * reference for anything that is not written yet.
    */
   readonly on: Whose | undefined
   readonly bug: string | undefined
@@ -34,18 +37,18 @@ export interface Chosen {
   readonly raft: Raft & Pick<RaftUnderTest, "consensus">
   /** Describes the Raft, for the heading of a report. */
   readonly what: string
-  /** Our code that stands in for the student's. */
+  /** The functions that fall back to the reference, because the student has not written them yet. */
   readonly fallbacks?: readonly Fallback[]
   /** The command-line options that reproduce this selection. */
   readonly repeatOptions: string
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
   /**
-   * Whether some seeds may start the cluster in an unusual state: see `loader/edge-case-clusters.ts`. That is impossible with
-   * `--program`, with a Raft that has its own `restart`, and with servers that run different code.
+   * Whether some seeds may start the cluster in an edge-case state: see `loader/edge-case-clusters.ts`. That is
+   * impossible with `--program`, with a Raft that has its own `restart`, and with servers that run different code.
    */
   readonly allowsEdgeCases: boolean
-  /** What is unusual about the cluster, if `withClusterForSeed` has changed it. */
+  /** Describes the edge case in which the cluster starts, if `withClusterForSeed` has changed it. */
   readonly edgeCase?: string
   /** With `--program`. It must be closed. */
   readonly program?: Program
@@ -71,7 +74,7 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
   return { ...chosen, raft, unwritten, verify, allowsEdgeCases }
 }
 
-/** The same Raft, wrapped to start in an unusual state if the seed is one of those reserved for that. */
+/** The same Raft, wrapped to start in an edge-case state if the seed is one of those reserved for that. */
 export function withClusterForSeed<C extends Pick<Chosen, "allowsEdgeCases" | "edgeCase"> & { readonly raft: Raft }>(
   chosen: C,
   servers: number,
@@ -174,7 +177,7 @@ async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "wh
 function adviceFor({ raft: { id }, unsafe }: RaftChange): string {
   return unsafe === undefined
     ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a test: npx workshop test 8 --bug ${id}).`
-    : `To find the harm that this bug does, run search with --servers ${unsafe} and enough schedules.`
+    : `To find the safety violation that this bug causes, run search with --servers ${unsafe} and enough schedules.`
 }
 
 function parsePair(text: string): readonly [id: string, subject: string] {
@@ -194,7 +197,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   const first = skipsPlanning ? logStage : planningStage
   const yours = on === "reference" ? "your project 7" : `your projects ${first.n} to 7`
   const what = { reference: "the reference solution", mine: yours }[name] ?? name
-  const onReference = on === "reference" && name !== "reference" ? ", with our earlier projects" : ""
+  const onReference = on === "reference" && name !== "reference" ? ", built on the reference" : ""
 
   const raft = await loadRaft(findCode(name, electionStage, on))
   const consensus = { ...raft.consensus, serve: withLocations(raft.consensus.serve) }
@@ -208,7 +211,8 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
 }
 
 /**
- * Selects the project 8 or 9 tools. Default: the student's own once the required work passes its tests, and ours until then.
+ * Selects the project 8 or 9 tools. Default: the student's own once they pass the required tests, and the reference
+ * until then.
  */
 export function chooseTools(
   stage: Stage,
@@ -219,7 +223,7 @@ export function chooseTools(
   if (whose === "mine" || (whose === undefined && done !== false)) {
     const earlierStages = on === "reference" ? referenceSource.referenceProjects.filter((n) => n < stage.n) : []
     const changed = done === "before" ? ", changed since its suite ran" : ""
-    const onReference = earlierStages.length > 0 ? ", with our earlier projects" : ""
+    const onReference = earlierStages.length > 0 ? ", built on the reference" : ""
 
     const source: CodeSource = { sourceRoot: root, referenceProjects: earlierStages }
     return {
@@ -229,8 +233,8 @@ export function chooseTools(
   }
 
   const when = isStarted(stage)
-    ? " (yours once its required work is done, or with --tools mine)"
+    ? " (yours once it passes the required tests, or with --tools mine)"
     : " (until you write it)"
   const why = whose === undefined ? when : ""
-  return { source: referenceSource, what: `our project ${stage.n}${why}` }
+  return { source: referenceSource, what: `the reference solution to project ${stage.n}${why}` }
 }

@@ -1,4 +1,4 @@
-/** Tells one finding from another, so that a search can look past those that it has already made. */
+/** Groups violations by kind, so that `search --keep-going` can ignore the kinds that it has already reported. */
 
 import type { Project as Testing, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import { figure3Descriptions } from "../loader/safety-properties.ts"
@@ -13,15 +13,15 @@ const isFailure = (property: string): boolean =>
   property === stepThrows || Object.values(failureInvariants).includes(property)
 
 /** The kinds of violation, worst first. */
-const ranks = { figure3: 0, otherHarmToData: 1, serverStops: 2, ruleBrokenWithoutHarm: 3 }
+const ranks = { figure3: 0, otherSafetyViolation: 1, serverStops: 2, brokenInvariant: 3 }
 
 /** The worst violation has the lowest rank. Invariants come last, in the order of their list. */
 export function rankOf({ property }: Violation, { invariants }: TestingWithInvariants): number {
   if (figure3Descriptions.has(property)) return ranks.figure3
 
   const position = invariants.findIndex(({ name }) => name === property)
-  if (position !== -1) return ranks.ruleBrokenWithoutHarm + position
-  return isFailure(property) ? ranks.serverStops : ranks.otherHarmToData
+  if (position !== -1) return ranks.brokenInvariant + position
+  return isFailure(property) ? ranks.serverStops : ranks.otherSafetyViolation
 }
 
 /**

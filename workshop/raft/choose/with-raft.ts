@@ -16,27 +16,30 @@ export interface ToolChoice extends Choice {
 /**
  * Selects a Raft and the tools, prints the selection below a heading, and calls `work`.
  * @param stage  the project that provides the tools
- * @param link   links the tools
+ * @param load   loads the tools
  */
 export async function withRaft<T, Tools extends object>(
   title: string,
   stage: Stage,
   options: ToolChoice,
-  link: (tools: CodeSource, chosen: Chosen) => Promise<Tools>,
+  load: (tools: CodeSource, chosen: Chosen) => Promise<Tools>,
   work: (chosen: Chosen, tools: Tools, source: CodeSource) => T | Promise<T>,
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
-    // A program saves its own state, and so does a Raft with a bug in its disk. Only our tools allow for that.
+    // A program saves its own state, and so does a Raft with a bug in its disk. Only the reference tools allow for
+    // that.
     const hasOwnDisk = chosen.program !== undefined || "restart" in chosen.raft
     if (hasOwnDisk && options.tools === "mine") {
-      throw new UsageError("--tools mine: this bug is in the disk, which only our tools can replace. Omit --tools")
+      throw new UsageError(
+        "--tools mine: this bug is in the disk, which only the reference tools can replace. Omit --tools",
+      )
     }
 
     const { source, what } = chooseTools(stage, hasOwnDisk ? "reference" : options.tools, options.on)
-    const tools = await link(source, chosen)
+    const tools = await load(source, chosen)
 
-    // What was filled in for other projects is listed on the line about the Raft.
+    // The fallbacks in other projects are listed on the line about the Raft.
     const fallbacks = fallbacksFor(tools).filter(({ project }) => project === stage.n)
     const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeUnwritten(fallbacks)}`].map((fact) => wrap(fact, 2))
     const shown = chosen.program ? facts.slice(0, 1) : facts // a program's author may know nothing of our projects
@@ -53,11 +56,11 @@ export async function withRaft<T, Tools extends object>(
   }
 }
 
-/** If an error comes from a function that is not written yet, says how to use ours. */
+/** If an error comes from a function that is not written yet, says how to use the reference instead. */
 export function withAdvice(error: unknown, { on }: Pick<Choice, "on">): unknown {
   if (!isUnwritten(error)) return error
-  // Without --on mine, the function is filled in, unless it is in another language.
+  // Without --on mine, the function falls back to the reference, unless it is in another language.
   return new UsageError(
-    `${error.message}. To use ours, ${on === "mine" ? "omit --on mine" : "use --subject reference"}`,
+    `${error.message}. To use the reference solution, ${on === "mine" ? "omit --on mine" : "use --subject reference"}`,
   )
 }

@@ -1,7 +1,7 @@
 /**
- * A student changes the code between runs, and switches between theirs and ours. Each version may store data in its own
- * way, or store it wrongly. The servers cannot tell such data from a damaged disk, so the commands remember which code
- * wrote it.
+ * A student changes the code between runs, and switches between their own and the reference solution. Each version may
+ * store data in its own way, or store it wrongly. The servers cannot tell such data from a damaged disk, so the
+ * commands remember which code wrote it.
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, resolve } from "node:path"

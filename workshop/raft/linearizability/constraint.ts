@@ -4,7 +4,7 @@ import type { Operation } from "../../../projects/09-simulation/contract.ts"
 /** `null`: the key does not exist (the initial state). */
 export type Value = string | null
 
-/** An operation as the search sees it: which values of the key allow it, and which value it leaves behind. */
+/** An operation as a constraint on the order: which values of the key allow it, and which value it leaves behind. */
 export interface Constraint {
   readonly operation: Operation
   readonly invoked: number

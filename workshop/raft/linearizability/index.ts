@@ -37,7 +37,7 @@ export function checkLinearizable(history: readonly Operation[], steps = default
     if (result) {
       const constraints = shrinkCounterexample(problem, result).toSorted((a, b) => a.invoked - b.invoked)
       const counterexample = constraints.map(({ operation }) => operation)
-      return { linearizable: false, key, counterexample: counterexample, explanation: explain(counterexample) }
+      return { linearizable: false, key, counterexample, explanation: explain(counterexample) }
     }
 
     const explanation = `Gave up after ${steps.toLocaleString("en-US")} steps without finding an order or proving that none exists.`

@@ -66,7 +66,7 @@ function hasNoOrder(suspects: readonly Constraint[], problem: Problem, maxSteps:
  * Removes operations one by one as long as the rest have no valid order. It starts with the oldest, since those just
  * before the failure explain it best. Removed operations are treated as optional; otherwise, a read whose write was
  * removed would always be a violation.
- * @param part  operations without a valid order, sorted by return time
+ * @param suspects  operations without a valid order, sorted by return time
  */
 export function shrinkCounterexample(problem: Problem, suspects: readonly Constraint[]): readonly Constraint[] {
   if (suspects.length > maxExplained) return suspects

@@ -1,5 +1,6 @@
 /**
- * The reference Raft with one change: all that `--bug` can name, and the list that the lab, the site and the game choose from.
+ * A "changed Raft" is the reference Raft with one planted bug, or with one harmless change. This file finds the one
+ * that `--bug` names, and lists those that the lab, the site and the game offer.
  */
 import { kit } from "../../course/sealed/kit-info.ts"
 import { stages, fullStage, raftStages, type Stage } from "../../course/stages.ts"
@@ -14,7 +15,7 @@ export interface ChangedRaft {
   readonly id: string
   /** The change, as a clause. */
   readonly what: string
-  /** Whether it has project 11. */
+  /** Whether it includes project 11. */
   readonly isFull: boolean
   /** Whether it is a correct Raft in spite of the change. */
   readonly isSafe: boolean
@@ -22,9 +23,12 @@ export interface ChangedRaft {
 
 export interface RaftChange {
   readonly raft: ChangedRaft
-  /** The edit of the reference solution. There is none if the flaw is in the disk, which only our own tools can simulate. */
+  /**
+   * The edit of the reference solution. There is none if the bug is in the disk, which only the reference tools can
+   * simulate.
+   */
   readonly planted?: Planted
-  /** The number of servers with which a search is known to find harm. */
+  /** The number of servers with which a search is known to find a safety violation. */
   readonly unsafe: number | undefined
   readonly bundle: () => Promise<string>
 }
@@ -130,7 +134,7 @@ function findForLab(id: string): RaftChange {
   )
 }
 
-/** The changes that are known to do harm in the lab, and a few that do none. A kit without suites has none. */
+/** The changes that are known to violate safety in the lab, and a few harmless ones. A kit without suites has none. */
 export function changedRafts(): readonly ChangedRaft[] {
   const all = kit?.suites === false ? [] : [voteNotSaved, ...loadableStages.flatMap(changesIn)]
   return all.filter(({ raft, unsafe }) => raft.isSafe || unsafe !== undefined).map(({ raft }) => raft)
@@ -143,7 +147,7 @@ export function changedRafts(): readonly ChangedRaft[] {
 export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft
 
 /**
- * Returns a linked Raft as a CommonJS module.
+ * Returns a bundled Raft as a CommonJS module.
  * @param id  `reference`, `reference-11`, or a changed Raft's id
  */
 export async function raftText(id: string): Promise<string> {

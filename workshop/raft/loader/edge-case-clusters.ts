@@ -1,15 +1,15 @@
 /**
  * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind
- * of name, or a membership change. So `search` and `simulate` end with runs in unusual clusters. Each differs from a
- * new one in a single way, which one sentence can tell. Only the Raft is wrapped, so anyone's tools can run it, and a
- * trace still has n1 to n3 and small indexes.
+ * of name, or a membership change. So `search` and `simulate` end with runs in edge-case clusters. Each differs from a
+ * new cluster in a single way, which one sentence describes. Only the Raft is wrapped, so anyone's tools can run it,
+ * and a trace still has n1 to n3 and small indexes.
  */
 import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { Random } from "../../lib/random.ts"
 import { formatList } from "../../lib/text/style.ts"
 
-/** The seeds that stand for unusual clusters. */
+/** The seeds that are reserved for edge-case clusters. */
 const firstSeed = 9_000_000
 const seedCount = 1_000_000
 

@@ -9,7 +9,7 @@ import { findBug } from "./changed-rafts.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
 /**
- * Finds the code that a tool runs. Our code replaces the functions that the student has not written yet.
+ * Finds the code that a tool runs. The functions that the student has not written yet fall back to the reference.
  * @param name  `mine`, `reference` or a folder
  * @param last  the last project that is needed; the projects it uses are included
  * @throws NothingWritten if none of these projects has been started
@@ -26,7 +26,7 @@ export function findCode(name: string, last: Stage, on: Whose | undefined): Code
 }
 
 /**
- * Loads code for a page. Falls back to our version until the student has written enough.
+ * Loads code for a page. Falls back to the reference until the student has written enough.
  * @param noun  a label, such as `Raft`
  */
 export async function loadForPage<T>(
@@ -36,18 +36,18 @@ export async function loadForPage<T>(
   on: Whose | undefined,
   load: (source: CodeSource, what: string) => Promise<T>,
 ): Promise<T> {
-  const what = { mine: `your ${noun}`, reference: `our ${noun}` }[name] ?? `the ${noun} in ${name}`
+  const what = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`
   try {
     return await load(findCode(name, last, on), what)
   } catch (error) {
     const isNotWritten = error instanceof NothingWritten || isUnwritten(error)
     if (name !== "mine" || !isNotWritten) throw error
-    return await load(referenceSource, `our ${noun}, since yours is not written yet`)
+    return await load(referenceSource, `the reference ${noun}, since yours is not written yet`)
   }
 }
 
 /**
- * Bundles our project 10 or 11 server and returns the command that starts it.
+ * Bundles the reference server of project 10 or 11 and returns the command that starts it.
  * @param bug  a planted bug in this project or in projects 4 to 7
  */
 export async function bundleReference(

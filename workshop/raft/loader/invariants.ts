@@ -7,7 +7,7 @@ export interface Invariant extends Always {
 
 /** What a search checks besides project 8's properties. */
 export interface Invariants {
-  /** The most dangerous comes first. */
+  /** The one that is most likely to lead to a safety violation comes first. */
   readonly invariants: readonly Invariant[]
   /** How many steps are checked against the invariants, which is slow. */
   readonly watchedSteps: number

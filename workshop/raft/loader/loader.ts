@@ -1,4 +1,4 @@
-/** Links projects: bundles an entry point with the chosen version of each project, and evaluates it in this process. */
+/** Loads projects: bundles an entry point with the chosen version of each project, and evaluates it in this process. */
 import { createHash } from "node:crypto"
 import { createRequire } from "node:module"
 import { join } from "node:path"
@@ -87,7 +87,7 @@ const entries: Readonly<Record<EntryName, EntryPoint>> = {
     stages: [...stagesOfWholeRaft, fullStage],
     text: `export * from ${JSON.stringify("./projects/11-the-rest-of-raft/given/internal/as-raft.ts")}`,
   },
-  // This flaw is in the disk and not in `step`, so it cannot be a planted bug.
+  // A Raft that forgets its vote when it restarts. That bug is in the disk and not in `step`, so no edit can plant it.
   forgetful: {
     stages: stagesOfWholeRaft,
     text: `
@@ -115,7 +115,8 @@ const entries: Readonly<Record<EntryName, EntryPoint>> = {
 const fallbacks = new WeakMap<object, readonly Fallback[]>()
 
 /**
- * Returns the functions in a linked module that were filled in with ours because the student has not written them yet.
+ * Returns the functions in a loaded module that fall back to the reference, because the student has not written them
+ * yet.
  */
 export function fallbacksFor(loaded: object): readonly Fallback[] {
   return fallbacks.get(loaded) ?? []
@@ -133,11 +134,11 @@ interface ExportsByEntry {
   readonly client: Pick<System, "connectCluster">
 }
 
-/** Links projects 3 to 7 into one Raft implementation. */
+/** Loads projects 3 to 7 as one Raft implementation. */
 export const loadRaft = (source: CodeSource) => loadEntry(source, "raft")
 
 /**
- * Links a Raft with project 11's snapshots, membership changes and reads. Project 8 does not recognize some of its
+ * Loads a Raft with project 11's snapshots, membership changes and reads. Project 8 does not recognize some of its
  * effects.
  */
 export const loadFullRaft = (source: CodeSource) => loadEntry(source, "full")
@@ -161,7 +162,7 @@ export const loadClient = (source: CodeSource) => loadEntry(source, "client")
 export const loadSimulation = (source: CodeSource, raft: WithConsensus): Promise<Simulation> =>
   loadSimulationWith(source, raft)
 
-/** Hunts run only on our simulator, since project 9's contract has no place for a nemesis to step in. */
+/** Hunts run only on the reference simulator, since project 9's contract has no hook for a nemesis. */
 export const loadHunting = (raft: WithConsensus): Promise<Hunting> => loadSimulationWith(referenceSource, raft)
 
 type WithConsensus = Pick<RaftUnderTest, "consensus">
@@ -175,10 +176,10 @@ function loadSimulationWith(source: CodeSource, { consensus }: WithConsensus): P
 export const loadNemeses = async (source: CodeSource): Promise<Partial<Simulation>> =>
   await loadSimulationWith(source, await loadRaft(referenceSource))
 
-/** Project 9's tickets. They are linked, and not imported, so that a kit has them only in sealed form. */
+/** Project 9's tickets. They are loaded as a bundle, and not imported, so that a kit has them only in sealed form. */
 export const loadTickets = () => loadEntry(referenceSource, "tickets")
 
-/** Evaluates a linked Raft. */
+/** Evaluates a bundled Raft. */
 export const raftFromBundle = (text: string): RaftUnderTest => evaluate(text, ourRequire) as RaftUnderTest
 
 /** The reference Raft with a planted bug or a variant in one of its stages. */
@@ -226,7 +227,7 @@ async function loadEntry<E extends EntryName>(
   }
 }
 
-/** Links an entry for a suite in the grader's sandbox. Only our own code can be linked. */
+/** Bundles an entry for a suite in the grader's sandbox. Only the course's own code can be bundled this way. */
 export async function bundleForSandbox(source: CodeSource, name: string): Promise<string> {
   const entry = allEntries.find((known) => known === name)
   if (!entry) throw new Error(`unknown entry ${name}`)

@@ -1,4 +1,7 @@
-/** What a ticket of project 9 consists of. The tickets themselves are in its suite, and sealed in a kit. */
+/**
+ * The type of a ticket, which is one of project 9's bug reports. The tickets themselves are in its suite, and sealed in
+ * a kit.
+ */
 
 import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"
 import type { Invariant } from "./invariants.ts"
@@ -8,15 +11,15 @@ export const ticketNames = ["A", "B", "C"] as const
 export type TicketName = (typeof ticketNames)[number]
 
 /**
- * A Raft with a hidden bug, which a student "wins" by provoking the bug in a simulation. Until then, they may see only
- * the leads that their runs have reached, and the next one.
+ * A bug report about a Raft with a hidden bug. A student "wins" it by reproducing the bug in a simulation. Until then,
+ * they may see only the preconditions that their runs have met, and the next one.
  */
 export interface Ticket {
   /** The id of a changed Raft: see `changed-rafts.ts`. */
   readonly bug: string
-  /** What must happen before the bug can do harm, in order. */
+  /** What must happen before the bug can cause a violation, in order. */
   readonly preconditions: readonly Precondition[]
-  /** The rule that the Raft breaks. */
+  /** The invariant that the Raft breaks. */
   readonly invariant: Invariant
   /** Explains the bug, and how it causes what the ticket reports. */
   readonly cause: string
@@ -27,6 +30,6 @@ export interface Precondition {
   readonly what: string
   /** A question that helps to get there. */
   readonly hint: string
-  /** Returns the first happening at which it is true. */
+  /** Returns the first event of the run at which it is true. */
   find(run: readonly Happening[]): Happening | undefined
 }

@@ -1,8 +1,9 @@
 /**
- * Makes project 8's tools check invariants too: rules about a single step, such as "terms never go down".
+ * Makes project 8's tools check invariants too: properties of a single step, such as "terms never go down".
  *
- * Harm, such as two leaders or a lost entry, makes a more convincing counterexample than a broken invariant. So the tools
- * look for a violation of the safety properties first, and report a broken invariant only if they find none.
+ * A safety violation, such as two leaders or a lost entry, makes a more convincing counterexample than a broken
+ * invariant. So the tools look for a violation of the safety properties first, and report a broken invariant only if
+ * they find none.
  *
  * This file also runs in the browser.
  */
@@ -31,8 +32,8 @@ export interface ReferenceTesting extends Testing {
 export interface TestingWithInvariants extends Testing, Pick<ReferenceTesting, "suggest"> {
   readonly invariants: readonly Property[]
   /**
-   * Calls `search` for the safety properties. If it finds nothing, but a step has broken an invariant, calls it again for
-   * `invariants`.
+   * Calls `search` for the safety properties. If it finds nothing, but a step has broken an invariant, calls it again
+   * for `invariants`.
    * @param search  checks the wanted properties (by default, project 8's). `found` is `null` if they all hold
    * @param onBrokenInvariant  called at once for each invariant, at the first step that breaks it
    */
@@ -152,7 +153,7 @@ function describeFirstBrokenInvariant(
 
   const isSafe = !replay(raft, schedule, safety).violation
   if (isSafe) {
-    return "\nThis breaks a rule of Raft. The five safety properties hold in this schedule, but may not in others.\n"
+    return "\nThis breaks an invariant of Raft. The five safety properties hold in this schedule, but may not in others.\n"
   }
-  return `\nFirst broken rule, at action ${taken.actions.length}: ${property}: ${what}.\n`
+  return `\nFirst broken invariant, at action ${taken.actions.length}: ${property}: ${what}.\n`
 }

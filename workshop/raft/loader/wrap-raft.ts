@@ -38,7 +38,7 @@ export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensu
 }
 
 /**
- * Appends a place to an exception's text, from which `locationIn` reads it back. It cannot be a field: the exception
+ * Appends a location to an exception's text, from which `locationIn` reads it back. It cannot be a field: the exception
  * passes through a student's project 8, whose `Violation` keeps only the text.
  */
 export const atLocation = (text: string, location: string): string => `${text} (at ${location})`.trimStart()

@@ -1,7 +1,7 @@
 /**
  * Calls an adapter: the program that wraps someone's own Raft for `--program`. Its servers can only go forward, so to
- * go back, a server is started again and given the same calls. A server's "life" is its calls since it was last
- * started.
+ * go back, a server is started again and given the same calls. An "incarnation" of a server lasts from one `start` call
+ * to the next.
  */
 
 import { isDeepStrictEqual } from "node:util"
@@ -32,12 +32,12 @@ export interface CallHistory {
 const longestKept = 4_000
 
 /**
- * A search never goes back, so it would not notice randomness. Some lives of servers are therefore repeated, up to this
- * many calls.
+ * A search never goes back, so it would not notice randomness. Some incarnations of servers are therefore repeated, up
+ * to this many calls.
  */
 const longestRepeated = 1_000
 
-/** Which lives are repeated: all of the first ones, and then a sample. */
+/** Which incarnations are repeated: all of the first ones, and then a sample. */
 const repeatedIncarnations = { first: 30, thenEvery: 50 }
 
 /** The size of the cache of answers, in characters. It is enough to shrink a schedule. */
@@ -96,7 +96,7 @@ export class Adapter {
   }
 
   /**
-   * Repeats each server's latest life, and the latest call that failed.
+   * Repeats each server's latest incarnation, and the latest call that failed.
    * @throws AdapterError if that goes differently, or if there has been a fault before
    */
   verify(): void {
@@ -122,7 +122,9 @@ export class Adapter {
     this.#process.close()
   }
 
-  /** Counts a life that a new start ends, and sometimes repeats it to test that the adapter is deterministic. */
+  /**
+   * Counts an incarnation that a new start ends, and sometimes repeats it to test that the adapter is deterministic.
+   */
   #endIncarnation(id: ServerId): void {
     const incarnation = this.#current.get(id)
     if (!incarnation) return
@@ -181,7 +183,7 @@ export class Adapter {
     return { reply, line }
   }
 
-  /** Makes a life's calls again, up to `last`, and requires the same replies. */
+  /** Makes an incarnation's calls again, up to `last`, and requires the same replies. */
   #repeat(last: CallHistory): void {
     const chain: CallHistory[] = []
     for (let history: CallHistory | null = last; history; history = history.before) chain.push(history)
@@ -196,7 +198,7 @@ export class Adapter {
   }
 }
 
-/** The first `longestRepeated` calls of a life. */
+/** The first `longestRepeated` calls of an incarnation. */
 function beginningOf(history: CallHistory): CallHistory {
   while (history.before && history.length > longestRepeated) history = history.before
   return history

@@ -131,6 +131,6 @@ export class Coverage {
 export interface CoverageSummary {
   readonly tested: string
   readonly untested: readonly string[]
-  /** What the Raft does against the paper's rules, but without harm. */
+  /** What the Raft does against the paper's rules, but without violating safety. */
   readonly warnings: readonly string[]
 }

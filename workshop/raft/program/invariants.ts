@@ -1,4 +1,4 @@
-/** What a Raft behind `--program` is judged by, besides Figure 3. Each rule holds for a Raft of any design. */
+/** What a Raft behind `--program` is judged by, besides Figure 3. Each invariant holds for a Raft of any design. */
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Transition, Violation } from "../../../projects/08-testing/contract.ts"
@@ -26,7 +26,8 @@ const invariant = (name: string, broken: Invariant["broken"]): Invariant => ({
 })
 
 /**
- * A rule that needs more than two states. `program-raft.ts` checks it, and this only reads the report that it leaves.
+ * An invariant that needs more than two states. `program-raft.ts` checks it, and this only reads the report that it
+ * leaves.
  */
 const reportedInvariant = (name: string): Invariant =>
   invariant(name, ({ before, after }) => {
@@ -38,7 +39,7 @@ const majority: Always = { kind: "always", of: "state", name: majorityFirst, bro
 
 /** A search stops at a broken property. After a broken invariant, it goes on to see whether a property breaks too. */
 export const programInvariants: Invariants = {
-  // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely does harm (ADR 45).
+  // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely violates safety (ADR 45).
   invariants: [
     reportedInvariant(votesStay),
     invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
@@ -54,8 +55,8 @@ export const programInvariants: Invariants = {
 }
 
 /**
- * Finds a commit without a majority. Project 8's "leaders count only what followers have" cannot: it reads our
- * `matchIndex`.
+ * Finds a commit without a majority. Project 8's "leaders count only what followers have" cannot: it reads
+ * `matchIndex`, which an adapter does not report.
  */
 function earlyCommit({ before, after, nodes }: Transition): string | null {
   const { id, role, log, commitIndex } = after

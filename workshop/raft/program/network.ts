@@ -10,7 +10,10 @@ import type { Assumptions } from "./assumptions.ts"
 import type { ProgramNode } from "./program-node.ts"
 import type { MessageType, Reply } from "./protocol.ts"
 
-/** A program's message. It has a type, a sender, a receiver and a term like ours, but none of the other fields. */
+/**
+ * A program's message. It has a type, a sender, a receiver and a term like the course's messages, but none of the other
+ * fields.
+ */
 interface OpaqueMessage extends Pick<Message, "from" | "to" | "term"> {
   readonly type: MessageType
   readonly name: string

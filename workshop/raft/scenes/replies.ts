@@ -16,7 +16,7 @@ export function entryName({ command }: Entry): string {
 
 export const entryNames = (entries: readonly Entry[]): string => formatList(entries.map(entryName))
 
-/** What a server may object to, with the section of the paper. */
+/** Each kind of reason to refuse a request, with the section of the paper. */
 const sections = { term: "5.1", "second vote": "5.2", log: "5.4.1", "other entry": "5.3", "missing entry": "5.3" }
 
 export const cite = (section: string): string => `(the paper's section ${section})`
@@ -27,7 +27,10 @@ interface RefusalReason {
   readonly why: string
 }
 
-/** What speaks against a request. It is a fact about the server's state, so it is true of a flawed Raft too. */
+/**
+ * Why a server should refuse a request, if it should. That is a fact about the server's state, so it is true of a
+ * flawed Raft too.
+ */
 export function refusalReasonOf(node: RaftNode, request: AnyMessage): RefusalReason | null {
   if (request.term < node.currentTerm) {
     return { kind: "term", why: `it is in term ${node.currentTerm}, and the message is from term ${request.term}` }

@@ -1,4 +1,7 @@
-/** Scenes, which the lab shows: their file format, and links that contain one. */
+/**
+ * A scene is a recorded run of a cluster, which the lab replays. This file has its file format, and the links that
+ * contain one.
+ */
 import * as z from "zod/mini"
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -55,7 +58,7 @@ export interface Note extends z.infer<typeof note> {
  */
 export const programInScenes = "program"
 
-/** The names of our Rafts, each with the name of the student's. */
+/** Pairs the name of each reference Raft with the name of the student's version of it. */
 export const referenceAndStudentNames = [
   ["reference", "mine"],
   ["reference-11", "mine-11"],

@@ -72,7 +72,10 @@ export function faultsOf(
   return [...shortFaults, longCrash]
 }
 
-/** Where a run's faults come from: chance, at one of the rates, or our nemesis. A run with the nemesis is a hunt. */
+/**
+ * Where a run's faults come from: chance, at one of the rates, or the reference nemesis. A run with the nemesis is a
+ * hunt.
+ */
 export type Faults = keyof typeof faultRates | "nemesis"
 
 /** The options `--faults`, `--servers` and `--seconds`. */

@@ -9,7 +9,7 @@ import { figure3Descriptions } from "../loader/safety-properties.ts"
 
 /** The same properties, with the same verdicts and messages. Only those of Figure 3 are changed. */
 export function onRecentEntries(properties: readonly Property[]): readonly Property[] {
-  /** All properties look at the same moment in turn, so its recent part is computed once. */
+  /** All properties look at the same transition in turn, so its recent part is computed once. */
   let last: { readonly whole: Transition; readonly recent: Transition } | undefined
 
   return properties.map((property) => {

@@ -15,11 +15,13 @@ export interface SimulationSetup {
   readonly hunting: Hunting
   readonly raft: Raft
   /**
-   * Whether the Raft is behind `--program`. If it fails to make progress, that is not held against it, since our timers
-   * may not suit it.
+   * Whether the Raft is behind `--program`. If it fails to make progress, that is not held against it, since the
+   * simulator's timers may not suit it.
    */
   readonly isProgram: boolean
-  /** Whether only safety is judged. An unusual cluster may lack a quorum, need a snapshot, or take long to catch up. */
+  /**
+   * Whether only safety is judged. An edge-case cluster may lack a quorum, need a snapshot, or take long to catch up.
+   */
   readonly isEdgeCase?: boolean
   /** The properties to check, if they are not project 8's. */
   readonly wanted: { readonly properties?: readonly Property[] }
@@ -67,7 +69,13 @@ export function judgeRun(setup: SimulationSetup, plan: RunPlan, seed: number): S
   if (setup.isEdgeCase === true) {
     const result = { ...ran.result, violation: violation && isAboutProgress(violation) ? null : violation }
     const isIdle = result.violation === null && result.statistics.operations.answered === 0
-    return { ...run, result, wrong: isIdle ? [] : problemsOf(result), slow: null, notLive: "the cluster is unusual" }
+    return {
+      ...run,
+      result,
+      wrong: isIdle ? [] : problemsOf(result),
+      slow: null,
+      notLive: "the cluster is an edge case",
+    }
   }
 
   if (!setup.isProgram) {

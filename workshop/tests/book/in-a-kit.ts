@@ -1,4 +1,6 @@
-/** The book's part of `kit.e2e.test.ts`, which has made a kit already. A build is slow, so one serves for all. */
+/**
+ * The book's part of `kit.e2e.test.ts`, which has made a kit already. A build is slow, so all these checks share one.
+ */
 import { expect, onTestFinished } from "vitest"
 import { filesIn } from "../../lib/files.ts"
 import { freePort } from "../../lib/ports.ts"
@@ -72,7 +74,7 @@ async function browse(address: string): Promise<void> {
   }
 }
 
-/** A kit without planted bugs has neither the game nor our traffic light. */
+/** A kit without planted bugs has neither the game nor the reference traffic light. */
 export async function expectMissingPagesToBeExplained(student: Repository): Promise<void> {
   await student.expectUsageError(
     "play late-post",
@@ -83,6 +85,6 @@ export async function expectMissingPagesToBeExplained(student: Repository): Prom
   const lab = new Terminal(student.start("lab", "--no-open"))
   const address = await lab.waitFor(/(http:\S+\/lab\/)/)
   const trafficLight = await fetch(`${address}traffic-light.html`)
-  expect(await trafficLight.text()).toContain("Our traffic light is not in this kit")
+  expect(await trafficLight.text()).toContain("The reference traffic light is not in this kit")
   await lab.end()
 }

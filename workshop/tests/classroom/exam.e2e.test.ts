@@ -1,4 +1,4 @@
-/** Tests for making and marking an exam. Those for its questions are in `exam/questions.test.ts`. */
+/** Tests for making and grading an exam. Those for its questions are in `exam/questions.test.ts`. */
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, describe, expect, onTestFinished, test } from "vitest"
@@ -75,7 +75,7 @@ async function newExam() {
 
   await expectSuccess(`exam make ${list} --out ${out} --seed s --questions 4`, /3 papers.*26 points.*short seed/)
 
-  /** Marks files of answers, and returns the column of totals with its heading. */
+  /** Grades files of answers, and returns the column of totals with its heading. */
   const mark = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
     await expectExit(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
     return existsSync(grades) ? readCsv(grades, "grades.csv").map(totalIn) : []
@@ -91,7 +91,7 @@ async function newExam() {
   }
 }
 
-describe("marking", () => {
+describe("grading", () => {
   test("the key earns all that a program gives, and the total waits for a person's points", async () => {
     const { list, out, mark } = await newExam()
     const key = readFileSync(join(out, "key.csv"), "utf8")
@@ -103,7 +103,7 @@ describe("marking", () => {
     const withPoints = await mark({ "a.csv": key, "b.csv": points }, exitCodes.failure, /“7” are not points/)
     expect(withPoints).toEqual(["quiz", "26", "22.5", "not graded"])
 
-    await expectUsageError(`exam mark ${out}`, "the last marking also read")
+    await expectUsageError(`exam mark ${out}`, "the last run also read")
     await expectUsageError(`exam mark ${out} --replace`, "found no answers")
     await expectUsageError(`exam make ${list} --out ${out}`, "expected a new folder")
     await expectUsageError(`exam make ${list} --out ${out}2 --topics log --questions 9`, "at most 5 questions")
@@ -123,13 +123,13 @@ describe("marking", () => {
     const rightAnswer = keys[2]?.[1] ?? ""
     const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${paperCode},${rightAnswer},1`
 
-    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no mark: Wei Li \(02\)/
+    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no score: Wei Li \(02\)/
     const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
     expect(totals).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
     expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
 
-    const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper marked ·/)
+    const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper graded ·/)
     expect(corrected).toEqual(["quiz", "7", "", ""])
   })
 
@@ -176,7 +176,7 @@ describe("a teacher's own questions", () => {
     return { folder, out, command }
   }
 
-  test("are on every paper, are no part of grading, and are marked without their file", async () => {
+  test("are on every paper, are no part of grading, and are graded without their file", async () => {
     const { folder, out, command } = prepareExam({
       flaws: ["two-copies"],
       changes: [change],
@@ -193,7 +193,7 @@ describe("a teacher's own questions", () => {
     rmSync(join(folder, "questions.json"))
     await expectFailure(
       `exam mark ${out} ${join(out, "key.csv")} --grades ${join(folder, "grades")}`,
-      "2 papers marked",
+      "2 papers graded",
     )
 
     const [, firstStudent] = readCsv(out, "marks.csv")
@@ -247,7 +247,7 @@ describe("grades.csv", () => {
     })
   }
 
-  test.each([true, false])("joins by id, whichever is marked first (the exam: %s)", (isExamFirst) => {
+  test.each([true, false])("joins by id, whichever is graded first (the exam: %s)", (isExamFirst) => {
     const rows = joinMarks(
       [person("Li", "1"), person("Li", "2"), person("Bo", "3")],
       [person("Li", "2"), person("Bo", "4"), person("W. Li", "1")],

@@ -95,7 +95,7 @@ test("in the sandbox, a server that hangs up properly passes the tests that hurr
   expect(tests.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
 })
 
-test("a suite that links Rafts works in the sandbox", async () => {
+test("a suite that loads Rafts works in the sandbox", async () => {
   const tests = await makeJudge().judge(parseStage("8"), referenceSubmission(undefined), onlyTests("8g.1"))
   expect(tests).toMatchObject([{ id: "8g.1", failure: undefined }])
 })

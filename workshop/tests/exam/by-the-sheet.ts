@@ -1,7 +1,7 @@
 /**
  * An independent model of the exam's moves. It knows only what a student is told: the printed sheet that explains each
  * move, and the description of the bug (the "flaw") in the question's Raft. It has no messages, batches or nextIndex.
- * Answers are marked by running them on a real Raft. If that always agrees with this model, the sheet says enough.
+ * Answers are graded by running them on a real Raft. If that always agrees with this model, the sheet says enough.
  */
 import type { Entry } from "../../../projects/03-planning/contract.ts"
 import type { Move } from "../../game/moves.ts"

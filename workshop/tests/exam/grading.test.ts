@@ -1,4 +1,4 @@
-/** Tests how written answers are read and marked. A "slip" is an unclear answer, which a person must review. */
+/** Tests how written answers are read and graded. An unclear answer gets a review note, for a person to look at. */
 import { describe, expect, test } from "vitest"
 import { gradeBreak } from "../../exam/break-grading.ts"
 import { gradeLogs } from "../../exam/logs-grading.ts"

@@ -1,4 +1,6 @@
-/** Tests that the exam's questions have correct keys and that papers are fair. `grading.test.ts` tests the marking. */
+/**
+ * Tests that the exam's questions have correct keys and that exam papers are fair. `grading.test.ts` tests the grading.
+ */
 import { describe, expect, test } from "vitest"
 import { Random } from "../../lib/random.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
@@ -139,7 +141,7 @@ test("Raft itself agrees with the key about five logs", () => {
   }
 })
 
-test.each(changes.filter(({ verdict }) => verdict === "unsafe"))("the change $id does harm", async ({ id }) => {
+test.each(changes.filter(({ verdict }) => verdict === "unsafe"))("the change $id violates safety", async ({ id }) => {
   const start = witnesses[id] ?? ""
   const setup = { servers: start.includes("n5") ? 5 : 3, start }
   const changedRaft = evaluateRaft(await raftText(id))
@@ -149,7 +151,7 @@ test.each(changes.filter(({ verdict }) => verdict === "unsafe"))("the change $id
   expect(flaws.map(({ raft }) => raft)).not.toContain(id) // a paper would give the answer away
 })
 
-describe("a class's papers", () => {
+describe("a class's exam papers", () => {
   const papersFor = (seed: string, students: number, choice: Parameters<typeof planExam>[1]) => {
     const make = createPaperMaker(seed, planExam(seed, choice), rafts)
     return Array.from({ length: students }, (_, i) => make(`student ${i}`))

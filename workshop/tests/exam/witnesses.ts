@@ -1,6 +1,6 @@
 /**
- * For each change that the exam calls unsafe, moves that do harm on the planted bug of the same id. With n5, there are
- * five servers.
+ * For each change that the exam calls unsafe, moves that violate safety on the planted bug of the same id. With n5,
+ * there are five servers.
  */
 export const witnesses: Readonly<Record<string, string>> = {
   "log-prev-term-ignored": "elect n1 with n2; write to n1; elect n2 with n3; write to n2; write to n2; n2 copies to n1",

@@ -1,6 +1,7 @@
 /**
- * Checks all that the game says about a move against what the servers did. The game tells a move as a `Narration`, which
- * consists of "segments": one for each step of a server, one for each reply to the client, and a last one that sums up.
+ * Checks all that the game says about a move against what the servers did. The game tells a move as a `Narration`,
+ * which consists of "segments": one for each step of a server, one for each reply to the client, and a last one that
+ * sums up.
  */
 import { playGame, type Rafts } from "../../game/game.ts"
 import type { Level } from "../../game/level.ts"
@@ -80,7 +81,7 @@ export class Audit {
     }
   }
 
-  /** @returns the whole move as a moment */
+  /** @returns the facts about the whole move */
   #checkNarration(narration: Narration, raft: GameRaft, real: GameRaft): Facts {
     const [move = { kind: "deliver" }] = parseMoves(narration.move)
     const steps = narration.segments.length === 1 ? [] : play(raft, narration.before, move).steps

@@ -6,7 +6,7 @@ import type { Step } from "../../game/play.ts"
 import type { Input, Position, Result } from "../../game/position.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 
-/** One step or, for the sentences at the end of a move, the whole move. */
+/** What happened in one step or, for the sentences at the end of a move, in the whole move. */
 export interface Facts {
   readonly move: Move
   readonly before: Position

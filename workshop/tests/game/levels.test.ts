@@ -1,4 +1,4 @@
-/** Each level can be won in its par (the advertised number of moves) and no sooner, and only because of its flaw. */
+/** Each level can be won in the advertised number of moves and no sooner, and only because of its flaw. */
 import { describe, expect, test } from "vitest"
 import { playGame, sceneOf } from "../../game/game.ts"
 import { guide, lessons, movesBefore } from "../../game/guide.ts"
@@ -16,7 +16,7 @@ import { tryOn } from "../../game/trial.ts"
 import { formatScene, parseScene } from "../../raft/scenes/scene.ts"
 import { gameOf, replayInLab, isSame, levelOf, raftsFor, solutionOf } from "./games.ts"
 
-test("the ids, which are in people's addresses, and the pars stay as they are", () => {
+test("the ids, which are in people's addresses, and the lengths of the shortest wins stay as they are", () => {
   expect(Object.fromEntries(levels.map((level) => [level.id, fewestMovesOf(level)]))).toEqual({
     "hasty-promise": 2,
     "anyone-can-lead": 3,

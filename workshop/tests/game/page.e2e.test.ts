@@ -90,7 +90,10 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
   await waitForText(page, /npm ci\s+npm start/)
 })
 
-/** A script for the page. It records each message that travels, the servers that it covers, and the dock's text. */
+/**
+ * A script for the page. It records each message that travels, the servers that it covers, and the text of the
+ * controls.
+ */
 const recordFlightsScript = `window.flights = []
   new MutationObserver(() => {
     const bubble = document.querySelector(".travels .bubble")

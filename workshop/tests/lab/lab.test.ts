@@ -133,7 +133,7 @@ const newWrite = `${deposed} A23 a32 A23 a32 p2 A23 a32`
 /**
  * For each listed Raft that no search examines: the servers, the actions, and the property that the last one violates.
  */
-const harms: Readonly<Record<string, { servers: number; actions: string; property: string }>> = {
+const counterexamples: Readonly<Record<string, { servers: number; actions: string; property: string }>> = {
   "cfg-jump": {
     servers: 5,
     actions: `t1 V12 v21 A12 a21 m1 h1 A14 a41 A14 a41 A15 a51 A15 a51 A14 a41 A15 a51 ${deposed}`,
@@ -146,9 +146,9 @@ const harms: Readonly<Record<string, { servers: number; actions: string; propert
 }
 
 test.each(changedRafts().filter(({ isFull }) => isFull))(
-  "$id does harm where our project 11 does none",
+  "$id violates safety where the reference project 11 does not",
   async ({ id }) => {
-    const { servers, actions, property } = harms[id] ?? expect.fail("add actions that show the harm")
+    const { servers, actions, property } = counterexamples[id] ?? expect.fail("add actions that show the violation")
 
     /** For each action, the property that it violates, if any. */
     async function violationsOn(name: string) {
@@ -191,7 +191,7 @@ test("a read may miss what is committed while it waits; the advice leads to its 
   }
 })
 
-test("random play on our project 11 answers reads, and raises no alarm", async () => {
+test("random play on the reference project 11 answers reads, and raises no alarm", async () => {
   const replayer = new SceneReplayer(testing, await loadFullRaft(referenceSource))
   let answered = 0
 

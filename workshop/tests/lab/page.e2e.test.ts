@@ -67,7 +67,7 @@ async function chooseRaft(page: Page, raft: string): Promise<void> {
 /** Opens the lab, and follows its six suggestions, which elect a leader and commit a command. */
 async function openAndCommit(): Promise<Page> {
   const page = await open(await startLab())
-  await waitForText(page, "your Raft, completed by ours")
+  await waitForText(page, "your Raft, completed by the reference")
 
   const electionTexts = ["asks the others", "n2 has replied", "it is the leader"]
   for (const text of [...electionTexts, "One copy is not safe", "n2 has replied", "it is committed"]) {
@@ -164,7 +164,7 @@ browserTest(
 )
 
 browserTest(
-  "if a correct Raft takes another course than the original run, the lab says so and drops the notes",
+  "if a correct Raft takes another course than the scene's own, the lab says so and drops the notes",
   async () => {
     const file = "projects/05-log-replication/index.ts"
     const variant = "tests/05-log-replication/others/on-heartbeats-only"
@@ -343,7 +343,7 @@ browserTest(
 )
 
 browserTest.for([phone, laptop])(
-  "at $width pixels, the lab begins calmly, and keeps five servers and their moves in sight",
+  "at $width pixels, the lab begins with one sentence, and keeps five servers and their moves in sight",
   async (viewport) => {
     const address = await startLab()
     const page = await open(address, { viewport, reducedMotion: "reduce" })

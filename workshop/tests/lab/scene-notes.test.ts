@@ -1,4 +1,6 @@
-/** The course's scenes on correct Rafts other than ours: every note that the lab shows must be true. */
+/**
+ * Replays the course's scenes on correct Rafts other than the reference. Every note that the lab shows must be true.
+ */
 import { expect, test } from "vitest"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { referenceSource } from "../../run/code-source.ts"

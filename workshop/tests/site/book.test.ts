@@ -87,7 +87,7 @@ test("it refuses an unknown project, and to listen on another address", async ()
   await clone.expectUsageError("book --listen 0.0.0.0", "--listen")
 })
 
-test("every play is in its page, as often as its scene says", async () => {
+test("every animation is in its page, as often as its scene says", async () => {
   const paths = documents().map(({ path }) => rewrite(path).replace(/md$/, "html"))
 
   for (const { name, animations = [] } of pictureSources().values()) {

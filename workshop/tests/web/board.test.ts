@@ -12,7 +12,7 @@ import { parseActions } from "../../raft/scenes/notation.ts"
 
 const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: parseActions(actions) })
 
-// Each mark is written as its server, then the entry's index and the label, if it has them.
+// Each highlight is written as its server, then the entry's index and the label, if it has them.
 test.each([
   {
     property: "Election Safety",
@@ -44,7 +44,7 @@ test.each([
     played: findScene("stale-read"),
     highlighted: ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"],
   },
-])("the board marks where $property breaks, and nothing before", async ({ property, played, highlighted }) => {
+])("the board highlights where $property breaks, and nothing before", async ({ property, played, highlighted }) => {
   const { states } = await replayOnReference(played)
   const at = firstViolation(states)
 
@@ -62,17 +62,20 @@ const withLog = (length: number, label = "A"): Row => ({
   log: { base: 0, entries: Array.from({ length }, () => ({ label, term: 1 })), commitIndex: 0 },
 })
 
-test.each([1, 4, 5, 12, 13, 500])("a log of %i entries fits its row, and shows its end or its damage", (length) => {
-  const columns = columnsFor([withLog(length)])
-  const { x, width } = spanOf(columns, length)
+test.each([1, 4, 5, 12, 13, 500])(
+  "a log of %i entries fits its row, and shows its end or its highlighted entry",
+  (length) => {
+    const columns = columnsFor([withLog(length)])
+    const { x, width } = spanOf(columns, length)
 
-  expect(columns.last).toEqual(length)
-  expect(width).toBeGreaterThanOrEqual(14)
-  expect(x + width).toBeLessThan(columns.width)
+    expect(columns.last).toEqual(length)
+    expect(width).toBeGreaterThanOrEqual(14)
+    expect(x + width).toBeLessThan(columns.width)
 
-  const highlightedAtStart = { ...withLog(length), highlight: { on: "n1", index: 1 } }
-  expect(columnsFor([highlightedAtStart]).first).toBe(1)
-})
+    const highlightedAtStart = { ...withLog(length), highlight: { on: "n1", index: 1 } }
+    expect(columnsFor([highlightedAtStart]).first).toBe(1)
+  },
+)
 
 test("words from a shared scene cannot become markup", () => {
   expect(boardView([{ ...withLog(1, '"><i>'), tag: "<i>", role: "<i>" }]).text).not.toContain("<i>")

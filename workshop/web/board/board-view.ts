@@ -1,4 +1,7 @@
-/** Puts the drawing of servers on a page. It needs no browser. */
+/**
+ * The board is the drawing of a cluster in the lab, the game and the exam: a row for each server. This file makes its
+ * HTML, and needs no browser.
+ */
 import { html, Markup } from "../markup.ts"
 import { columnsFor, drawIndexes, drawRow, rowHeight, type Columns } from "./draw-row.ts"
 import { describeShownMessage, type ShownMessage } from "./message.ts"
@@ -17,7 +20,7 @@ interface BoardOptions {
   readonly selection?: ServerSelection | undefined
   /** A line of text, from `textRowView`. Without it, the log indexes are shown there. */
   readonly above?: Markup
-  /** Those on their way, the most important first. Without this option, the board has no room for messages. */
+  /** The messages in flight, the most important first. Without this option, the board has no room for messages. */
   readonly messages?: readonly ShownMessage[] | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
  * Draws a server for all pages and pictures: a badge, its role and term, then its log. A colour stands for a term, but
- * never alone: the term is also written, and damage has words and a shape.
+ * never alone: the term is also written, and a violation's highlight has words and a shape.
  *
  * The functions return SVG text. Lengths are in pixels, and the middle of the row is at y = 0.
  */
@@ -44,7 +44,7 @@ interface ColumnOptions {
   readonly most?: number
 }
 
-/** Longer logs get narrower entries. If that is not enough, only their ends are shown, or the place of the damage. */
+/** Longer logs get narrower entries. If that is not enough, only their ends are shown, or the highlighted entry. */
 export function columnsFor(
   rows: readonly Row[],
   { room = 4, left = logX, most = (room * widePitch) / minPitch }: ColumnOptions = {},
@@ -52,7 +52,7 @@ export function columnsFor(
   const highlightedIndexes = rows.map(({ highlight }) => highlight?.index).filter((index) => index !== undefined)
   const logEnds = rows.map(({ log }) => lastShownIndex(log))
   const highestIndex = Math.max(0, ...highlightedIndexes, ...logEnds)
-  const firstHighlighted = Math.min(...highlightedIndexes) // Infinity if nothing is marked
+  const firstHighlighted = Math.min(...highlightedIndexes) // Infinity if nothing is highlighted
   const last = Math.min(highestIndex, firstHighlighted + most - 1)
   const count = Math.min(last, most)
 
@@ -163,7 +163,7 @@ function drawLog(log: ShownLog, columns: Columns, highlight: Highlight | undefin
   return snapshot + cells.join("")
 }
 
-/** Draws what a log has at one index, and the mark if it points there. */
+/** Draws what a log has at one index, and the highlight if it points there. */
 function drawCell(log: ShownLog, index: Index, span: Span, highlight: Highlight | undefined): string {
   const entry = log.entries[index - log.base - 1]
   const drawing = entry ? drawEntry(entry, span, index <= log.commitIndex) : ""
@@ -234,8 +234,8 @@ const maxTagLength = 42
 const pill = { height: 16, padding: 7, baseline: 12, marginRight: 6, overhang: 10 }
 
 /**
- * Draws a row's tag, or its mark's words, at the end of the row. If the log reaches that far, the tag lies on the row's
- * upper edge, so that it covers no entry.
+ * Draws a row's tag, or its highlight's words, at the end of the row. If the log reaches that far, the tag lies on the
+ * row's upper edge, so that it covers no entry.
  */
 function drawTag(row: Row, columns: Columns): string {
   const words = row.highlight?.words ?? row.tag

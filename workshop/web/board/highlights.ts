@@ -1,5 +1,5 @@
 /**
- * Turns a violated safety property into marks on the board, which point at the servers and entries involved.
+ * Turns a violated safety property into highlights on the board, which point at the servers and entries involved.
  */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { freshReads } from "../../raft/scenes/reads.ts"
@@ -20,7 +20,7 @@ function hasEntry({ log }: RaftNode, { index, entry }: IndexedEntry): boolean {
 /** A term's winner, with the votes that it counted if they are known. */
 type Winner = Pick<RaftNode, "id"> & Partial<Pick<RaftNode, "votesGranted">>
 
-/** Marks two winners of the same term, and any other server whose vote both of them counted. */
+/** Highlights two winners of the same term, and any other server whose vote both of them counted. */
 export function highlightTwoLeaders(first: Winner, second: Winner, term: Term): readonly Highlight[] {
   const highlights: Highlight[] = [
     { on: first.id, words: `won term ${term}` },
@@ -36,7 +36,7 @@ export function highlightTwoLeaders(first: Winner, second: Winner, term: Term): 
 }
 
 /**
- * Marks a server that lacks an entry, and the copies that the others have.
+ * Highlights a server that lacks an entry, and the copies that the others have.
  * @param verb  the words before the entry's name, such as "leads without"
  * @param status  what was promised of the entry, such as "saved"
  */
@@ -61,8 +61,8 @@ export function highlightMissingEntry(
 }
 
 /**
- * The damage that can be seen after step `at` of a scene. The checkers decide whether there is any; this only finds its
- * place.
+ * The highlights after step `at` of a scene. The checkers decide whether a property is violated; this only finds the
+ * servers and entries involved.
  */
 export function highlightsAt(states: readonly ClusterState[], at: number): readonly Highlight[] {
   const firstBrokenAt = firstViolation(states)
@@ -77,15 +77,15 @@ export function highlightsAt(states: readonly ClusterState[], at: number): reado
     if (highlights) return highlights
 
     const server = "message" in action ? action.message.to : action.server
-    return [{ on: server, words: frame?.after ? "breaks a rule here" : violation.property }]
+    return [{ on: server, words: frame?.after ? "breaks an invariant here" : violation.property }]
   }
 
-  // This step violates nothing, but the damage of an earlier violation may still be visible.
+  // This step violates nothing, but the effect of an earlier violation may still be visible.
   if (!states[firstBrokenAt]?.frame?.broken) return []
   return findTwoLeaders(history) ?? findLostEntry(history) ?? []
 }
 
-/** Looks for one kind of damage in the last of `states`. Returns `undefined` if there is none. */
+/** Looks for one kind of violation in the last of `states`. Returns `undefined` if there is none. */
 type HighlightFinder = (states: readonly ClusterState[]) => readonly Highlight[] | undefined
 
 const currentNodes = (states: readonly ClusterState[]): readonly RaftNode[] => states.at(-1)?.nodes ?? []

@@ -1,4 +1,4 @@
-/** What the board shows of a message on its way. `draw-message.ts` draws it for every page and picture (ADR 58). */
+/** What the board shows of a message in flight. `draw-message.ts` draws it for every page and picture (ADR 58). */
 import type { Index, Term } from "../../../projects/03-planning/contract.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 import { shownEntry, type ShownEntry } from "./row.ts"
@@ -63,7 +63,7 @@ function wordsOf(message: AnyMessage): readonly string[] {
     case "InstallSnapshot":
       return ["Take my snapshot", `up to entry ${message.lastIncludedIndex}, term ${message.lastIncludedTerm}`]
     case "InstallSnapshotResponse":
-      return [message.installed ? "I have the snapshot" : "Send the next part"]
+      return [message.installed ? "I have the snapshot" : "Send the next chunk"]
     case "Confirm":
       return ["Am I still the leader?"]
     case "ConfirmResponse":

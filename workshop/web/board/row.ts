@@ -16,7 +16,7 @@ export interface Row {
   readonly log?: ShownLog | undefined
   /** Whether the server is cut off, or not running. */
   readonly isUnreachable?: boolean
-  /** A few words at the row's end. A mark's words take their place. */
+  /** A few words at the row's end. A highlight's words take their place. */
   readonly tag?: string | undefined
   readonly highlight?: Highlight | undefined
 }
@@ -39,10 +39,10 @@ export interface Highlight {
   /** A server, or `client`. */
   readonly on: string
   readonly words?: string
-  /** The place in the log to point at. If it is empty, `missing` is drawn there, as an empty box. */
+  /** The index in the log to point at. If it is empty, `missing` is drawn there, as an empty box. */
   readonly index?: Index
   readonly missing?: ShownEntry
-  /** Whether this server is only evidence, and not where the harm is. */
+  /** Whether this server is only evidence, and not the one at which the property is violated. */
   readonly isEvidence?: boolean
 }
 

@@ -1,4 +1,7 @@
-/** Decides where a page's board has gutters, and which messages get one. The others are only counted. */
+/**
+ * A gutter is the strip below a server's row in which one message is drawn. This file decides where a page's board has
+ * gutters, and which messages get one. The other messages are only counted.
+ */
 import { drawEmptyGutter, drawMessage, gutterHeight, gutterOf, rowGap } from "./draw-message.ts"
 import { isNarrow, rowHeight, type Columns } from "./draw-row.ts"
 import type { ShownMessage } from "./message.ts"

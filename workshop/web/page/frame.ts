@@ -28,8 +28,8 @@ export function focusFirst(...selectors: readonly string[]): void {
 const boundsOf = (selector: string): DOMRect | undefined => document.querySelector(selector)?.getBoundingClientRect()
 
 /**
- * On a small screen, the buttons (`#controls`) may cover the latest text (`#narration`). Scrolls as far as needed, while the
- * board (`#board-area`) stays in view.
+ * On a small screen, the buttons (`#controls`) may cover the latest text (`#narration`). Scrolls as far as needed,
+ * while the board (`#board-area`) stays in view.
  */
 export function uncoverNarration(): void {
   const board = boundsOf("#board-area")

@@ -6,13 +6,14 @@ export type ChangeVerdict = (typeof verdicts)[number]
 
 /** A change to Raft, for the student to judge. */
 export interface RuleChange extends BankItem {
-  /** Every paper has as many subtle changes as plain ones. */
+  /** Every exam paper has as many subtle changes as plain ones. */
   readonly isSubtle: boolean
   readonly text: string
   readonly verdict: ChangeVerdict
   /**
-   * For an unsafe change, a trace that ends in harm. The tests replay one on the planted bug of the same id. For the
-   * others, an argument that holds for every run, since a search that finds nothing proves nothing.
+   * For an unsafe change, a sequence of events that ends in a safety violation. The tests replay one on the planted bug
+   * of the same id. For the others, an argument that holds for every run, since a search that finds nothing is no
+   * proof.
    */
   readonly why: string
 }

@@ -10,7 +10,7 @@ import type { Attack, Seen } from "../../../../projects/09-simulation/given/atta
 import { deepFreeze } from "../../../suite/freeze.ts"
 import { showOnOneLine } from "../../../suite/show.ts"
 
-/** The nemesis has broken the rules. */
+/** The nemesis is at fault: it has thrown, has hung, or has tried something that is not allowed. */
 export class NemesisError extends Error {
   override readonly name = "NemesisError"
 }

@@ -16,13 +16,13 @@ type Shown = Hunted & Partial<Pick<TicketRun, "reached">>
 
 /**
  * Formats a hunt as a table, which `huntLegend` explains. It has a row for each election, vote and attack.
- * @param maxRows  if there are more rows, those around the moment that matters most are shown
+ * @param maxRows  if there are more rows, those around the time that matters most are shown
  */
 export function formatHunt(run: Shown, maxRows = Infinity): string {
   const rows = rowsOf(run)
   const keyTime = keyTimeOf(run)
 
-  // What follows the moment shows why the trace went no further, or why the cluster did not recover.
+  // What follows that time shows why the attack went no further, or why the cluster did not recover.
   const center = rows.findLastIndex(({ at }) => at <= keyTime)
   const to = Math.min(rows.length, Math.max(maxRows, center + Math.ceil(maxRows / 2)))
   const from = Math.max(0, to - maxRows)
@@ -33,7 +33,7 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
 
 /**
  * The time that matters most: that of the violation; or, if the cluster did not recover, of the last attack that never
- * ends. Without a violation, it is that of the last "lead" reached: a milestone on the way to the hidden bug.
+ * ends. Without a violation, it is that of the last of the ticket's preconditions that the run has met.
  */
 function keyTimeOf({ violation, happenings, reached = [] }: Shown): Millis {
   if (!violation) return reached.at(-1)?.at.now ?? 0
@@ -107,7 +107,7 @@ function describeElection({ before, after, sent }: Seen): string | undefined {
   const { id, role, currentTerm } = after
   const isNew = role !== before.role || currentTerm !== before.currentTerm
   if (isNew && role === "leader") return `${id} leads term ${currentTerm}`
-  if (isNew && role === "candidate") return `${id} stands in term ${currentTerm}`
+  if (isNew && role === "candidate") return `${id} is a candidate in term ${currentTerm}`
 
   const reply = sent.find((message) => message.type === "RequestVoteResponse" && "voteGranted" in message)
   if (reply) return `${id} ${reply.voteGranted ? "votes for" : "refuses"} ${reply.to}`

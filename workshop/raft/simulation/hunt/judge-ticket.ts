@@ -1,6 +1,6 @@
 /**
- * Judges a student's nemesis against a ticket, for project 9's suite and for `workshop hunt`. A ticket is a Raft with a
- * hidden bug, and its leads are what must happen before the bug can do harm.
+ * Judges a student's nemesis against a ticket, for project 9's suite and for `workshop hunt`. A ticket is a bug report
+ * about a Raft with a hidden bug. Its preconditions are what must happen before the bug can cause a violation.
  */
 
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
@@ -15,7 +15,7 @@ export const runsToWin = 8
 
 export interface TicketRun extends Hunted {
   readonly seed: number
-  /** The leads that this run reached, from the first on. */
+  /** The preconditions that this run reached, from the first on. */
   readonly reached: readonly { readonly precondition: Precondition; readonly at: Happening }[]
 }
 
@@ -47,7 +47,7 @@ export interface TicketResult {
   readonly broken: readonly number[]
   /** Whether the nemesis never attacked. */
   readonly isIdle: boolean
-  /** How many reached each lead, up to the first lead that is rare. The later ones would give the bug away. */
+  /** How many reached each precondition, up to the first one that is rare. The later ones would give the bug away. */
   readonly counts: readonly {
     readonly precondition: Precondition
     readonly reached: number
@@ -66,13 +66,13 @@ type Extent = "all runs" | "until decided"
 
 /** @param run  is called with the seeds from 1 on */
 export function runSeeds(
-  { preconditions: preconditions }: Ticket,
+  { preconditions }: Ticket,
   run: (seed: number) => TicketRun,
   extent: Extent = "all runs",
 ): TicketResult {
   const runs: ReturnType<typeof summaryOf>[] = []
   const broken: number[] = []
-  let hit: TicketRun | undefined
+  let earliestViolation: TicketRun | undefined
   let nearMiss: TicketRun | undefined
 
   while (runs.length < runsPerTicket) {
@@ -81,7 +81,7 @@ export function runSeeds(
 
     if (next.violation) {
       broken.push(next.seed)
-      if (next.violation.at < (hit?.violation?.at ?? Infinity)) hit = next
+      if (next.violation.at < (earliestViolation?.violation?.at ?? Infinity)) earliestViolation = next
     } else if (!nearMiss || next.reached.length > nearMiss.reached.length) {
       nearMiss = next
     }
@@ -103,7 +103,7 @@ export function runSeeds(
     isIdle: runs.every(({ isIdle }) => isIdle),
     counts: rare === -1 ? counts : counts.slice(0, rare + 1),
     withoutMajority: runs.filter(({ lacksMajority }) => lacksMajority).length,
-    earliestViolation: hit,
+    earliestViolation,
     nearMiss,
   }
 }
@@ -118,8 +118,8 @@ const summaryOf = ({ happenings, reached, lacksMajority }: TicketRun) => ({
 export const isWon = ({ broken }: TicketResult): boolean => broken.length >= runsToWin
 
 /**
- * Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different
- * grade each time.
+ * Runs the seeds on the ticket's own Raft, and then repeats one run: a nemesis that is not deterministic would get a
+ * different score each time.
  */
 export function judgeTicket(ticket: Ticket, run: (seed: number) => TicketRun, extent: Extent): TicketResult {
   const result = runSeeds(ticket, run, extent)

@@ -13,8 +13,8 @@ const loadShared = memoize(async () => {
 })
 
 /**
- * A ticket, its Raft, and our simulator. None of it depends on the student's code, so a seed means the same for
- * everybody.
+ * A ticket, its Raft, and the reference simulator. None of it depends on the student's code, so a seed means the same
+ * for everybody.
  */
 export async function loadTicket(
   name: TicketName,

@@ -11,7 +11,7 @@ import { isSame } from "../../../lib/is-same.ts"
 
 /**
  * Repeats the hunt's steps without its clock. The clients' commands get the short names that the lab uses, so the
- * messages differ from the hunt's, and are matched by their place among those that a step sends.
+ * messages differ from the hunt's, and are matched by their position among those that a step sends.
  */
 export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, run: readonly Happening[]): Schedule {
   const servers = run[0]?.nodes.length ?? 1

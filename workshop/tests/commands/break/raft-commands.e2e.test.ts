@@ -47,7 +47,7 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
 test.each([
   ["search --schedules 100 --bug lone-ignores-old-voters", "The members are changing"],
   ["simulate --until-failure --seed 9000001 --faults nemesis --bug vote-packed-number", "n1 has 1030"],
-])("%s finds a bug that needs an unusual cluster, and says what is unusual", async (command, what) => {
+])("%s finds a bug that needs an edge-case cluster, and describes that cluster", async (command, what) => {
   const first = await runInProcess(...command.split(" "))
   const second = await runInProcess(...reproducingCommand(first.out))
 
@@ -59,7 +59,7 @@ test.each([
   }
 })
 
-test("a correct Raft passes in unusual clusters", async () => {
+test("a correct Raft passes in edge-case clusters", async () => {
   await expectSuccess("search --subject reference --seed 9000001 --schedules 100", "no violation")
   await expectSuccess(
     "simulate --subject reference --until-failure --faults nemesis --seed 9000001 --seeds 30",
@@ -76,7 +76,7 @@ test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simul
 )
 
 test("the first step that violates an invariant is reported, even if no Figure 3 property is violated", async () => {
-  const trace = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
+  const trace = /Election Safety: broken.*First broken invariant, at action \d: One vote per term: .* n\d voted for/
   await expectFailure("search --bug vote-twice", trace)
 
   const early = /Seed 2 violates an invariant. An accepted command .* no safety violation in 3 schedules /

@@ -12,7 +12,7 @@ const storage = "projects/11-the-rest-of-raft/storage.ts"
 
 beforeEach(() => clone.solve("11-the-rest-of-raft"))
 
-/** Our storage, with another body for `openStorage`. That body can call the original as `open`. */
+/** The reference storage, with another body for `openStorage`. That body can call the original as `open`. */
 const storageWith = (body: string): string =>
   `${reference.replace("export function openStorage(", "function open(")}
   export const openStorage: typeof open = (options) => { ${body} }`

@@ -212,7 +212,7 @@ describe("the Go adapter", () => {
     )
   })
 
-  test("a hunt finds Figure 8, and tells it", async (context) => {
+  test("a hunt finds Figure 8, and explains it", async (context) => {
     const trace =
       /Leader Completeness: broken at .* Shrunk from .* To see it: npx workshop lab leader-completeness --program/
     await runWithProgram(

@@ -94,7 +94,7 @@ for (const { what, seed, trace, edits } of bugs) {
   })
 }
 
-test("a search names each rule that it saw broken, and puts a forgotten vote before Figure 13", async (context) => {
+test("a search names each invariant that it saw broken, and puts a forgotten vote before Figure 13", async (context) => {
   const savesNoVote = inRaft('store("promise", [epoch, backed])', 'store("promise", [epoch, None])')
   const program = pythonAdapter(context, ...withSnapshots, inCompacting(conflicts, "if False:"), savesNoVote)
   const search = "search --seed 17 --schedules 4"

@@ -1,5 +1,5 @@
 /**
- * Tests the "trace" that `search` prints for a failure: hangs and exits, an adapter's choices and notes, warnings, and
+ * Tests the trace that `search` prints for a failure: hangs and exits, an adapter's choices and notes, warnings, and
  * more than one finding.
  */
 import { spawn } from "node:child_process"
@@ -157,7 +157,7 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
   })
 })
 
-test("after a broken rule, a search looks for harm until its minute is over", async (context) => {
+test("after a broken invariant, a search looks for a safety violation until its minute is over", async (context) => {
   const forgets = inAdapter("self.peer.backed,", 'self.peer.backed if done["save"] else None,')
 
   let now = 0

@@ -78,7 +78,7 @@ describe.each(ticketNames)("ticket %s", (name) => {
   })
 })
 
-test("a nemesis that comes nowhere sees only the first lead", async () => {
+test("a nemesis that makes no progress sees only the first precondition", async () => {
   expect(formatCounts(await judge("B", crashesEverything))).toEqual([
     expect.stringMatching(/in +0 of 13 runs, a leader crashed for good/),
   ])
@@ -94,7 +94,7 @@ const flooding: CreateNemesis = () => {
   }
 }
 
-test("no correct variant of projects 4 to 7 raises an alarm, under any of our nemeses or a random one", async () => {
+test("no correct variant of projects 4 to 7 raises an alarm, under any of the reference nemeses or a random one", async () => {
   const ticketNemeses = ticketNames.flatMap((name) => [
     solution[`nemesis${name}`],
     ...Object.values(otherNemeses[name]),
@@ -167,7 +167,7 @@ describe("workshop hunt", () => {
     expect(out).not.toMatch(/votedFor|forg[eo]t|still waiting/)
   })
 
-  test("tells a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
+  test("explains a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
     clone.solve("09-simulation")
     await clone.expectSuccess("hunt a", /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
 
@@ -185,7 +185,7 @@ describe("workshop hunt", () => {
 })
 
 describe("simulate --until-failure", () => {
-  test("finds Figure 8 in a hunt, tells it, and prints a command that repeats it", async () => {
+  test("finds Figure 8 in a hunt, explains it, and prints a command that repeats it", async () => {
     const found = await expectFailure(
       "simulate --until-failure --bug commit-old-term",
       /hunts in .*Shrunk from \d+ actions to 2\d /,
