@@ -5,8 +5,8 @@ import { figure3Descriptions } from "../../workshop/raft/loader/safety-propertie
 import { brokenInvariant, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
- * Records what a cluster has done so far. After each server's step, it checks the single-server invariants and the properties
- * in Figure 3. It uses only states and effects.
+ * Records what a cluster has done so far. After each server's step, it checks the single-server invariants and the
+ * properties in Figure 3. It uses only states and effects.
  */
 export class SafetyMonitor {
   readonly #nodes = new Map<ServerId, RaftNode>()

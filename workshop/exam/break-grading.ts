@@ -50,8 +50,9 @@ function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves
     const text = `${harm.sentence} But that took ${legal.length} moves, and the limit is ${limit}.`
     return { points: pointsForLongWin, remarks: [...remarks, { text }], reviewNotes: [] }
   }
-  if (harm)
+  if (harm) {
     return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], reviewNotes: [] }
+  }
 
   const shortestWin = flaw.plan.length
   const rest = legal.length === 0 ? undefined : solve(puzzle, end, { depth: shortestWin - 1 })
@@ -72,8 +73,9 @@ function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves
 
   const advice = failed ? describeRepair(puzzle, start, moves, legal.length) : describeIfWins(puzzle, start, moves)
   const reviewNote = [stopReason, failed?.text, advice].filter((sentence) => sentence !== undefined)
-  if (advice && moves.length > limit)
+  if (advice && moves.length > limit) {
     reviewNote.push(`As written, it has ${moves.length} moves, and the limit is ${limit}.`)
+  }
   return { ...graded, reviewNotes: [reviewNote.join(" ")] }
 }
 

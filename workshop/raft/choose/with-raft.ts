@@ -27,8 +27,7 @@ export async function withRaft<T, Tools extends object>(
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
-    // A program saves its own state, and so does a Raft with a bug in its disk. Only the reference tools allow for
-    // that.
+    // A program saves its own state, and so does a Raft with a bug in its disk. Only the reference tools allow that.
     const hasOwnDisk = chosen.program !== undefined || "restart" in chosen.raft
     if (hasOwnDisk && options.tools === "mine") {
       throw new UsageError(

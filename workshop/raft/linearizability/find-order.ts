@@ -78,8 +78,9 @@ function recordIfNew(state: SearchState, all: Map<string, SearchState[]>): boole
   const seen = all.get(name) ?? []
   if (
     seen.some(({ mayApply, mustApply }) => isSubset(state.mayApply, mayApply) && isSubset(mustApply, state.mustApply))
-  )
+  ) {
     return false
+  }
 
   all.set(name, [...seen, state])
   return true

@@ -54,8 +54,9 @@ export class Coverage {
     }
 
     const isOld = ({ term, command }: Entry): boolean => command !== null && term < node.currentTerm
-    if (node.role === "leader" && before.role !== "leader" && node.log.entries.some(isOld))
+    if (node.role === "leader" && before.role !== "leader" && node.log.entries.some(isOld)) {
       occurred.add("leader change")
+    }
 
     const isAppend = isFromLeader(event, node.currentTerm) && event.type === "AppendEntries"
     const lastAdded = added.at(-1)

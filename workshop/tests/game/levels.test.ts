@@ -62,8 +62,9 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
     expect(refused).toBeNull()
     expect(harm).not.toBeNull()
 
-    for (const { move, before } of narrations)
+    for (const { move, before } of narrations) {
       expect(offeredMoves(before, level.moveTypes).map(formatMove)).toContain(move)
+    }
 
     const sentences = narrations.flatMap(sentencesIn).map(({ text }) => text)
     expect(sentences).toContainEqual(expect.stringMatching(/^The flaw shows here\./))

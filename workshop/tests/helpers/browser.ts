@@ -60,7 +60,7 @@ export async function openFile(
 
 /**
  * Returns a script for a page. It lists the elements that are not wholly in the window, or that the fixed bar of
- * controls (`#controls`) covers.
+ * buttons (`#controls`) covers.
  */
 export function outOfSightScript(selector: string): string {
   return `[...document.querySelectorAll(${JSON.stringify(selector)})]

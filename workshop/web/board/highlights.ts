@@ -29,8 +29,9 @@ export function highlightTwoLeaders(first: Winner, second: Winner, term: Term): 
 
   for (const voter of first.votesGranted ?? []) {
     if (voter === first.id || voter === second.id) continue
-    if (second.votesGranted?.includes(voter))
+    if (second.votesGranted?.includes(voter)) {
       highlights.push({ on: voter, words: "both counted its vote", isEvidence: true })
+    }
   }
   return highlights
 }

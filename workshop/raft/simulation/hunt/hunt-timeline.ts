@@ -58,7 +58,7 @@ function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] 
 
     const at = happening.now
     const preconditions = reached
-      .filter((milestone) => milestone.at === happening)
+      .filter((met) => met.at === happening)
       .map(({ precondition }) => cyan(`▶ ${precondition.what}`))
     const note = describe(happening, preconditions.length > 0 || at === violation?.at)
     if (note === undefined) continue

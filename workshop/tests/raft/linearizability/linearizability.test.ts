@@ -136,7 +136,8 @@ test.each([
     if (found.linearizable) continue
 
     expect(found.counterexample).toContainEqual({ ...victim, result })
-    expect(found.counterexample.length).toBeLessThan(4) // a few operations out of thousands, so the report stays readable
+    // Only a few operations out of thousands, so the report stays readable.
+    expect(found.counterexample.length).toBeLessThan(4)
   }
 })
 
