@@ -14,7 +14,7 @@ import { currentBook, type Book } from "./build.ts"
  * @param book  by default, it is built when a reader first asks for it, so that the lab and the game start at once
  * @returns the front page's URL
  */
-export async function serveCourse(after: After, place: ListenOptions, lab: Lab, book?: Book): Promise<string> {
+export async function serveCourse(after: After, listenOptions: ListenOptions, lab: Lab, book?: Book): Promise<string> {
   let building = book && Promise.resolve(book)
 
   const find: FindFile = async (path) => {
@@ -30,7 +30,7 @@ export async function serveCourse(after: After, place: ListenOptions, lab: Lab, 
     return building && (await findInBook(building, path))
   }
 
-  return await serveLab(after, place, lab, { ...(await gameOnServer()), find })
+  return await serveLab(after, listenOptions, lab, { ...(await gameOnServer()), find })
 }
 
 /** What the book links to in `lab/`, and the lab's server does not have. */
@@ -44,7 +44,7 @@ const findBesideLab: FindFile = async (name) => {
   )
 }
 
-/** Project 2's page embeds our traffic light and one with a planted bug. A kit may lack either. */
+/** Project 2's page embeds the reference traffic light and one with a planted bug. A kit may lack either. */
 const findInCrossing: FindFile = async (name) => {
   try {
     return (await staticCrossingFiles()).get(name)
@@ -52,7 +52,7 @@ const findInCrossing: FindFile = async (name) => {
     if (!(error instanceof UsageError)) throw error
 
     return formatNotice(
-      "Our traffic light is not in this kit",
+      "The reference traffic light is not in this kit",
       html`Once you have written yours, see it with <code>npx workshop lab traffic-light</code>`,
     )
   }

@@ -91,7 +91,7 @@ function checkNames({ nodes }: Position, move: Move): MoveFailure | null {
   return hasDuplicate ? { kind: "named twice" } : null
 }
 
-/** An error from the Raft, as opposed to one of ours. */
+/** An error from the Raft, as opposed to a bug in the game. */
 class StepError extends Error {
   readonly server: ServerId
 
@@ -185,13 +185,13 @@ class Turn {
     const sent = this.#perform({ type: "timeout", server }, server, timeout)
     if (this.#node(server).currentTerm <= currentTerm) return { kind: "not member", server }
 
-    const otherBallots = this.position.ballots.filter(({ from }) => from !== server)
-    this.position = { ...this.position, ballots: [...otherBallots, ...sent] }
+    const otherRequests = this.position.voteRequests.filter(({ from }) => from !== server)
+    this.position = { ...this.position, voteRequests: [...otherRequests, ...sent] }
     return null
   }
 
   #ask(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
-    const request = this.position.ballots.find(({ from, to }) => from === server && to === other)
+    const request = this.position.voteRequests.find(({ from, to }) => from === server && to === other)
     if (!request) return { kind: "unknown to", server, other }
     if (hold === "request") return this.#hold(request)
 
@@ -253,7 +253,7 @@ class Turn {
     if (!held) return { kind: "nothing held" }
 
     this.position = { ...this.position, held: null }
-    // A candidate's request stays in flight, like all ballots.
+    // A candidate's request stays in flight, like all vote requests.
     const sent = this.#deliver(held, held.type === "RequestVote" ? "duplicate" : "deliver")
     for (const reply of sent.filter(isReply)) this.#deliver(reply)
     return null

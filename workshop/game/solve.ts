@@ -1,5 +1,5 @@
 /**
- * Finds the shortest win by breadth-first search. Tests use it to prove that a level has no shorter solution, the game
+ * Finds the shortest win by breadth-first search. Tests use it to check that a level has no shorter solution, the game
  * for hints, and the exam to tell how near an answer came.
  */
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
@@ -107,7 +107,7 @@ class CachingRaft implements GameRaft {
     return node
   }
 
-  /** A text that identifies a position. `ballots` is left out, since it follows from the candidates' states. */
+  /** A text that identifies a position. `voteRequests` is left out, since it follows from the candidates' states. */
   keyOf({ nodes, held, saved, writes, reads }: Position): string {
     const numbers = nodes.map((node) => this.#numbers.get(node))
     const promises = saved.map(({ index, entry, term, byLeader }) => [index, entry.command, term, byLeader])

@@ -3,13 +3,13 @@ import { join } from "node:path"
 import { transform } from "esbuild"
 import { inFolder, type Files } from "../lib/files.ts"
 import { root } from "../lib/root.ts"
-import { changedRafts, raftText, type ChangedRaft } from "../raft/link/changed-rafts.ts"
-import { linkedText } from "../raft/link/link.ts"
+import { changedRafts, raftText, type ChangedRaft } from "../raft/loader/changed-rafts.ts"
+import { bundleEntryText } from "../raft/loader/loader.ts"
 import { courseScenes } from "../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../raft/scenes/scene.ts"
 import { referenceSource } from "../run/code-source.ts"
 import { pageFiles } from "../web/page-files.ts"
-import { loadCrossing } from "./crossing-graph.ts"
+import { loadCrossingGraph } from "./crossing-graph.ts"
 
 /** The data embedded in the lab page. */
 export interface LabData {
@@ -19,7 +19,10 @@ export interface LabData {
   /** The changed Rafts that can be selected. */
   readonly changed: readonly ChangedRaft[]
   readonly scenes: Readonly<Record<string, Scene>>
-  /** Whether this is the built site, where Raft runs in the browser and only our implementations are available. */
+  /**
+   * Whether this is the built site, where Raft runs in the browser and only the reference implementations are
+   * available.
+   */
   readonly isSite: boolean
 }
 
@@ -36,7 +39,10 @@ export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promi
   return await pageFiles({ ...labPage, name: "lab" }, pageData)
 }
 
-/** Returns the built site's `lab/` folder. The site has no server, so the reference Raft implementations run in the browser. */
+/**
+ * Returns the built site's `lab/` folder. The site has no server, so the reference Raft implementations run in the
+ * browser.
+ */
 export async function staticLabFiles(): Promise<Files> {
   const lab = await labFiles({ scene: newScene(3), raft: "mine", isSite: true })
   const crossing = await staticCrossingFiles()
@@ -44,15 +50,17 @@ export async function staticLabFiles(): Promise<Files> {
   return inFolder("lab", [...lab, ...crossing, ...rafts])
 }
 
-/** The traffic light as the book embeds it: our own, and one with a bug. */
+/** The traffic light as the book embeds it: the reference solution, and one with a planted bug. */
 export async function staticCrossingFiles(): Promise<Files> {
-  const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossing))
+  const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossingGraph))
   return await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })
 }
 
-/** Returns an ES module for each of our Rafts. It exports the `raft`, and project 8's `tools`. */
+/**
+ * Returns an ES module for each reference Raft and each changed Raft. It exports the `raft`, and project 8's `tools`.
+ */
 async function raftModules(): Promise<Files> {
-  const testing = toExpression(await linkedText(referenceSource, "testing"))
+  const testing = toExpression(await bundleEntryText(referenceSource, "testing"))
   const changedIds = changedRafts().map(({ id }) => id)
 
   const files = new Map<string, string>()

@@ -2,7 +2,7 @@ import { memoize } from "../../lib/memoize.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold } from "../../lib/text/style.ts"
-import { parseTopics } from "../../exam/paper.ts"
+import { parseTopics } from "../../exam/exam-paper.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
@@ -14,7 +14,9 @@ interface PracticeOptions extends PageCommandOptions {
   readonly questions: number
 }
 
-/** `workshop exam practice`: serves exam papers with public seeds, and marks the answers at once. Runs until Ctrl-C. */
+/**
+ * `workshop exam practice`: serves exam papers with public seeds, and grades the answers at once. Runs until Ctrl-C.
+ */
 export async function practice(options: PracticeOptions): Promise<void> {
   if (kit?.suites === false) {
     throw new UsageError(
@@ -34,7 +36,7 @@ export async function practice(options: PracticeOptions): Promise<void> {
   }
 
   await servePage(options.open, async (after) => {
-    const { address } = await serve(after, { place: options, files: new Map(), render })
+    const { address } = await serve(after, { listenOptions: options, files: new Map(), render })
     return { address: `${address}?seed=${options.seed}`, heading: bold(`Practice paper ${options.seed}`) }
   })
 }

@@ -1,7 +1,7 @@
 /** The lab's header, with the menus "Scenes" and "More". */
-import type { ChangedRaft } from "../../raft/link/changed-rafts.ts"
-import { course } from "../../raft/scenes/course.ts"
-import { counterparts, sizes } from "../../raft/scenes/scene.ts"
+import type { ChangedRaft } from "../../raft/loader/changed-rafts.ts"
+import { sceneMenu } from "../../raft/scenes/scene-menu.ts"
+import { referenceAndStudentNames, sizes } from "../../raft/scenes/scene.ts"
 import { html, joinWithSpaces, titleView, type Markup } from "../../web/markup.ts"
 import { panelView } from "../../web/page/frame.ts"
 import type { LabSession } from "./lab-session.ts"
@@ -10,8 +10,8 @@ const option = (value: string, label: string, chosen: string): Markup =>
   html`<option value="${value}" ${value === chosen && "selected"}>${label}</option>`
 
 function groupOf({ isFull, isSafe }: ChangedRaft): string {
-  if (isSafe) return "ours with a harmless change"
-  return isFull ? "ours with a planted bug in project 11" : "ours with a planted bug"
+  if (isSafe) return "the reference with a harmless change"
+  return isFull ? "the reference with a planted bug in project 11" : "the reference with a planted bug"
 }
 
 function changedOptions(changed: readonly ChangedRaft[], chosen: string): readonly Markup[] {
@@ -36,7 +36,7 @@ function link(hash: string, label: string, isCurrent: boolean): Markup {
 export function menuView(session: LabSession): Markup {
   const { scene, replay, running } = session
   const firstClause = replay.what.replace(/[:;] .*/, "")
-  const whose = replay.fallbacks ? `${firstClause}, completed by ours` : firstClause
+  const whose = replay.fallbacks ? `${firstClause}, completed by the reference` : firstClause
 
   const stop = running?.isRandom && html`<button data-do="play">Stop</button>`
   const scenes = panelView("Scenes", scenesView(session))
@@ -70,7 +70,7 @@ function scenesView({ data: { scenes }, scene }: LabSession): Markup {
     return link(`scene=${name}`, title ?? name, title === scene.title)
   }
 
-  const sections = course.map(
+  const sections = sceneMenu.map(
     ([heading, names]) =>
       html`<h2>${heading}</h2>
         ${names.map(sceneLink)}`,
@@ -79,13 +79,13 @@ function scenesView({ data: { scenes }, scene }: LabSession): Markup {
 }
 
 function raftSelectView(changed: readonly ChangedRaft[], chosen: string): Markup {
-  const known = [...counterparts.flat(), ...changed.map(({ id }) => id)]
+  const known = [...referenceAndStudentNames.flat(), ...changed.map(({ id }) => id)]
   const options = [
     !known.includes(chosen) && option(chosen, chosen, chosen),
     option("mine", "mine", chosen),
     option("reference", "reference", chosen),
     option("mine-11", "mine, with project 11", chosen),
-    option("reference-11", "ours, with project 11", chosen),
+    option("reference-11", "reference, with project 11", chosen),
   ]
 
   return html`<select id="raft">

@@ -1,4 +1,7 @@
-/** Scenes, which the lab shows: their file format, and links that contain one. */
+/**
+ * A scene is a recorded run of a cluster, which the lab replays. This file has its file format, and the links that
+ * contain one.
+ */
 import * as z from "zod/mini"
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -55,8 +58,8 @@ export interface Note extends z.infer<typeof note> {
  */
 export const programInScenes = "program"
 
-/** The names of our Rafts, each with the name of the student's. */
-export const counterparts = [
+/** Pairs the name of each reference Raft with the name of the student's version of it. */
+export const referenceAndStudentNames = [
   ["reference", "mine"],
   ["reference-11", "mine-11"],
 ] as const
@@ -67,7 +70,7 @@ export const describeChange = ({ what, isSafe }: { readonly what: string; readon
 
 /** A course scene that was written for the reference Raft opens on the student's. */
 export const raftForStudent = ({ raft }: Pick<Scene, "raft">): string =>
-  counterparts.find(([reference]) => reference === raft)?.[1] ?? raft
+  referenceAndStudentNames.find(([reference]) => reference === raft)?.[1] ?? raft
 
 export const newScene = (servers: number): Scene => ({
   title: "The Raft lab",

@@ -5,15 +5,15 @@
  */
 import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Transition, Property } from "../../../projects/08-testing/contract.ts"
-import { figure3Meanings } from "../link/meanings.ts"
+import { figure3Descriptions } from "../loader/safety-properties.ts"
 
 /** The same properties, with the same verdicts and messages. Only those of Figure 3 are changed. */
 export function onRecentEntries(properties: readonly Property[]): readonly Property[] {
-  /** All properties look at the same moment in turn, so its recent part is computed once. */
+  /** All properties look at the same transition in turn, so its recent part is computed once. */
   let last: { readonly whole: Transition; readonly recent: Transition } | undefined
 
   return properties.map((property) => {
-    if (property.kind !== "always" || !figure3Meanings.has(property.name)) return property
+    if (property.kind !== "always" || !figure3Descriptions.has(property.name)) return property
 
     const broken = (whole: Transition): string | null => {
       if (property.of === "step" && whole.before.log === whole.after.log) return property.broken(whole)

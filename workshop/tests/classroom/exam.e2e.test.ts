@@ -1,4 +1,4 @@
-/** Tests for making and marking an exam. Those for its questions are in `exam/questions.test.ts`. */
+/** Tests for making and grading an exam. Those for its questions are in `exam/questions.test.ts`. */
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, describe, expect, onTestFinished, test } from "vitest"
@@ -15,7 +15,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
 import { topics } from "../../exam/bank/topics.ts"
-import { rightAnswers } from "../../exam/marking.ts"
+import { rightAnswers } from "../../exam/grading.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
@@ -75,7 +75,7 @@ async function newExam() {
 
   await expectSuccess(`exam make ${list} --out ${out} --seed s --questions 4`, /3 papers.*26 points.*short seed/)
 
-  /** Marks files of answers, and returns the column of totals with its heading. */
+  /** Grades files of answers, and returns the column of totals with its heading. */
   const mark = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
     await expectExit(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
     return existsSync(grades) ? readCsv(grades, "grades.csv").map(totalIn) : []
@@ -91,7 +91,7 @@ async function newExam() {
   }
 }
 
-describe("marking", () => {
+describe("grading", () => {
   test("the key earns all that a program gives, and the total waits for a person's points", async () => {
     const { list, out, mark } = await newExam()
     const key = readFileSync(join(out, "key.csv"), "utf8")
@@ -103,7 +103,7 @@ describe("marking", () => {
     const withPoints = await mark({ "a.csv": key, "b.csv": points }, exitCodes.failure, /“7” are not points/)
     expect(withPoints).toEqual(["quiz", "26", "22.5", "not graded"])
 
-    await expectUsageError(`exam mark ${out}`, "the last marking also read")
+    await expectUsageError(`exam mark ${out}`, "the last run also read")
     await expectUsageError(`exam mark ${out} --replace`, "found no answers")
     await expectUsageError(`exam make ${list} --out ${out}`, "expected a new folder")
     await expectUsageError(`exam make ${list} --out ${out}2 --topics log --questions 9`, "at most 5 questions")
@@ -123,13 +123,13 @@ describe("marking", () => {
     const rightAnswer = keys[2]?.[1] ?? ""
     const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${paperCode},${rightAnswer},1`
 
-    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no mark: Wei Li \(02\)/
+    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no score: Wei Li \(02\)/
     const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
     expect(totals).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
     expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
 
-    const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper marked ·/)
+    const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper graded ·/)
     expect(corrected).toEqual(["quiz", "7", "", ""])
   })
 
@@ -176,7 +176,7 @@ describe("a teacher's own questions", () => {
     return { folder, out, command }
   }
 
-  test("are on every paper, are no part of grading, and are marked without their file", async () => {
+  test("are on every paper, are no part of grading, and are graded without their file", async () => {
     const { folder, out, command } = prepareExam({
       flaws: ["two-copies"],
       changes: [change],
@@ -193,7 +193,7 @@ describe("a teacher's own questions", () => {
     rmSync(join(folder, "questions.json"))
     await expectFailure(
       `exam mark ${out} ${join(out, "key.csv")} --grades ${join(folder, "grades")}`,
-      "2 papers marked",
+      "2 papers graded",
     )
 
     const [, firstStudent] = readCsv(out, "marks.csv")
@@ -247,7 +247,7 @@ describe("grades.csv", () => {
     })
   }
 
-  test.each([true, false])("joins by id, whichever is marked first (the exam: %s)", (isExamFirst) => {
+  test.each([true, false])("joins by id, whichever is graded first (the exam: %s)", (isExamFirst) => {
     const rows = joinMarks(
       [person("Li", "1"), person("Li", "2"), person("Bo", "3")],
       [person("Li", "2"), person("Bo", "4"), person("W. Li", "1")],
@@ -311,14 +311,14 @@ describe("in a browser", () => {
       const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
 
       await withCleanUp(async (after) => {
-        const { address } = await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })
+        const { address } = await serve(after, { listenOptions: {}, preferredPort: 0, files: new Map(), render })
         await page.goto(address)
 
         const submitAnswer = async (field: string, answer: string): Promise<string> => {
           const question = page.locator(`#q${field.charAt(0)}`)
           await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
           await question.locator("button").click()
-          return await question.locator(".marked").innerText()
+          return await question.locator(".graded").innerText()
         }
 
         const [firstAnswer = ""] = questions.flatMap(rightAnswers)
@@ -330,13 +330,13 @@ describe("in a browser", () => {
 
         const shown = page.locator("#q1 .replay .board:visible")
         expect(await shown.count()).toBe(1)
-        expect(await shown.locator(".harmed").count()).toBe(0)
+        expect(await shown.locator(".violated").count()).toBe(0)
 
         await page.locator("#q1 .replay label").last().click()
-        await shown.locator(".harmed").first().waitFor()
+        await shown.locator(".violated").first().waitFor()
 
         expect(await submitAnswer("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
-        expect(await page.locator("#q1 .marked").innerText()).toContain("8 of 8")
+        expect(await page.locator("#q1 .graded").innerText()).toContain("8 of 8")
 
         expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)
         expect(await accessibilityProblems(page)).toEqual([])

@@ -67,7 +67,7 @@ async function chooseRaft(page: Page, raft: string): Promise<void> {
 /** Opens the lab, and follows its six suggestions, which elect a leader and commit a command. */
 async function openAndCommit(): Promise<Page> {
   const page = await open(await startLab())
-  await waitForText(page, "your Raft, completed by ours")
+  await waitForText(page, "your Raft, completed by the reference")
 
   const electionTexts = ["asks the others", "n2 has replied", "it is the leader"]
   for (const text of [...electionTexts, "One copy is not safe", "n2 has replied", "it is committed"]) {
@@ -164,7 +164,7 @@ browserTest(
 )
 
 browserTest(
-  "if a correct Raft takes another course than the original run, the lab says so and drops the notes",
+  "if a correct Raft takes another course than the scene's own, the lab says so and drops the notes",
   async () => {
     const file = "projects/05-log-replication/index.ts"
     const variant = "tests/05-log-replication/others/on-heartbeats-only"
@@ -297,7 +297,7 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
 
   await page.getByRole("button", { name: "stop the clients" }).click()
   await page.getByText("All operations are linearizable").waitFor()
-  expect(await page.locator("#board .side").innerText()).toContain("all are checked")
+  expect(await page.locator("#board .text-row").innerText()).toContain("all are checked")
   await page.getByRole("button", { name: "Start the clients again" }).click()
   await page.getByText(/\d are checked so far/).waitFor()
 
@@ -317,7 +317,7 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
   await page.getByRole("button", { name: "heal all" }).click()
   await page.getByRole("button", { name: "stop the clients" }).click()
   await page.getByText("This must never happen").waitFor()
-  await page.locator("#board .side.bad").waitFor()
+  await page.locator("#board .text-row.bad").waitFor()
 })
 
 browserTest(
@@ -334,7 +334,7 @@ browserTest(
     }
 
     await page.locator("#server-n2").click()
-    await waitForText(page, "Deliver “Fsync”")
+    await waitForText(page, "Deliver “Sync”")
     await waitForText(page, /the program python3/)
     await page.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
 
@@ -343,7 +343,7 @@ browserTest(
 )
 
 browserTest.for([phone, laptop])(
-  "at $width pixels, the lab begins calmly, and keeps five servers and their moves in sight",
+  "at $width pixels, the lab begins with one sentence, and keeps five servers and their moves in sight",
   async (viewport) => {
     const address = await startLab()
     const page = await open(address, { viewport, reducedMotion: "reduce" })
@@ -359,7 +359,7 @@ browserTest.for([phone, laptop])(
     await page.locator("#server-n1").click()
     await page.locator("#do-c1").waitFor()
 
-    expect(await page.evaluate(outOfSightScript(".server, #dock button"))).toEqual([])
+    expect(await page.evaluate(outOfSightScript(".server, #controls button"))).toEqual([])
 
     for (const id of ["open-more", "fields", "more-messages", "open-scenes"]) {
       await page.locator(`#${id}`).click()

@@ -1,4 +1,7 @@
-/** Decides where a page's board has gutters, and which messages get one. The others are only counted. */
+/**
+ * A gutter is the strip below a server's row in which one message is drawn. This file decides where a page's board has
+ * gutters, and which messages get one. The other messages are only counted.
+ */
 import { drawEmptyGutter, drawMessage, gutterHeight, gutterOf, rowGap } from "./draw-message.ts"
 import { isNarrow, rowHeight, type Columns } from "./draw-row.ts"
 import type { ShownMessage } from "./message.ts"
@@ -81,10 +84,10 @@ function inWordsIfUnclear(message: ShownMessage, columns: Columns): ShownMessage
 
 function withCount(row: Row, messages: readonly ShownMessage[], drawn: readonly ShownMessage[]): Row {
   const incoming = messages.filter(({ to }) => to === row.id)
-  const folded = incoming.filter((message) => !drawn.includes(message)).length
-  if (folded === 0) return row
+  const notDrawn = incoming.filter((message) => !drawn.includes(message)).length
+  if (notDrawn === 0) return row
 
-  const noun = folded === 1 ? "message" : "messages"
-  const count = `${folded} ${folded < incoming.length ? "more" : noun} for ${row.id}`
+  const noun = notDrawn === 1 ? "message" : "messages"
+  const count = `${notDrawn} ${notDrawn < incoming.length ? "more" : noun} for ${row.id}`
   return { ...row, tag: row.tag === undefined ? count : `${row.tag} · ${count}` }
 }

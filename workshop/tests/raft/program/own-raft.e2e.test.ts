@@ -94,7 +94,7 @@ const pythonBugs = [
     what: "throws",
     options: "--schedules 3",
     trace: /never throws an exception: broken.* AssertionError\(\) \(at .*raft\.py:\d+\)/,
-    edits: [inRaft("        if fsynced.ok:\n", "        assert fsynced.ok\n        if True:\n")],
+    edits: [inRaft("        if synced.ok:\n", "        assert synced.ok\n        if True:\n")],
   },
 ]
 
@@ -212,7 +212,7 @@ describe("the Go adapter", () => {
     )
   })
 
-  test("a hunt finds Figure 8, and tells it", async (context) => {
+  test("a hunt finds Figure 8, and explains it", async (context) => {
     const trace =
       /Leader Completeness: broken at .* Shrunk from .* To see it: npx workshop lab leader-completeness --program/
     await runWithProgram(

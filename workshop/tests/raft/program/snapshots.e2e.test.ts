@@ -94,7 +94,7 @@ for (const { what, seed, trace, edits } of bugs) {
   })
 }
 
-test("a search names each rule that it saw broken, and puts a forgotten vote before Figure 13", async (context) => {
+test("a search names each invariant that it saw broken, and puts a forgotten vote before Figure 13", async (context) => {
   const savesNoVote = inRaft('store("promise", [epoch, backed])', 'store("promise", [epoch, None])')
   const program = pythonAdapter(context, ...withSnapshots, inCompacting(conflicts, "if False:"), savesNoVote)
   const search = "search --seed 17 --schedules 4"
@@ -134,8 +134,8 @@ const compactsAtOnce = inCompacting(
 
 /** A follower that has an entry of the leader's own term knows that two of three servers have it. */
 const followerCommits = inRaft(
-  "min(fsync.decided, length - 1)",
-  "length - 1 if self.epoch_before(length) == self.epoch else min(fsync.decided, length - 1)",
+  "min(sync.decided, length - 1)",
+  "length - 1 if self.epoch_before(length) == self.epoch else min(sync.decided, length - 1)",
 )
 
 const handlesMessagesInPairs = inAdapter(

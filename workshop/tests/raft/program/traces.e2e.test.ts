@@ -1,5 +1,5 @@
 /**
- * Tests the "trace" that `search` prints for a failure: hangs and exits, an adapter's choices and notes, warnings, and
+ * Tests the trace that `search` prints for a failure: hangs and exits, an adapter's choices and notes, warnings, and
  * more than one finding.
  */
 import { spawn } from "node:child_process"
@@ -7,7 +7,7 @@ import { once } from "node:events"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { root } from "../../../lib/root.ts"
-import { linkTesting } from "../../../raft/link/link.ts"
+import { loadTesting } from "../../../raft/loader/loader.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { referenceSource } from "../../../run/code-source.ts"
 import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
@@ -53,7 +53,7 @@ describe("a Raft gets its trace if it", () => {
     onTestFinished(() => program?.close())
     const { raft, invariants } = program ?? expect.fail()
 
-    const testing = await linkTesting(referenceSource, invariants)
+    const testing = await loadTesting(referenceSource, invariants)
     const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
 
     expect(testing.explain(raft, schedule)).toMatch(/never hangs: broken.* receives Vote .* gives no reply/s)
@@ -157,7 +157,7 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
   })
 })
 
-test("after a broken rule, a search looks for harm until its minute is over", async (context) => {
+test("after a broken invariant, a search looks for a safety violation until its minute is over", async (context) => {
   const forgets = inAdapter("self.peer.backed,", 'self.peer.backed if done["save"] else None,')
 
   let now = 0
@@ -173,7 +173,7 @@ describe("--keep-going", () => {
     const program = pythonAdapter(
       context,
       onVote("assert vote.epoch >= self.epoch"),
-      inRaft("        if fsynced.ok:\n", "        1 / fsynced.ok\n        if fsynced.ok:\n"),
+      inRaft("        if synced.ok:\n", "        1 / synced.ok\n        if synced.ok:\n"),
       inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])"),
     )
 

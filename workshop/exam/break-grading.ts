@@ -1,4 +1,6 @@
-/** Marks an answer to "break this Raft" by replaying it. Any answer that reaches the goal within the limit is right. */
+/**
+ * Grades an answer to "break this Raft" by replaying it. Any answer that reaches the goal within the limit is right.
+ */
 import { count } from "../lib/text/style.ts"
 import { remarksOnFlaw } from "../game/game.ts"
 import { harmIn } from "../game/harm.ts"
@@ -13,23 +15,23 @@ import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
 import { playUntilDecided, positionOn, puzzleForFlaw, wins } from "./break-question.ts"
 import { serverIds } from "./history.ts"
-import { pointsFor, pointsForLongWin, type BreakQuestion, type Marked } from "./questions.ts"
+import { pointsFor, pointsForLongWin, type BreakQuestion, type Graded } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, readMoves, suggestMove, type WrittenMoves } from "./written-answers.ts"
 
-export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Marked {
+export function gradeBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Graded {
   const written = readMoves(answer)
-  const marked = markMoves(question, written, rafts)
-  if (written.isPlain || marked.points === pointsFor.break || marked.slips.length > 0) return marked
+  const graded = gradeMoves(question, written, rafts)
+  if (written.isPlain || graded.points === pointsFor.break || graded.reviewNotes.length > 0) return graded
 
-  return { ...marked, slips: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
+  return { ...graded, reviewNotes: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
 }
 
 /**
  * An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot
  * be made.
  */
-function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Marked {
+function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Graded {
   const flaw = findItem(flaws, question.flaw)
   const puzzle = puzzleForFlaw(flaw, rafts)
   const start = positionOn(question, rafts)
@@ -46,9 +48,11 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
   const { limit } = question
   if (harm && legal.length > limit) {
     const text = `${harm.sentence} But that took ${legal.length} moves, and the limit is ${limit}.`
-    return { points: pointsForLongWin, remarks: [...remarks, { text }], slips: [] }
+    return { points: pointsForLongWin, remarks: [...remarks, { text }], reviewNotes: [] }
   }
-  if (harm) return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], slips: [] }
+  if (harm) {
+    return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], reviewNotes: [] }
+  }
 
   const shortestWin = flaw.plan.length
   const rest = legal.length === 0 ? undefined : solve(puzzle, end, { depth: shortestWin - 1 })
@@ -64,16 +68,18 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
   if (suggestion !== undefined) outcome += ` Did you mean “${suggestion}”?`
   if (legal.length > 0) outcome += ` ${describeNearness(points, shortestWin, stopReason !== null)}`
 
-  const marked = { points, remarks: [...remarks, { text: outcome }], slips: [] }
-  if (stopReason === null) return marked
+  const graded = { points, remarks: [...remarks, { text: outcome }], reviewNotes: [] }
+  if (stopReason === null) return graded
 
   const advice = failed ? describeRepair(puzzle, start, moves, legal.length) : describeIfWins(puzzle, start, moves)
-  const slip = [stopReason, failed?.text, advice].filter((sentence) => sentence !== undefined)
-  if (advice && moves.length > limit) slip.push(`As written, it has ${moves.length} moves, and the limit is ${limit}.`)
-  return { ...marked, slips: [slip.join(" ")] }
+  const reviewNote = [stopReason, failed?.text, advice].filter((sentence) => sentence !== undefined)
+  if (advice && moves.length > limit) {
+    reviewNote.push(`As written, it has ${moves.length} moves, and the limit is ${limit}.`)
+  }
+  return { ...graded, reviewNotes: [reviewNote.join(" ")] }
 }
 
-/** @param wasStopped  whether marking stopped at a move that cannot be made or read */
+/** @param wasStopped  whether grading stopped at a move that cannot be made or read */
 function describeNearness(movesGained: number, shortestWin: number, wasStopped: boolean): string {
   if (movesGained === 0) {
     return `${wasStopped ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
@@ -89,7 +95,8 @@ function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): stri
 }
 
 /**
- * Mentions conflicting entries that a follower has kept. The game's own trace omits them, since it tells only changes.
+ * Mentions conflicting entries that a follower has kept. The game's own narration omits them, since it tells only
+ * changes.
  */
 function describeKept({ move, after, failure }: Played): readonly string[] {
   if (move.kind !== "copy" || failure) return []
@@ -106,8 +113,8 @@ const describeIfWins = (puzzle: Puzzle, start: Position, moves: readonly Move[])
   wins(puzzle, start, moves) ? "Without it, the answer wins." : undefined
 
 /**
- * Helps a person to tell a slip from a misunderstanding: would the answer win without that move, or with one other
- * server in it?
+ * Helps a person to tell a slip of the pen from a misunderstanding: would the answer win without that move, or with one
+ * other server in it?
  */
 function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[], at: number): string | undefined {
   const without = describeIfWins(puzzle, start, moves.toSpliced(at, 1))

@@ -1,32 +1,32 @@
 /**
  * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind
- * of name, or a membership change. So `search` and `simulate` end with runs in unusual clusters. Each differs from a
- * new one in a single way, which one sentence can tell. Only the Raft is wrapped, so anyone's tools can run it, and a
- * trace still has n1 to n3 and small indexes.
+ * of name, or a membership change. So `search` and `simulate` end with runs in edge-case clusters. Each differs from a
+ * new cluster in a single way, which one sentence describes. Only the Raft is wrapped, so anyone's tools can run it,
+ * and a trace still has n1 to n3 and small indexes.
  */
 import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { Random } from "../../lib/random.ts"
 import { formatList } from "../../lib/text/style.ts"
 
-/** The seeds that stand for unusual clusters. */
+/** The seeds that are reserved for edge-case clusters. */
 const firstSeed = 9_000_000
 const seedCount = 1_000_000
 
-export const isUnusual = (seed: number): boolean => seed >= firstSeed && seed < firstSeed + seedCount
+export const isEdgeCaseSeed = (seed: number): boolean => seed >= firstSeed && seed < firstSeed + seedCount
 
 /** Maps a seed to the first half of that range, which leaves room to count up. */
-export const unusualSeed = (seed: number): number => firstSeed + (seed % (seedCount / 2))
+export const edgeCaseSeed = (seed: number): number => firstSeed + (seed % (seedCount / 2))
 
-export interface Unusual {
+export interface EdgeCaseCluster {
   readonly raft: Raft
   /** What the reader of a trace must know. */
   readonly what: string
 }
 
-type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => Unusual
+type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => EdgeCaseCluster
 
-export function unusualCluster(raft: Raft, servers: number, seed: number): Unusual {
+export function edgeCaseCluster(raft: Raft, servers: number, seed: number): EdgeCaseCluster {
   const random = new Random(seed)
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   const create = random.pick([lateTerm, longLogs, longConflict, changingMembers, otherNames, afterSnapshot])
@@ -109,7 +109,7 @@ const changingMembers: CreateCluster = (raft, ids, random) => {
 }
 
 /** Names that contain each other, that are numbers, that differ only in case, and that end alike. */
-export const unusualNames: readonly ((n: number) => ServerId)[] = [
+export const edgeCaseNames: readonly ((n: number) => ServerId)[] = [
   (n) => `n${n.toString(2)}`,
   (n) => "1".repeat(n),
   (n) => String(n - 1),
@@ -118,7 +118,7 @@ export const unusualNames: readonly ((n: number) => ServerId)[] = [
 ]
 
 const otherNames: CreateCluster = (raft, ids, random) => {
-  const nameOf = random.pick(unusualNames)
+  const nameOf = random.pick(edgeCaseNames)
   const names = ids.map((_, i) => nameOf(i + 1))
   const view = (from: readonly ServerId[], to: readonly ServerId[]): View => ({
     name: (id) => to[from.indexOf(id)] ?? id,
