@@ -119,7 +119,7 @@ function smallestSolutionOf(stage: Stage) {
 // `verify` checks that the required tests need no optional export. This covers the optional rules of exports that they
 // do need.
 test.each([
-  ["10", /^10[bd]/, ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"]],
+  ["10", /^10[bd]/, ["journal-open-no-fsync", "journal-name-not-fsynced", "trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],
 ])("project %s passes the required tests %s without their optional rules", async (n, groups, bugs) => {
   const stage = parseStage(n)
