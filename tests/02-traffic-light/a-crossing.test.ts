@@ -1,5 +1,5 @@
 import { test, fail, group, holds, matches, same } from "#suite"
-import { countStates, modelLights, expectLights, tooMany, walk } from "./model.ts"
+import { countStates, modelLights, expectLights, stateLimit, visitAllStates } from "./model.ts"
 import {
   requireShownMatches,
   allEvents,
@@ -160,7 +160,7 @@ group("2b", "Buttons", () => {
   })
 
   test("2b.12", [2, 7, 8, 9, 10], "whichever buttons are pressed, the lights are correct in every state", () => {
-    walk(project.initial, stepState, ({ crossing, model, events }) => {
+    visitAllStates(project.initial, stepState, ({ crossing, model, events }) => {
       const got = project.lights(crossing)
       const expected = modelLights(model)
       if (got.NS === expected.NS && got.EW === expected.EW) return
@@ -174,7 +174,7 @@ group("2b", "Buttons", () => {
 
   test("2b.13", [3], "at least one direction is always red, and lights change in the right order", () => {
     const next = { green: "yellow", yellow: "red", red: "green" } as const
-    walk(project.initial, stepState, ({ crossing, events }) => {
+    visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       const before = project.lights(crossing)
       requireSafe(before, formatEvents(events))
 
@@ -190,7 +190,7 @@ group("2b", "Buttons", () => {
   })
 
   test("2b.14", [4, 5], "in every state, the effects are safe and consistent with `lights`", () => {
-    walk(project.initial, stepState, ({ crossing, events }) => {
+    visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       for (const event of allEvents) {
         const { state, effects } = project.step(crossing, event)
         let shown = project.lights(crossing)
@@ -206,19 +206,19 @@ group("2b", "Buttons", () => {
   test("2b.15", [12], "there are fewer than 1,000 states, so no counter grows without bound", () => {
     const states = countStates(project.initial, stepState)
     holds(
-      states < tooMany,
+      states < stateLimit,
       "every sequence of ticks and presses: the number of distinct states, compared as JSON",
-      `fewer than ${tooMany}`,
-      `at least ${tooMany}: does a counter grow without bound?`,
+      `fewer than ${stateLimit}`,
+      `at least ${stateLimit}: does a counter grow without bound?`,
     )
 
-    walk(project.initial, stepState, ({ crossing, events }) => {
+    visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       same(JSON.parse(JSON.stringify(crossing)), crossing, `${formatEvents(events)}: the state after a JSON round trip`)
     })
   })
 
   test("2b.16", [11], "from every state, a press turns its direction green within 25 seconds", () => {
-    walk(project.initial, stepState, ({ crossing, events }) => {
+    visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       for (const direction of ["NS", "EW"] as const) {
         let state = project.step(crossing, press(direction)).state
         let seconds = 0
@@ -234,7 +234,7 @@ group("2b", "Buttons", () => {
   })
 
   test("2b.17", [11], "from every state, each direction is green again within 100 seconds", () => {
-    walk(project.initial, stepState, ({ crossing, events }) => {
+    visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       const green = new Set<string>()
       let state = crossing
       for (let second = 0; second <= 100 && green.size < 2; second++) {

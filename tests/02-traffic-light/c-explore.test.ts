@@ -147,8 +147,8 @@ group("2c", "The model checker", () => {
   })
 
   test("2c.10", [14], "maxStates stops the search, leaving `complete` false", () => {
-    const cut = { states: 10, complete: false, violation: null }
-    matches(project.explore({ ...counter(1000), maxStates: 10 }), cut, "a 1000-state counter, maxStates 10")
+    const stopped = { states: 10, complete: false, violation: null }
+    matches(project.explore({ ...counter(1000), maxStates: 10 }), stopped, "a 1000-state counter, maxStates 10")
     same(project.explore({ ...counter(1000), maxStates: 1 }).states, 1, "a 1000-state counter, maxStates 1")
 
     const last = project.explore({ ...counter(1000), maxStates: 10, invariants: { "not 9": (n) => n !== 9 } })

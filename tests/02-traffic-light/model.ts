@@ -4,7 +4,7 @@ import { allEvents, play, project, formatEvents, formatLights, type Lights } fro
 
 /**
  * A reference model of the crossing. Its state is the current second of the cycle and the directions whose buttons were
- * pressed. It shares no code with any solution. `walk` compares it with the crossing under test in every reachable
+ * pressed. It shares no code with any solution. `visitAllStates` compares it with the crossing under test in every reachable
  * state.
  */
 export interface Model {
@@ -65,17 +65,17 @@ export interface Pair {
 type Step = (state: unknown, event: CrossingEvent) => unknown
 
 /** No reasonable crossing has this many states. One that does is assumed to have infinitely many. */
-export const tooMany = 1000
+export const stateLimit = 1000
 
-/** Visits all reachable pairs of states, breadth first, stopping after `tooMany`. */
-export function walk(start: unknown, step: Step, visit: (pair: Pair) => void): void {
+/** Visits all reachable pairs of states, breadth first, stopping after `stateLimit`. */
+export function visitAllStates(start: unknown, step: Step, visit: (pair: Pair) => void): void {
   const seen = new Set<string>()
   const queue: Pair[] = [{ crossing: start, model: modelStart, events: [] }]
 
   for (const pair of queue) {
     const id = JSON.stringify([pair.crossing, pair.model])
     if (seen.has(id)) continue
-    if (seen.size >= tooMany) return
+    if (seen.size >= stateLimit) return
 
     seen.add(id)
     visit(pair)
@@ -93,7 +93,7 @@ const keyOf = (state: unknown): string =>
     return Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1)))
   })
 
-/** Counts the states of the crossing under test. The search stops at `tooMany`. */
+/** Counts the states of the crossing under test. The search stops at `stateLimit`. */
 export function countStates(start: unknown, step: Step): number {
   const seen = new Set([keyOf(start)])
   const queue = [start]
@@ -103,7 +103,7 @@ export function countStates(start: unknown, step: Step): number {
       const next = step(state, event)
       const id = keyOf(next)
       if (seen.has(id)) continue
-      if (seen.size >= tooMany) return tooMany
+      if (seen.size >= stateLimit) return stateLimit
 
       seen.add(id)
       queue.push(next)

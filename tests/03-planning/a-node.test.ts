@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { test, forAll, group, holds, matches, same, show } from "#suite"
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { servers } from "../raft/build.ts"
-import { given, newNode, project, refuses } from "./project.ts"
+import { noPoints, newNode, project, refuses } from "./project.ts"
 
 /** A node with the given voter lists. */
 function withVoters(voters: readonly ServerId[], oldVoters: readonly ServerId[], id = "n1"): RaftNode {
@@ -18,7 +18,7 @@ const isQuorum = (node: RaftNode, ...yes: readonly ServerId[]): boolean =>
 const numbersIn = (line: string): readonly number[] => (line.match(/\d+/g) ?? []).map(Number)
 
 group("3a", "One server", () => {
-  test("3a.1", [1], "a new server is a follower in term 0 with an empty log", given, () => {
+  test("3a.1", [1], "a new server is a follower in term 0 with an empty log", noPoints, () => {
     const node = project.initialNode("n2", ["n1", "n2", "n3"])
     const expected: Omit<RaftNode, "voters" | "nextIndex" | "matchIndex"> = {
       id: "n2",
@@ -36,19 +36,19 @@ group("3a", "One server", () => {
     same(node.voters.toSorted(), ["n1", "n2", "n3"], "a new server's voters, sorted")
   })
 
-  test("3a.2", [1], "a cluster may have any number of servers, for example one or seven", given, () => {
+  test("3a.2", [1], "a cluster may have any number of servers, for example one or seven", noPoints, () => {
     for (const count of [1, 7]) {
       const node = project.initialNode("n1", servers(count))
       same(node.voters.toSorted(), servers(count), `initialNode with ${count} voters: the node's voters`)
     }
   })
 
-  test("3a.3", [1], "the state is plain JSON: it can be stored and loaded", given, () => {
+  test("3a.3", [1], "the state is plain JSON: it can be stored and loaded", noPoints, () => {
     const node = newNode()
     same(JSON.parse(JSON.stringify(node)), node, "a new node after a JSON round trip")
   })
 
-  test("3a.4", [2], "initialNode rejects duplicate voters and an id that is not among the voters", given, () => {
+  test("3a.4", [2], "initialNode rejects duplicate voters and an id that is not among the voters", noPoints, () => {
     const outside = 'initialNode("n9", ["n1", "n2", "n3"])'
     refuses(() => project.initialNode("n9", servers(3)), ["n9"], outside)
 
@@ -109,7 +109,7 @@ group("3a", "One server", () => {
     })
   })
 
-  test("3a.9", [5], "`others` returns all servers except this one", given, () => {
+  test("3a.9", [5], "`others` returns all servers except this one", noPoints, () => {
     same(
       project.others(project.initialNode("n2", servers(3))).toSorted(),
       ["n1", "n3"],
@@ -118,17 +118,23 @@ group("3a", "One server", () => {
     same(project.others(project.initialNode("n1", ["n1"])), [], "the result of `others` in a single-server cluster")
   })
 
-  test("3a.10", [5], "during a membership change, `others` includes the servers from both voter lists", given, () => {
-    const node = withVoters(["n1", "n2", "n3"], ["n2", "n4", "n1"])
-    same(project.others(node).toSorted(), ["n2", "n3", "n4"], "n1 with voters n1 n2 n3 and oldVoters n2 n4 n1")
+  test(
+    "3a.10",
+    [5],
+    "during a membership change, `others` includes the servers from both voter lists",
+    noPoints,
+    () => {
+      const node = withVoters(["n1", "n2", "n3"], ["n2", "n4", "n1"])
+      same(project.others(node).toSorted(), ["n2", "n3", "n4"], "n1 with voters n1 n2 n3 and oldVoters n2 n4 n1")
 
-    const leaving = withVoters(["n2", "n3"], ["n1", "n2"])
-    same(
-      project.others(leaving).toSorted(),
-      ["n2", "n3"],
-      "n1, which is leaving, with voters n2 n3 and oldVoters n1 n2",
-    )
-  })
+      const leaving = withVoters(["n2", "n3"], ["n1", "n2"])
+      same(
+        project.others(leaving).toSorted(),
+        ["n2", "n3"],
+        "n1, which is leaving, with voters n2 n3 and oldVoters n1 n2",
+      )
+    },
+  )
 
   test("3a.11", [6], "`describe` returns one line with the id, role, term, last index and commit index", () => {
     const log = {

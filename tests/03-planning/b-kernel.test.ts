@@ -6,7 +6,7 @@ import { newNode, project, refuses } from "./project.ts"
 // project under test and handle two events: `go` and `stay`.
 
 type Go = { readonly type: "go"; readonly by: number } | { readonly type: "stay" }
-type Part = Feature<RaftNode, Go, string>
+type TestFeature = Feature<RaftNode, Go, string>
 
 const go = { type: "go", by: 1 } as const
 const stay = { type: "stay" } as const
@@ -14,7 +14,7 @@ const idle = { go: () => undefined, stay: () => undefined }
 const atTerm = (where: string, { currentTerm }: RaftNode): string => `${where} in term ${currentTerm}`
 
 /** A feature whose parts each report the term they saw and increment it. */
-function reporting(name: string): Part {
+function reporting(name: string): TestFeature {
   const report = (where: string) => (state: RaftNode) => ({
     set: { currentTerm: state.currentTerm + 1 },
     effects: [atTerm(`${name} ${where}`, state)],
@@ -28,7 +28,7 @@ function reporting(name: string): Part {
 }
 
 /** A trigger that increments `commitIndex` until it reaches `target`. */
-const climb = (name: string, target: number): Part => ({
+const climb = (name: string, target: number): TestFeature => ({
   name,
   handlers: idle,
   triggers: {
@@ -42,7 +42,7 @@ const climb = (name: string, target: number): Part => ({
 })
 
 /** A trigger that applies committed entries, one at a time. It fires whenever `climb` has fired. */
-const apply: Part = {
+const apply: TestFeature = {
   name: "apply",
   handlers: idle,
   triggers: {
@@ -65,7 +65,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
 
   test("3b.2", [7], "guards see every event, even one that their feature does not handle", () => {
     const node = newNode()
-    const watcher: Part = {
+    const watcher: TestFeature = {
       name: "watchman",
       guards: { watch: (_, event) => ({ effects: [`saw ${event.type}`] }) },
       handlers: idle,
@@ -81,7 +81,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
 
   test("3b.3", [8], "when a guard stops an event, no later guard or handler sees it; the triggers still run", () => {
     const node = newNode()
-    const strict: Part = {
+    const strict: TestFeature = {
       name: "strict",
       guards: {
         stop: (_, event) =>
@@ -105,7 +105,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
 
   test("3b.4", [9], "each handler sees only its own event type, and handlers run in feature order", () => {
     const node = newNode()
-    const adder = (name: string): Part => ({
+    const adder = (name: string): TestFeature => ({
       name,
       handlers: {
         go: (state, { by }) => ({
@@ -147,7 +147,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
 
   test("3b.7", [11], "triggers that never stop firing cause an error that lists them", () => {
     const node = newNode()
-    const flip: Part = {
+    const flip: TestFeature = {
       name: "flip",
       handlers: idle,
       triggers: { flop: ({ currentTerm }) => ({ set: { currentTerm: 1 - currentTerm } }) },
@@ -159,7 +159,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
 
   test("3b.8", [12], "`because` lists the parts that acted, and no others", () => {
     const node = newNode()
-    const half: Part = {
+    const half: TestFeature = {
       name: "half",
       guards: { never: () => undefined, always: () => ({}) },
       handlers: { go: () => ({ effects: ["x"] }), stay: () => undefined },

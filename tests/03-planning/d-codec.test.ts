@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { test, forAll, group, same, show } from "#suite"
 import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts"
 import {
-  given,
+  noPoints,
   append,
   bytes,
   packets,
@@ -144,7 +144,7 @@ group("3d", "Packets as bytes", () => {
     forAll(anyPacket, roundTrip, show, 300)
   })
 
-  test("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', given, () => {
+  test("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', noPoints, () => {
     for (const packet of packets) same(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
     forAll(anyPacket, (packet) => same(wireOf(packet), { v: 1, ...packet }, "encoded"), show, 100)
   })

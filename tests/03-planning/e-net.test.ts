@@ -24,13 +24,13 @@ import {
   waitForConnected,
   FrameReceiver,
   frame,
-  headOf,
-  letter,
+  headerOf,
+  textFrame,
   RawSender,
   portOf,
   startNode,
   peerStatus,
-  type Letter,
+  type TextMessage,
   type Node,
 } from "./wire.ts"
 
@@ -38,7 +38,7 @@ import {
 async function requireServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
   const before = node.got.length
   const sender = await RawSender.open(after, portOf(cluster, "n1"))
-  sender.send(letter("n2", "n1", "still there?"))
+  sender.send(textFrame("n2", "n1", "still there?"))
   await until(`a message on a new connection to arrive: ${scenario}`, () => node.got.length > before)
   same(node.got.at(-1), "n2:still there?", `${scenario}; then a message on a new connection`)
 }
@@ -46,7 +46,7 @@ async function requireServing(after: After, cluster: Cluster, node: Node, scenar
 /**
  * Starts n1 in a two-server cluster. The suite plays n2: `receiver` receives what n1 sends, and `sender` sends to n1.
  */
-async function startWithPeer(after: After, options?: Partial<NetOptions<Letter>>) {
+async function startWithPeer(after: After, options?: Partial<NetOptions<TextMessage>>) {
   const cluster = await clusterOf("n1", "n2")
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
   const one = await startNode(after, cluster, "n1", options)
@@ -138,7 +138,7 @@ group("3e", "The network between servers", () => {
     one.send("n2", "héllo")
     one.send("n2", "x".repeat(300))
 
-    const expected = Buffer.concat([letter("n1", "n2", "héllo"), letter("n1", "n2", "x".repeat(300))])
+    const expected = Buffer.concat([textFrame("n1", "n2", "héllo"), textFrame("n1", "n2", "x".repeat(300))])
     await until("two frames on the wire", () => Buffer.concat(raw).length >= expected.length)
     const got = Buffer.concat(raw).toString("latin1")
     const wanted = expected.toString("latin1")
@@ -147,7 +147,7 @@ group("3e", "The network between servers", () => {
 
   test("3e.5", [26], "a server never writes to the connections that it accepts", async ({ after }) => {
     const { one, receiver, sender } = await startWithPeer(after)
-    sender.send(letter("n2", "n1", "hello"))
+    sender.send(textFrame("n2", "n1", "hello"))
     await waitForMessages(one, ["n2:hello"], "a message from n2 on a new connection")
 
     one.send("n2", "hello yourself")
@@ -159,7 +159,7 @@ group("3e", "The network between servers", () => {
 
   test("3e.6", [27], "a frame may arrive in pieces, even byte by byte", async ({ after }) => {
     const { one, sender } = await startWithPeer(after)
-    for (const byte of Buffer.concat([letter("n2", "n1", "abc"), letter("n2", "n1", "def")])) {
+    for (const byte of Buffer.concat([textFrame("n2", "n1", "abc"), textFrame("n2", "n1", "def")])) {
       sender.send(Uint8Array.of(byte))
       await turn()
     }
@@ -170,8 +170,8 @@ group("3e", "The network between servers", () => {
   test("3e.7", [27], "many frames may arrive at once, followed by half of the next one", async ({ after }) => {
     const { one, sender } = await startWithPeer(after)
     const texts = numbered(50)
-    const last = letter("n2", "n1", "the last one")
-    sender.send(...texts.map((text) => letter("n2", "n1", text)), last.subarray(0, 9))
+    const last = textFrame("n2", "n1", "the last one")
+    sender.send(...texts.map((text) => textFrame("n2", "n1", text)), last.subarray(0, 9))
 
     const scenario = "50 frames and half of another, sent at once"
     await waitForMessages(one, texts, scenario)
@@ -187,28 +187,28 @@ group("3e", "The network between servers", () => {
     const { cluster, one } = await startWithPeer(after, { maxFrame: 100 })
     for (const length of [101, 2 ** 31, 2 ** 32 - 1]) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
-      sender.send(letter("n2", "n1", "before"), headOf(length))
+      sender.send(textFrame("n2", "n1", "before"), headerOf(length))
       const scenario = `maxFrame 100; a header declares a frame of ${length} bytes`
-      await sender.untilCutOff(scenario)
+      await sender.untilClosed(scenario)
       await waitForLog(one, [String(length)], scenario)
     }
     same(one.got, ["n2:before", "n2:before", "n2:before"], "what arrived before the oversized frames")
 
     const sender = await RawSender.open(after, portOf(cluster, "n1"))
     const atLimit = "x".repeat(100 - "n2>n1:".length)
-    sender.send(letter("n2", "n1", atLimit))
+    sender.send(textFrame("n2", "n1", atLimit))
     await until("a frame of exactly maxFrame bytes to arrive", () => one.got.at(-1) === `n2:${atLimit}`)
   })
 
   test("3e.9", [28], "maxFrame defaults to 8 MiB", async ({ after }) => {
     const { cluster, sender } = await startWithPeer(after)
-    sender.send(headOf(8 * 1024 * 1024))
+    sender.send(headerOf(8 * 1024 * 1024))
     await turns()
     same(sender.ended, false, "a header declares a frame of 8 MiB: whether the connection has ended")
 
     const other = await RawSender.open(after, portOf(cluster, "n1"))
-    other.send(headOf(8 * 1024 * 1024 + 1))
-    await other.untilCutOff("a header declares a frame of 8 MiB plus one byte")
+    other.send(headerOf(8 * 1024 * 1024 + 1))
+    await other.untilClosed("a header declares a frame of 8 MiB plus one byte")
   })
 
   test("3e.10", [28], "an oversized message is dropped, and the next one is still sent", async ({ after }) => {
@@ -229,16 +229,16 @@ group("3e", "The network between servers", () => {
     const { cluster, one, sender: good } = await startWithPeer(after)
     const bad = await RawSender.open(after, portOf(cluster, "n1"))
 
-    good.send(letter("n2", "n1", "1"))
+    good.send(textFrame("n2", "n1", "1"))
     await waitForMessages(one, ["n2:1"], "a valid connection")
 
-    bad.send(letter("n2", "n1", "2"), frame("garbage"), letter("n2", "n1", "never"))
+    bad.send(textFrame("n2", "n1", "2"), frame("garbage"), textFrame("n2", "n1", "never"))
     bad.socket.allowHalfOpen = true // it sends one more message after n1 has closed its half
-    bad.socket.on("end", () => bad.socket.end(letter("n2", "n1", "later")))
-    await bad.untilCutOff("the suite sent a message, garbage and another message")
+    bad.socket.on("end", () => bad.socket.end(textFrame("n2", "n1", "later")))
+    await bad.untilClosed("the suite sent a message, garbage and another message")
     await waitForLog(one, ["not a letter"], "the codec threw “not a letter”")
 
-    good.send(letter("n2", "n1", "3"))
+    good.send(textFrame("n2", "n1", "3"))
     await until("the valid connection's next message", () => one.got.includes("n2:3"))
     await turns()
     same(one.got, ["n2:1", "n2:2", "n2:3"], "what arrived: nothing after the garbage")
@@ -259,10 +259,10 @@ group("3e", "The network between servers", () => {
     for (const { from, to, word } of misaddressed) {
       const before = one.log.length
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
-      sender.send(letter(from, to, "psst"), letter("n2", "n1", "behind it"))
+      sender.send(textFrame(from, to, "psst"), textFrame("n2", "n1", "behind it"))
 
       const scenario = `in a cluster of n1 and n2, n1 receives a message from ${from} to ${to}`
-      await sender.untilCutOff(scenario)
+      await sender.untilClosed(scenario)
       await until(`a log line that mentions ${word}: ${scenario}`, () =>
         one.log.slice(before).some((line) => line.includes(word)),
       )
@@ -290,7 +290,7 @@ group("3e", "The network between servers", () => {
   })
 
   test("3e.14", [30], "`send` does not throw when the codec cannot encode a message", async ({ after }) => {
-    const encode = (message: Letter): Uint8Array => {
+    const encode = (message: TextMessage): Uint8Array => {
       if (message.text === "bad") throw new Error("cannot encode this")
       return codec.encode(message)
     }
@@ -340,7 +340,7 @@ group("3e", "The network between servers", () => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.pause())
     const big = Buffer.alloc(256 * 1024, "x")
-    const encode = (message: Letter): Uint8Array => Buffer.concat([codec.encode(message), big])
+    const encode = (message: TextMessage): Uint8Array => Buffer.concat([codec.encode(message), big])
     const one = await startNode(after, cluster, "n1", { codec: { ...codec, encode }, maxQueue: 4 })
     await waitForConnected(one, "n2")
 
@@ -436,7 +436,7 @@ group("3e", "The network between servers", () => {
     const { cluster, one } = await startWithPeer(after)
     for (let i = 0; i < 15; i++) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
-      sender.send(letter("n2", "n1", "half a message").subarray(0, i))
+      sender.send(textFrame("n2", "n1", "half a message").subarray(0, i))
       await turn()
       if (i % 2 === 0) sender.socket.resetAndDestroy()
       else sender.socket.end()
@@ -451,7 +451,7 @@ group("3e", "The network between servers", () => {
     await waitForConnected(one, "n2")
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
 
-    for (const socket of receiver.sockets) socket.write(letter("n2", "n1", "wrong way"))
+    for (const socket of receiver.sockets) socket.write(textFrame("n2", "n1", "wrong way"))
     await turns()
     one.send("n2", "hello")
     await receiver.receives(1)
@@ -479,9 +479,9 @@ group("3e", "The network between servers", () => {
       },
     })
 
-    sender.send(letter("n2", "n1", "1"), letter("n2", "n1", "2"), letter("n2", "n1", "3"))
+    sender.send(textFrame("n2", "n1", "1"), textFrame("n2", "n1", "2"), textFrame("n2", "n1", "3"))
     await until("the next message after onMessage has thrown", () => got.length >= 3)
-    sender.send(letter("n2", "n1", "4"))
+    sender.send(textFrame("n2", "n1", "4"))
     await until("the next message on the same connection", () => got.length >= 4)
 
     const scenario = "four messages, onMessage throws on the second: what arrived, and whether the connection ended"
@@ -493,7 +493,7 @@ group("3e", "The network between servers", () => {
     const cluster = await clusterOf("n1", "n2")
     const port = portOf(cluster, "n1")
     await listen(after, port)
-    const start = (id: string) => project.startRaftNet<Letter>({ cluster, id, codec, onMessage: () => undefined })
+    const start = (id: string) => project.startRaftNet<TextMessage>({ cluster, id, codec, onMessage: () => undefined })
     await rejects(start("n1"), undefined, ["127.0.0.1", String(port)], "n1's raft address is in use")
 
     for (const id of ["n9", "constructor"]) {
@@ -554,8 +554,8 @@ group("3e", "The network between servers", () => {
       },
     })
 
-    sender.send(...numbered(5).map((text) => letter("n2", "n1", text)))
-    await sender.untilCutOff("onMessage called `net.close`")
+    sender.send(...numbered(5).map((text) => textFrame("n2", "n1", text)))
+    await sender.untilClosed("onMessage called `net.close`")
     await turns()
     same(got, ["0", "1"], "five messages at once; onMessage calls `net.close` on the second")
   })
@@ -584,7 +584,7 @@ group("3e", "The network between servers", () => {
       const sent = performance.now()
       const wasLate = late
       one.send("n2", String(i))
-      sender.send(letter("n2", "n1", String(i)))
+      sender.send(textFrame("n2", "n1", String(i)))
       await receiver.receives(i)
       await until(`reply ${i} from n2`, () => one.got.length >= i)
 

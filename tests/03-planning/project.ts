@@ -26,7 +26,7 @@ export const project = subject<Project>({
 })
 
 /** For a test of code that the skeleton already has. */
-export const given = { points: 0 }
+export const noPoints = { points: 0 }
 
 /** A new server `n1` in a cluster of `n1`, `n2` and `n3`, created by the project under test. */
 export const newNode = (): RaftNode => project.initialNode("n1", servers(3))

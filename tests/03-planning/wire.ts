@@ -7,14 +7,14 @@ import { listen, openSocket, type Listener } from "../01-kv-server/sockets.ts"
 import { project } from "./project.ts"
 
 /** A message that the suite sends. It carries arbitrary text. */
-export interface Letter {
+export interface TextMessage {
   readonly from: ServerId
   readonly to: ServerId
   readonly text: string
 }
 
 /** The suite's own codec: `n1>n2:hello`. */
-export const codec: Codec<Letter> = {
+export const codec: Codec<TextMessage> = {
   encode: ({ from, to, text }) => Buffer.from(`${from}>${to}:${text}`),
   decode: (payload) => {
     const [, from, to, text] = /^(\w+)>(\w+):(.*)$/s.exec(Buffer.from(payload).toString()) ?? []
@@ -23,22 +23,22 @@ export const codec: Codec<Letter> = {
   },
 }
 
-const headBytes = 4
+const headerBytes = 4
 
 /** The first 4 bytes of a frame: the length of its payload, most significant byte first. */
-export function headOf(length: number): Buffer {
-  const head = Buffer.alloc(headBytes)
-  head.writeUInt32BE(length)
-  return head
+export function headerOf(length: number): Buffer {
+  const header = Buffer.alloc(headerBytes)
+  header.writeUInt32BE(length)
+  return header
 }
 
 /** A frame as the spec describes it. */
 export const frame = (payload: string | Uint8Array): Buffer => {
   const body = Buffer.from(payload)
-  return Buffer.concat([headOf(body.length), body])
+  return Buffer.concat([headerOf(body.length), body])
 }
 
-export const letter = (from: ServerId, to: ServerId, text: string): Buffer => frame(`${from}>${to}:${text}`)
+export const textFrame = (from: ServerId, to: ServerId, text: string): Buffer => frame(`${from}>${to}:${text}`)
 
 // ---- Addresses. ----
 
@@ -55,7 +55,7 @@ export const portOf = (cluster: Cluster, id: ServerId): number => cluster[id]?.r
 // ---- The network under test. ----
 
 export interface Node {
-  readonly net: RaftNet<Letter>
+  readonly net: RaftNet<TextMessage>
   /** The messages received, in order, in the form `n1:hello`. */
   readonly got: readonly string[]
   readonly log: readonly string[]
@@ -67,11 +67,11 @@ export async function startNode(
   after: After,
   cluster: Cluster,
   id: ServerId,
-  options: Partial<NetOptions<Letter>> = {},
+  options: Partial<NetOptions<TextMessage>> = {},
 ): Promise<Node> {
   const got: string[] = []
   const log: string[] = []
-  const net = await project.startRaftNet<Letter>({
+  const net = await project.startRaftNet<TextMessage>({
     cluster,
     id,
     codec,
@@ -133,11 +133,11 @@ export class FrameReceiver {
     let buffer = Buffer.alloc(0)
     socket.on("data", (chunk: Buffer) => {
       buffer = Buffer.concat([buffer, chunk])
-      while (buffer.length >= headBytes) {
-        const end = headBytes + buffer.readUInt32BE()
+      while (buffer.length >= headerBytes) {
+        const end = headerBytes + buffer.readUInt32BE()
         if (buffer.length < end) return
 
-        this.payloads.push(buffer.toString("utf8", headBytes, end))
+        this.payloads.push(buffer.toString("utf8", headerBytes, end))
         buffer = buffer.subarray(end)
       }
     })
@@ -173,7 +173,7 @@ export class RawSender {
     this.socket.write(Buffer.concat(frames))
   }
 
-  async untilCutOff(why: string): Promise<void> {
+  async untilClosed(why: string): Promise<void> {
     await until(`the server to end the connection: ${why}`, () => this.ended)
   }
 }

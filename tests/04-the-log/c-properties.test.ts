@@ -93,17 +93,17 @@ function randomCase(random: Random): Case {
 let classified: readonly { example: Case; kind: Kind }[] | undefined
 
 /** Calls `test` with every case of the given kind. An instructor's seeds add random cases. */
-function forCases(kind: Kind, test: (example: Case) => void): void {
+function forCases(kind: Kind, verify: (example: Case) => void): void {
   const { seedShift } = settings()
   const random = new Random(seedShift)
   const randomCases = Array.from({ length: seedShift === 0 ? 0 : 2_000 }, () => randomCase(random))
   for (const example of randomCases) {
-    if (kindOf(example) === kind) test(example)
+    if (kindOf(example) === kind) verify(example)
   }
 
   classified ??= cases.map((example) => ({ example, kind: kindOf(example) }))
   for (const candidate of classified) {
-    if (candidate.kind === kind) test(candidate.example)
+    if (candidate.kind === kind) verify(candidate.example)
   }
 }
 
@@ -301,8 +301,12 @@ group("4g", "Properties of every log and every message", () => {
     })
 
     citing([13], () => {
-      const cut = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
-      same(cut.log.entries.length, 11, `${scenario} receives a conflicting entry at index 11: the number of entries`)
+      const truncated = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
+      same(
+        truncated.log.entries.length,
+        11,
+        `${scenario} receives a conflicting entry at index 11: the number of entries`,
+      )
     })
 
     for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))

@@ -7,13 +7,16 @@ import { showOnOneLine } from "#suite"
 import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { lastIndex, termAt, termsOf } from "../raft/reference.ts"
-import { lenientSubject, unexamined } from "../raft/safety/arguments.ts"
+import { lenientSubject, returnsAnything } from "../raft/safety/mutated-arguments.ts"
 import type { Observation, Trace } from "../raft/safety/safety-test.ts"
 import type { Choices } from "../raft/safety/choices.ts"
-import { Leaders } from "../raft/safety/leaders.ts"
+import { LeaderLogs } from "../raft/safety/leader-logs.ts"
 import { answer } from "./project.ts"
 
-const project = lenientSubject<Pick<Project, "startService" | "serve">>({ startService: unexamined, serve: unexamined })
+const project = lenientSubject<Pick<Project, "startService" | "serve">>({
+  startService: returnsAnything,
+  serve: returnsAnything,
+})
 
 export const initialState = 1
 
@@ -82,7 +85,7 @@ class ServiceRun {
   readonly results = new Map<string, Json>()
   readonly #choose: Choices
   readonly #trace: Trace
-  readonly #leaders: Leaders
+  readonly #leaders: LeaderLogs
   readonly #machine: StateMachine<Json, Json>
   #service: Service<Json, string>
   #leads = false
@@ -90,7 +93,7 @@ class ServiceRun {
   constructor(choose: Choices, trace: Trace) {
     this.#choose = choose
     this.#trace = trace
-    this.#leaders = new Leaders(choose, 0)
+    this.#leaders = new LeaderLogs(choose, 0)
 
     const { description, machine } = choose.chance(0.25) ? lastCommandMachine : checksumMachine
     trace.push(

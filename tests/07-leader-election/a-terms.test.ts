@@ -18,13 +18,13 @@ const newer = anyOf(
   "AppendEntries, term 8, prevLog 3/3",
 )
 
-const oldRequests = anyOf(
+const staleRequests = anyOf(
   "RequestVote, term 4, lastLog 9/3",
   "AppendEntries, term 4, prevLog 3/3",
   "AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3",
 )
 
-const older = anyOf(oldRequests, "voteGranted, term 4", "success false, term 4", "success 3, term 4")
+const stale = anyOf(staleRequests, "voteGranted, term 4", "success false, term 4", "success 3, term 4")
 const answers = anyOf("voteGranted false", "success false", "success 3")
 const current = anyOf(answers, "voteGranted, from n3", "RequestVote, lastLog 9/4")
 
@@ -45,22 +45,22 @@ group("7a", "Terms", () => {
       leader, log 5 5 | success 2, term 8   | follower, commitIndex 0
 
     7a.5 [3] a request from an older term changes nothing
-      ${anyRole} | ${oldRequests} | unchanged
+      ${anyRole} | ${staleRequests} | unchanged
 
     7a.6 [3] a request from an older term is either ignored or refused with a reply that carries the server's own term
-      ${anyRole} | ${oldRequests} | at most a refusal
+      ${anyRole} | ${staleRequests} | at most a refusal
 
     7a.7 [4] a reply from an older term changes nothing
       candidate | voteGranted, term 4 or voteGranted, term 3 | unchanged, effects none
       leader, log 1 5 5 | success 3, term 4 or success false, term 4 or success false, term 1 | unchanged, effects none
 
     7a.8 [5] currentTerm never decreases, whatever message arrives
-      ${anyRole} | ${older} | currentTerm 5
+      ${anyRole} | ${stale} | currentTerm 5
       ${anyRole} | ${newer} | currentTerm 8
 
     7a.9 [5] within a term, no event withdraws a vote or gives it to another server
-      log 1 2 3, votedFor n3    | ${older} or ${current} or heartbeatTimeout or propose | votedFor n3
-      ${candidate} or ${leading} | ${older} or ${current}                                | votedFor n1
+      log 1 2 3, votedFor n3    | ${stale} or ${current} or heartbeatTimeout or propose | votedFor n3
+      ${candidate} or ${leading} | ${stale} or ${current}                                | votedFor n1
       log 1 2 3, votedFor n3    | AppendEntries, prevLog 3/3                            | votedFor n3
       ${candidate}              | AppendEntries, prevLog 3/3                            | votedFor n1
 
@@ -96,7 +96,7 @@ group("7f", "The election timer", () => {
       log 1 2 3, votedFor n3 or ${candidate} or ${leading} | RequestVote, lastLog 3/3 | resetElectionTimer false
 
     7f.5 [22] a message from an older term does not reset the timer
-      ${anyRole} | ${older} | resetElectionTimer false
+      ${anyRole} | ${stale} | resetElectionTimer false
 
     7f.6 [22] the timer is not reset by heartbeatTimeout, propose, or a reply from any term
       ${anyRole} | ${answers} or voteGranted false, term 8 or success false, term 8 | resetElectionTimer false

@@ -9,7 +9,7 @@ import { happens, sometimesNames, stateProperty } from "./toy-properties.ts"
 import { committed, transitionOf, otherCommandAt } from "./transitions.ts"
 import { alwaysProperty, project, violationOf, sometimesProperty } from "./project.ts"
 import { correct, withBugs, withVariants } from "./rafts.ts"
-import { walk } from "./schedules.ts"
+import { randomSteps } from "./schedules.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 const variants = await withVariants([
@@ -163,7 +163,7 @@ group("8a", "Properties", () => {
       .filter(({ name }) => sometimesNames.includes(name))
 
     forSeeds(827, 6, (seed) => {
-      for (const { transition } of walk(correct, 3, seed, 250)) {
+      for (const { transition } of randomSteps(correct, 3, seed, 250)) {
         if (!transition) continue
         const wrong = required.find(
           ({ name, happens }) => sometimesProperty(name).happens(transition) !== happens(transition),
@@ -213,7 +213,7 @@ group("8a", "Properties", () => {
     forSeeds(800, 3, (seed) => {
       for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
-        for (const { transition, action } of walk(raft, servers, seed, 150)) {
+        for (const { transition, action } of randomSteps(raft, servers, seed, 150)) {
           if (!transition) continue
 
           const wrong = project.properties.find(
@@ -235,7 +235,7 @@ group("8a", "Properties", () => {
     const underTest = figure3.map(({ name }) => alwaysProperty(name))
     forSeeds(8003, 3, (seed) => {
       for (const { id, raft } of buggyRafts) {
-        for (const { transition, action } of walk(raft, 3, seed, 250)) {
+        for (const { transition, action } of randomSteps(raft, 3, seed, 250)) {
           if (!transition) continue
 
           const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)

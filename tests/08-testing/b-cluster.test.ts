@@ -6,11 +6,11 @@ import { actOrFail, expectAct, formatWorld, worldOf } from "./expect-act.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { act, begin, replay } from "../raft/reference.ts"
 import { noServer } from "./toy-properties.ts"
-import { walk } from "./schedules.ts"
+import { randomSteps } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withVariant } from "./rafts.ts"
-import { toy } from "../raft/toy.ts"
-import { brokenClocks, counters, commandLoggers } from "./toys.ts"
+import { toyProtocol } from "../raft/toy-protocol.ts"
+import { throwsOnTimeout, heartbeatCounters, commandLoggers } from "./toy-protocols.ts"
 import { formatAction, formatSchedule, canonicalJson } from "./format.ts"
 
 const voteTwice = await withBug("vote-twice")
@@ -42,7 +42,7 @@ function compareWithReference(seed: number): void {
 
   const actions: Action[] = []
   let end = begin(raft, servers)
-  for (const { before, action, ...expected } of walk(raft, servers, seed, 120)) {
+  for (const { before, action, ...expected } of randomSteps(raft, servers, seed, 120)) {
     actions.push(action)
     end = expected.world
 
@@ -77,7 +77,7 @@ group("8b", "The cluster", () => {
       matches(project.begin(correct, n), worldOf([], nodes), `begin, ${n} servers`)
     }
 
-    const late = toy(() => undefined, { currentTerm: 17 })
+    const late = toyProtocol(() => undefined, { currentTerm: 17 })
     const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
     same(terms, [17, 17], "a protocol whose servers start in term 17: their terms")
   })
@@ -108,7 +108,7 @@ group("8b", "The cluster", () => {
     same(project.restart(correct, voted).votedFor, "n4", `${formatNode(voted)}\nrestart: votedFor`)
 
     const fresh = { commitIndex: 5, leader: "n9", votesGranted: ["n1"] }
-    const other = toy(() => undefined, { ...fresh, currentTerm: 3 })
+    const other = toyProtocol(() => undefined, { ...fresh, currentTerm: 3 })
     const label = "another protocol, whose initialNode returns commitIndex 5, leader n9, term 3 and n1's vote"
     matches(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
   })
@@ -120,7 +120,7 @@ group("8b", "The cluster", () => {
     holds(!("steps" in after), label, "no such field", show(after))
 
     const counting: Raft = {
-      ...toy(() => undefined),
+      ...toyProtocol(() => undefined),
       initialNode: (id, voters) => ({ ...server(id, { voters }), mine: 0 }),
     }
     const node = { ...counting.initialNode("n1", servers(3)), mine: 8 }
@@ -255,21 +255,21 @@ group("8b", "The cluster", () => {
     for (const type of ["deliver", "drop", "duplicate"] as const) {
       const world = { ...worldOf([]), inFlight: [y, x, m3] }
       const action = JSON.parse(JSON.stringify({ type, message: x })) as Action
-      const { world: after } = actOrFail(counters(9), world, action)
+      const { world: after } = actOrFail(heartbeatCounters(9), world, action)
       const expected = world.inFlight.filter((message) => type === "duplicate" || message !== x)
       const label = `${formatWorld(world)}\n${formatAction(action)}, read from a file: what is in flight`
       same(after.inFlight.map(canonicalJson).toSorted(), expected.map(canonicalJson).toSorted(), label)
 
-      const none = project.act(counters(9), { ...world, inFlight: [y] }, action)
+      const none = project.act(heartbeatCounters(9), { ...world, inFlight: [y] }, action)
       same(none, null, `${formatAction(action)}, when only a similar message with a different command is in flight`)
     }
   })
 
   test("8b.13", [16], "the transition has `before`, `after`, `effects`, all servers, and the new history", () => {
-    const standing = candidate("n1", { currentTerm: 7, log: logOf(2) })
+    const campaigning = candidate("n1", { currentTerm: 7, log: logOf(2) })
     const last = vote("n2", "n1", 7)
     const world: World = {
-      nodes: [standing, server("n2", { currentTerm: 6 }), server("n3")],
+      nodes: [campaigning, server("n2", { currentTerm: 6 }), server("n3")],
       inFlight: [m3, last],
       history: { leaders: { 2: "n3" }, committed: [], applied: [] },
     }
@@ -290,8 +290,8 @@ group("8b", "The cluster", () => {
   })
 
   test("8b.14", [17], "`act` returns null for an impossible action", () => {
-    const astray = requestVote("n1", "n9", 1) // n9 is not in the cluster
-    const world = worldOf([m1, astray])
+    const misaddressed = requestVote("n1", "n9", 1) // n9 is not in the cluster
+    const world = worldOf([m1, misaddressed])
     const impossible = [
       timeout("n4"),
       heartbeat("n0"),
@@ -301,13 +301,13 @@ group("8b", "The cluster", () => {
       duplicate(m2),
       drop(m2),
       deliver(requestVote("n1", "n2", 2)),
-      deliver(astray),
-      duplicate(astray),
+      deliver(misaddressed),
+      duplicate(misaddressed),
     ]
     for (const action of impossible) {
-      same(project.act(counters(9), world, action), null, `${formatWorld(world)}\n${formatAction(action)}`)
+      same(project.act(heartbeatCounters(9), world, action), null, `${formatWorld(world)}\n${formatAction(action)}`)
     }
-    expectAct({ inFlight: [m1, astray], action: drop(astray), receives: null, after: [m1] })
+    expectAct({ inFlight: [m1, misaddressed], action: drop(misaddressed), receives: null, after: [m1] })
   })
 
   test(
@@ -327,7 +327,7 @@ group("8b", "The cluster", () => {
   )
 
   test("8b.16", [18], "`act` propagates errors thrown by `step`", () => {
-    const failing = toy((_, { type }) => {
+    const failing = toyProtocol((_, { type }) => {
       throw new RangeError(`no ${type} today`)
     })
     const cases = [
@@ -379,7 +379,7 @@ group("8b", "The cluster", () => {
     const more = noServer("not even more", ({ commitIndex }) => commitIndex >= 3)
     const scenario = `servers that count heartbeats\n${formatSchedule(schedule)}\nreplay`
 
-    const stopped = project.replay(counters(9), schedule, [more, many])
+    const stopped = project.replay(heartbeatCounters(9), schedule, [more, many])
     const violation = { property: "not too many", what: "n1 is in a forbidden state" }
     matches(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
     same(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
@@ -387,7 +387,7 @@ group("8b", "The cluster", () => {
     const counts = stopped.world.nodes.map(({ commitIndex }) => commitIndex)
     same(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)
 
-    const whole = project.replay(counters(9), schedule, [])
+    const whole = project.replay(heartbeatCounters(9), schedule, [])
     const label = `${scenario}, no properties: violation, actions taken`
     same([whole.violation, whole.schedule.actions.length], [null, 5], label)
   })
@@ -402,7 +402,7 @@ group("8b", "The cluster", () => {
       heartbeat("n1"),
     ])
 
-    const { violation, schedule: taken } = project.replay(brokenClocks, schedule, [])
+    const { violation, schedule: taken } = project.replay(throwsOnTimeout, schedule, [])
     const scenario = `a step that throws "the clock is broken" on a timeout after two heartbeats\n${formatSchedule(schedule)}`
     same(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
 

@@ -11,13 +11,13 @@ import type {
 } from "../../projects/08-testing/contract.ts"
 import { servers } from "../raft/build.ts"
 import { figure3, lastIndex, replay } from "../raft/reference.ts"
-import { watched } from "../raft/toy.ts"
+import { watched } from "../raft/toy-protocol.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { happens, noServer, observer, sometimesNames, stateProperty } from "./toy-properties.ts"
 import { affectedServer, project } from "./project.ts"
 import { correct, withBugs } from "./rafts.ts"
 import { watchedFigure8 } from "./figure-8.ts"
-import { clocks } from "./toys.ts"
+import { timeoutCounters } from "./toy-protocols.ts"
 import { formatSchedule } from "./format.ts"
 import { count } from "../../workshop/lib/text/style.ts"
 
@@ -231,7 +231,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     ]
     const protocols = [
       { what: "a correct Raft", raft: correct },
-      { what: "servers that count their timeouts and send nothing", raft: clocks },
+      { what: "servers that count their timeouts and send nothing", raft: timeoutCounters },
     ]
 
     for (const { what, raft } of protocols) {
@@ -311,7 +311,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   test("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
-    const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
+    const { searched, lengths } = searchWithProgress({ raft: timeoutCounters, servers: 1, seed: 1 }) // the cheapest protocol
     const scenario = "a server that counts its timeouts; a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
 
@@ -360,7 +360,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: \`never\``)
     }
 
-    const { never } = project.search({ raft: clocks, servers: 2, seed: 1, schedules: 3 })
+    const { never } = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 3 })
     const missing = sometimesNames.filter((name) => never.includes(name))
     same(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
   })

@@ -9,8 +9,8 @@ import { noServer, stateProperty } from "./toy-properties.ts"
 import { findViolatingSchedule } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
-import { toy } from "../raft/toy.ts"
-import { brokenClocks, counters, commandLoggers } from "./toys.ts"
+import { toyProtocol } from "../raft/toy-protocol.ts"
+import { throwsOnTimeout, heartbeatCounters, commandLoggers } from "./toy-protocols.ts"
 import { formatAction, formatSchedule } from "./format.ts"
 
 const figure8 = await withBug("commit-old-term")
@@ -115,7 +115,9 @@ group("8d", "Shrink", () => {
       timeout("n2"),
       heartbeat("n1"),
     ]
-    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], counters(9), scheduleOf(2, idle), [atMostTwo])
+    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], heartbeatCounters(9), scheduleOf(2, idle), [
+      atMostTwo,
+    ])
   })
 
   test("8d.2", [28], "impossible actions and actions after the violation are removed", () => {
@@ -130,15 +132,15 @@ group("8d", "Shrink", () => {
       ...impossible,
       ...twice,
     ])
-    expectShrinksTo([...twice, heartbeat("n1")], counters(9), schedule, [atMostTwo])
+    expectShrinksTo([...twice, heartbeat("n1")], heartbeatCounters(9), schedule, [atMostTwo])
   })
 
   test("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
     const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
-    expectShrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
+    expectShrinksTo(all, heartbeatCounters(9), scheduleOf(2, all), [atMostTwo])
 
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
-    expectShrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
+    expectShrinksTo([heartbeat("n1")], heartbeatCounters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
 
   test("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
@@ -174,7 +176,7 @@ group("8d", "Shrink", () => {
   })
 
   test("8d.6", [27], "the shrunk schedule breaks the same property as the original", () => {
-    const leadsBeforeHeartbeat = toy(({ commitIndex }, { type }) => {
+    const leadsBeforeHeartbeat = toyProtocol(({ commitIndex }, { type }) => {
       if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
     })
@@ -214,11 +216,11 @@ group("8d", "Shrink", () => {
       heartbeat("n2"),
       timeout("n1"),
     ]
-    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, actions), figure3)
+    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], throwsOnTimeout, scheduleOf(2, actions), figure3)
   })
 
   test("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
-    const countsRequests = toy(({ id, currentTerm, commitIndex }, { type }) => {
+    const countsRequests = toyProtocol(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0) {
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
       }
@@ -243,7 +245,7 @@ group("8d", "Shrink", () => {
     refuses(() => project.shrink(correct, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
     const two = scheduleOf(2, [heartbeat("n1"), heartbeat("n1")])
     const scenario = `servers that count heartbeats; two are allowed\n${formatSchedule(two)}\nshrink`
-    refuses(() => project.shrink(counters(9), two, [atMostTwo]), "Error", [], scenario)
+    refuses(() => project.shrink(heartbeatCounters(9), two, [atMostTwo]), "Error", [], scenario)
   })
 
   test("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {

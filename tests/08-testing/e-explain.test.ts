@@ -4,11 +4,11 @@ import type { Property, Raft, Schedule, Violation } from "../../projects/08-test
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { noServer } from "./toy-properties.ts"
-import { findViolatingSchedule, walk } from "./schedules.ts"
+import { findViolatingSchedule, randomSteps } from "./schedules.ts"
 import { affectedServer, occursAsWord, project } from "./project.ts"
 import { correct, withBug } from "./rafts.ts"
-import { toy } from "../raft/toy.ts"
-import { counters, commandLoggers } from "./toys.ts"
+import { toyProtocol } from "../raft/toy-protocol.ts"
+import { heartbeatCounters, commandLoggers } from "./toy-protocols.ts"
 import { formatSchedule } from "./format.ts"
 import { requestVote, vote } from "../raft/build.ts"
 
@@ -165,13 +165,13 @@ group("8e", "Explain", () => {
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const heartbeats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
     expectExplains(
-      counters(9),
+      heartbeatCounters(9),
       scheduleOf(2, heartbeats),
       [many],
       "servers that count heartbeats; a count of 2 is forbidden",
     )
 
-    const failing = toy((_, { type }) => {
+    const failing = toyProtocol((_, { type }) => {
       if (type === "propose") throw new RangeError("no proposals today")
       return undefined
     })
@@ -212,7 +212,7 @@ group("8e", "Explain", () => {
       propose(server, "x"),
     ]
 
-    const logging = toy((node, event) => {
+    const logging = toyProtocol((node, event) => {
       if (event.type === "electionTimeout") return { set: { currentTerm: node.currentTerm + 1, role: "candidate" } }
       if (event.type === "heartbeatTimeout") return { set: { role: "leader" } }
       const { state } = commandLoggers.step(node, event)
@@ -235,7 +235,7 @@ group("8e", "Explain", () => {
         )
       }
 
-      const actions = Array.from(walk(correct, 5, seed + 2, 120), ({ action }) => action)
+      const actions = Array.from(randomSteps(correct, 5, seed + 2, 120), ({ action }) => action)
       expectExplains(correct, { servers: 5, actions }, figure3, "a random schedule on a correct Raft with five servers")
     })
   })

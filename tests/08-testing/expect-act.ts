@@ -3,7 +3,7 @@ import { holds, matches, same } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../projects/08-testing/contract.ts"
 import { server, servers } from "../raft/build.ts"
-import { toy } from "../raft/toy.ts"
+import { toyProtocol } from "../raft/toy-protocol.ts"
 import { formatMessage, formatNode } from "../raft/format.ts"
 import { emptyHistory } from "../raft/reference.ts"
 import { project } from "./project.ts"
@@ -30,7 +30,7 @@ export function actOrFail(raft: Raft, world: World, action: Action): Acted {
 }
 
 /** One action on three servers that count their events. */
-export interface Act {
+export interface ActCase {
   readonly inFlight: readonly Message[]
   readonly action: Action
   /** What a server sends after any event. Default: nothing. */
@@ -42,10 +42,10 @@ export interface Act {
   readonly inAnyOrder?: boolean
 }
 
-export function expectAct({ inFlight, action, answers = [], receives, after, inAnyOrder = false }: Act): void {
+export function expectAct({ inFlight, action, answers = [], receives, after, inAnyOrder = false }: ActCase): void {
   const got: unknown[] = []
   const effects: readonly Effect[] = [{ type: "resetElectionTimer" }, { type: "refused", leader: null }]
-  const raft = toy((node, event) => {
+  const raft = toyProtocol((node, event) => {
     got.push([node.id, event])
     return { set: { commitIndex: node.commitIndex + 1 }, send: answers.map((message) => ({ ...message })), effects }
   })

@@ -7,11 +7,11 @@ import { protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
   test("8f.1", [33], "for servers that only count their timeouts, all states up to the term bound are found", () => {
-    expectNoViolation(protocols.clocks, { servers: 1, terms: 0, symmetry: false }, { states: 1, depth: 0 })
-    expectNoViolation(protocols.clocks, { servers: 1, terms: 5, symmetry: false }, { states: 6, depth: 5 })
-    expectNoViolation(protocols.clocks, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
-    expectNoViolation(protocols.clocks, { servers: 2, terms: 3, symmetry: false }, { states: 16, depth: 6 })
-    expectNoViolation(protocols.clocks, { servers: 3, terms: 4, symmetry: false }, { states: 125, depth: 12 })
+    expectNoViolation(protocols.timeoutCounters, { servers: 1, terms: 0, symmetry: false }, { states: 1, depth: 0 })
+    expectNoViolation(protocols.timeoutCounters, { servers: 1, terms: 5, symmetry: false }, { states: 6, depth: 5 })
+    expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
+    expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 3, symmetry: false }, { states: 16, depth: 6 })
+    expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 4, symmetry: false }, { states: 125, depth: 12 })
   })
 
   test("8f.2", [33], "proposals are limited by `entries` and always use the same command", () => {
@@ -22,9 +22,9 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   test("8f.3", [33], "any server can have a heartbeat timeout at any time", () => {
-    expectNoViolation(protocols.counters(4), { servers: 1 }, { states: 5, depth: 4 })
-    expectNoViolation(protocols.counters(4), { servers: 2, symmetry: false }, { states: 25, depth: 8 })
-    expectNoViolation(protocols.rings(6), { servers: 2, symmetry: false }, { states: 36, depth: 10 })
+    expectNoViolation(protocols.heartbeatCounters(4), { servers: 1 }, { states: 5, depth: 4 })
+    expectNoViolation(protocols.heartbeatCounters(4), { servers: 2, symmetry: false }, { states: 25, depth: 8 })
+    expectNoViolation(protocols.wrappingCounters(6), { servers: 2, symmetry: false }, { states: 36, depth: 10 })
     expectNoViolation(protocols.idlers, { servers: 3, terms: 3, entries: 3, messages: 3 }, { states: 1, depth: 0 })
   })
 
@@ -34,29 +34,33 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     "messages are delivered, lost or duplicated; a message that is sent twice has only one copy in flight",
     () => {
       expectNoViolation(
-        protocols.callers,
+        protocols.voteRequesters,
         { servers: 2, terms: 1, messages: 1, symmetry: false },
         { states: 21, depth: 4 },
       )
 
       expectNoViolation(
-        protocols.callers,
+        protocols.voteRequesters,
         { servers: 2, terms: 2, messages: 2, symmetry: false },
         { states: 137, depth: 8 },
       )
 
       expectNoViolation(protocols.relays(3), { servers: 2, messages: 2, symmetry: false }, { states: 22, depth: 6 })
       expectNoViolation(protocols.relays(3), { servers: 3, messages: 2, symmetry: false }, { states: 46, depth: 6 })
-      expectNoViolation(protocols.pollers, { servers: 2, messages: 3, symmetry: false }, { states: 96, depth: 6 })
+      expectNoViolation(
+        protocols.heartbeatRecorders,
+        { servers: 2, messages: 3, symmetry: false },
+        { states: 96, depth: 6 },
+      )
     },
   )
 
   test("8f.5", [33], "moves that would put too many different messages in flight are skipped", () => {
-    expectNoViolation(protocols.callers, { servers: 3, terms: 2, messages: 1 }, { states: 1, depth: 0 })
-    expectNoViolation(protocols.callers, { servers: 2, terms: 3, messages: 0 }, { states: 1, depth: 0 })
+    expectNoViolation(protocols.voteRequesters, { servers: 3, terms: 2, messages: 1 }, { states: 1, depth: 0 })
+    expectNoViolation(protocols.voteRequesters, { servers: 2, terms: 3, messages: 0 }, { states: 1, depth: 0 })
 
     expectNoViolation(
-      protocols.callers,
+      protocols.voteRequesters,
       { servers: 3, terms: 1, messages: 2, symmetry: false },
       { states: 1025, depth: 9 },
     )
@@ -71,18 +75,18 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     [33, 34],
     "servers crash at most `crashes` times in total; the number of crashes left is part of the state",
     () => {
-      expectNoViolation(protocols.counters(3), { servers: 2, crashes: 1, symmetry: false }, { states: 32 })
-      expectNoViolation(protocols.counters(3), { servers: 2, crashes: 2, symmetry: false }, { states: 48 })
+      expectNoViolation(protocols.heartbeatCounters(3), { servers: 2, crashes: 1, symmetry: false }, { states: 32 })
+      expectNoViolation(protocols.heartbeatCounters(3), { servers: 2, crashes: 2, symmetry: false }, { states: 48 })
 
       expectNoViolation(
-        protocols.callers,
+        protocols.voteRequesters,
         { servers: 2, terms: 2, messages: 2, crashes: 1, symmetry: false },
         { depth: 9 },
       )
 
       for (const symmetry of [true, false]) {
         expectViolation(
-          protocols.counters(3),
+          protocols.heartbeatCounters(3),
           { servers: 2, crashes: 1, symmetry, properties: [toyProperties.neverBack] },
           { actions: 2 },
         )
@@ -98,7 +102,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   test("8f.8", [34], "order does not matter in lists of servers, but it does in other lists", () => {
     expectNoViolation(
-      protocols.callers,
+      protocols.voteRequesters,
       { servers: 3, terms: 1, messages: 2, symmetry: false },
       { states: 1025, depth: 9 },
     )
@@ -106,7 +110,11 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   test("8f.9", [34], "the count is exact even with a hundred thousand states", () => {
-    expectNoViolation(protocols.clocks, { servers: 6, terms: 6, symmetry: false }, { states: 117649, depth: 36 })
+    expectNoViolation(
+      protocols.timeoutCounters,
+      { servers: 6, terms: 6, symmetry: false },
+      { states: 117649, depth: 36 },
+    )
   })
 
   test(
@@ -207,26 +215,26 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
             messages: 2,
             crashes: 1,
             symmetry,
-            properties: [toyProperties.noNotedLeader],
+            properties: [toyProperties.noLeaderWithVotesAt1],
           },
           { actions: 5 },
         )
 
         expectViolation(
           protocols.random(113),
-          { servers: 2, terms: 1, entries: 1, messages: 2, symmetry, properties: [toyProperties.noNotedLeader] },
+          { servers: 2, terms: 1, entries: 1, messages: 2, symmetry, properties: [toyProperties.noLeaderWithVotesAt1] },
           { actions: 9 },
         )
 
         expectViolation(
           protocols.random(18),
-          { servers: 3, terms: 1, messages: 2, symmetry, properties: [toyProperties.noNotedLeader] },
+          { servers: 3, terms: 1, messages: 2, symmetry, properties: [toyProperties.noLeaderWithVotesAt1] },
           { actions: 5 },
         )
 
         expectViolation(
           protocols.random(35),
-          { servers: 3, terms: 1, messages: 2, symmetry, properties: [toyProperties.noNotedLeader] },
+          { servers: 3, terms: 1, messages: 2, symmetry, properties: [toyProperties.noLeaderWithVotesAt1] },
           { actions: 6 },
         )
       }
@@ -271,13 +279,17 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     "symmetry: states that differ only in the servers' names count as one",
     { expensive: true },
     () => {
-      expectNoViolation(protocols.clocks, { servers: 2, terms: 3 }, { states: 10, depth: 6 })
-      expectNoViolation(protocols.clocks, { servers: 3, terms: 3 }, { states: 20, depth: 9 })
-      expectNoViolation(protocols.clocks, { servers: 3, terms: 3, symmetry: true }, { states: 20, depth: 9 })
-      expectNoViolation(protocols.clocks, { servers: 4, terms: 3 }, { states: 35, depth: 12 })
-      expectNoViolation(protocols.pollers, { servers: 3, messages: 2 }, { states: 2874, depth: 16 })
-      expectNoViolation(protocols.pollers, { servers: 3, messages: 2, symmetry: false }, { states: 17010, depth: 16 })
-      expectNoViolation(protocols.callers, { servers: 3, terms: 1, messages: 2 }, { states: 185, depth: 9 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 3 }, { states: 10, depth: 6 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 3 }, { states: 20, depth: 9 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 3, symmetry: true }, { states: 20, depth: 9 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 4, terms: 3 }, { states: 35, depth: 12 })
+      expectNoViolation(protocols.heartbeatRecorders, { servers: 3, messages: 2 }, { states: 2874, depth: 16 })
+      expectNoViolation(
+        protocols.heartbeatRecorders,
+        { servers: 3, messages: 2, symmetry: false },
+        { states: 17010, depth: 16 },
+      )
+      expectNoViolation(protocols.voteRequesters, { servers: 3, terms: 1, messages: 2 }, { states: 185, depth: 9 })
     },
   )
 })

@@ -12,29 +12,29 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     for (const servers of [1, 2, 3]) {
       for (const symmetry of [true, false]) {
         expectViolation(
-          protocols.jumpers,
+          protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(6)] },
           { actions: 6 },
         )
         expectViolation(
-          protocols.jumpers,
+          protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(8)] },
           { actions: 4 },
         )
         expectViolation(
-          protocols.jumpers,
+          protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(9)] },
           { actions: 5 },
         )
         expectViolation(
-          protocols.jumpers,
+          protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(1)] },
           { actions: 1 },
         )
       }
     }
     expectViolation(
-      protocols.jumpers,
+      protocols.jumpingCounters,
       { servers: 2, terms: 1, properties: [toyProperties.never(9), toyProperties.never(8)] },
       { actions: 4 },
     )
@@ -68,7 +68,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   test("8f.15", [36], "the violation's description uses the same server names as its schedule", () => {
     for (const symmetry of [true, false]) {
       expectViolation(
-        protocols.callers,
+        protocols.voteRequesters,
         { servers: 3, terms: 1, messages: 4, symmetry, properties: [toyProperties.votesBelow(2)] },
         { actions: 4 },
       )
@@ -79,14 +79,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     for (const servers of [1, 2]) {
       for (const symmetry of [true, false]) {
         expectViolation(
-          protocols.rings(4),
+          protocols.wrappingCounters(4),
           { servers, symmetry, properties: [toyProperties.neverBack] },
           { actions: 4 },
         )
       }
     }
     expectViolation(
-      protocols.resetters,
+      protocols.timerResetters,
       { servers: 2, terms: 1, properties: [toyProperties.noResetAt2] },
       { actions: 3 },
     )
@@ -94,7 +94,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   test("8f.17", [36, 37], "a step that throws is reported", () => {
     for (const symmetry of [true, false]) {
-      expectViolation(protocols.throwers, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
+      expectViolation(protocols.throwingVoters, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
     }
   })
 
@@ -108,7 +108,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     const property: Always = { kind: "always", name: "throws", of: "step", broken }
 
     const bounds = { servers: 1, terms: 1, entries: 0, messages: 0, crashes: 0 }
-    const exhaust = () => project.exhaust({ raft: protocols.jumpers.raft, bounds, properties: [property] })
+    const exhaust = () => project.exhaust({ raft: protocols.jumpingCounters.raft, bounds, properties: [property] })
     refuses(exhaust, "RangeError", ["no verdict"], "exhaust; after a step, a property's `broken` throws a RangeError")
   })
 
@@ -118,13 +118,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     "in rounds mode, a whole election involving any subset of the other servers is a single move",
     () => {
       expectNoViolation(
-        protocols.callers,
+        protocols.voteRequesters,
         { servers: 2, terms: 1, messages: 4, mode: "rounds", symmetry: false },
         { states: 9, depth: 2 },
       )
 
       expectNoViolation(
-        protocols.callers,
+        protocols.voteRequesters,
         { servers: 3, terms: 1, messages: 6, mode: "rounds", symmetry: false },
         { states: 125, depth: 3 },
       )
@@ -165,13 +165,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     "in rounds mode, an exchange with any subset of the others ends when nothing is in flight",
     () => {
       expectNoViolation(
-        protocols.pollers,
+        protocols.heartbeatRecorders,
         { servers: 2, messages: 4, mode: "rounds", symmetry: false },
         { states: 4, depth: 2 },
       )
 
       expectNoViolation(
-        protocols.pollers,
+        protocols.heartbeatRecorders,
         { servers: 3, messages: 6, mode: "rounds", symmetry: false },
         { states: 64, depth: 3 },
       )
@@ -192,7 +192,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   test("8f.20", [38], "in rounds mode, proposals, crashes and events that send nothing are also moves", () => {
     expectNoViolation(
-      protocols.clocks,
+      protocols.timeoutCounters,
       { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
       { states: 16, depth: 6 },
     )
@@ -204,18 +204,18 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     )
 
     expectNoViolation(
-      protocols.counters(4),
+      protocols.heartbeatCounters(4),
       { servers: 2, messages: 2, mode: "rounds", symmetry: false },
       { states: 25, depth: 8 },
     )
 
     expectViolation(
-      protocols.counters(3),
+      protocols.heartbeatCounters(3),
       { servers: 2, messages: 2, crashes: 1, mode: "rounds", symmetry: false, properties: [toyProperties.neverBack] },
       { actions: 2 },
     )
 
-    expectNoViolation(protocols.counters(3), {
+    expectNoViolation(protocols.heartbeatCounters(3), {
       servers: 2,
       messages: 2,
       mode: "rounds",

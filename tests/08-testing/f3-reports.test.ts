@@ -11,7 +11,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   test("8f.23", [39], "`never` lists the `sometimes` properties that do not hold in any state or step", () => {
     for (const servers of [1, 2, 3]) {
       expectNoViolation(
-        protocols.counters(3),
+        protocols.heartbeatCounters(3),
         {
           servers,
           messages: 2,
@@ -23,7 +23,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
     for (const servers of [1, 2, 3]) {
       expectNoViolation(
-        protocols.counters(3),
+        protocols.heartbeatCounters(3),
         {
           servers,
           mode: "rounds",
@@ -36,7 +36,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     for (const servers of [1, 2, 3]) {
       for (const mode of ["messages", "rounds"] as const) {
         expectNoViolation(
-          protocols.counters(3),
+          protocols.heartbeatCounters(3),
           { servers, mode, properties: [toyProperties.reaches(2), toyProperties.reaches(5)] },
           { never: ["reaches-5"] },
         )
@@ -47,7 +47,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       expectNoViolation(protocols.idlers, { servers: 2, mode, properties: [toyProperties.standsStill] }, { never: [] })
     }
 
-    const { what, raft } = protocols.clocks
+    const { what, raft } = protocols.timeoutCounters
     const options = { raft, bounds: { servers: 2, terms: 1, entries: 0, messages: 0, crashes: 0 } }
     const { never } = project.exhaust(options)
     same(
@@ -60,7 +60,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   test("8f.24", [40], "the search stops at `maxStates` states and is reported as incomplete", () => {
     // Without a limit, this search finds 125 states.
     const expectWithLimit = (maxStates: number, expected: Partial<Exhausted>) =>
-      expectNoViolation(protocols.clocks, { servers: 3, terms: 4, symmetry: false, maxStates }, expected)
+      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 4, symmetry: false, maxStates }, expected)
 
     expectWithLimit(1, { states: 1, depth: 0, complete: false })
     expectWithLimit(2, { depth: 1, complete: false })
@@ -75,11 +75,15 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     expectWithLimit(126, { states: 125, complete: true })
 
     expectViolation(
-      protocols.counters(100),
+      protocols.heartbeatCounters(100),
       { servers: 1, maxStates: 10, properties: [toyProperties.never(9)] },
       { actions: 9 },
     )
-    expectNoViolation(protocols.counters(1000000000), { servers: 2, maxStates: 500 }, { states: 500, complete: false })
+    expectNoViolation(
+      protocols.heartbeatCounters(1000000000),
+      { servers: 2, maxStates: 500 },
+      { states: 500, complete: false },
+    )
   })
 
   test("8f.26", [33, 34], "for additional random protocols, the number of states and the depth match ours", () => {
@@ -96,12 +100,12 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
   test("8f.25", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
     // `levels` is the number of states found so far, at each depth.
-    const { clocks, callers, idlers } = protocols
+    const { timeoutCounters, voteRequesters, idlers } = protocols
     const cases = [
-      { ...clocks, symmetry: false, servers: 3, terms: 2, messages: 0, levels: [4, 10, 17, 23, 26, 27, 27] },
-      { ...clocks, symmetry: true, servers: 3, terms: 2, messages: 0, levels: [2, 4, 6, 8, 9, 10, 10] },
+      { ...timeoutCounters, symmetry: false, servers: 3, terms: 2, messages: 0, levels: [4, 10, 17, 23, 26, 27, 27] },
+      { ...timeoutCounters, symmetry: true, servers: 3, terms: 2, messages: 0, levels: [2, 4, 6, 8, 9, 10, 10] },
       {
-        ...callers,
+        ...voteRequesters,
         symmetry: false,
         servers: 2,
         terms: 2,

@@ -7,7 +7,7 @@ import { fail, remark } from "#suite"
 import type { SearchOptions } from "../../projects/08-testing/contract.ts"
 import { count } from "../../workshop/lib/text/style.ts"
 import { termAt } from "../raft/reference.ts"
-import { watched } from "../raft/toy.ts"
+import { watched } from "../raft/toy-protocol.ts"
 import { withBug } from "./rafts.ts"
 
 const figure8 = await withBug("commit-old-term")

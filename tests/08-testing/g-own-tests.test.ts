@@ -5,27 +5,27 @@ import { test, fail, group, holds, perProject } from "#suite"
 import { cpuTime } from "../../workshop/suite/watchdog.ts"
 import {
   runTestsOn,
-  findFalseAlarm,
+  findFalsePositive,
   referenceRaft,
   instructorBugs,
   correctVariants,
   score,
   inCatalogue,
-  type Alarm,
+  type FailedTest,
   type MutantRaft,
 } from "./scores.ts"
 
 /** Checks that none of the student's tests throws on a correct Raft. */
-function requireNoAlarm(failure: Alarm | null, what: string): void {
+function requireNoFailure(failure: FailedTest | null, what: string): void {
   if (failure?.hung) fail("hung", `your test "${failure.test}" did not finish on ${what}`)
   if (failure) holds(false, what, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
 }
 
 /** The result on our correct Raft. If a test throws on this Raft, its results on other Rafts are meaningless. */
-const resultOnReference = perProject(() => ({ alarm: runTestsOn({ raft: referenceRaft }) }))
+const resultOnReference = perProject(() => ({ failure: runTestsOn({ raft: referenceRaft }) }))
 
 async function requirePassOnReference(): Promise<void> {
-  requireNoAlarm(await resultOnReference().alarm, "the reference Raft, without a planted bug")
+  requireNoFailure(await resultOnReference().failure, "the reference Raft, without a planted bug")
 }
 
 /** The first bug in the catalogue that makes a test throw. Requiring one rules out tests that can never fail. */
@@ -64,7 +64,7 @@ group("8g", "Your tests", { timeFactor: 100, expensive: true }, () => {
           const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
           const expected = "your tests to take at most a second on each Raft"
           holds(cpuTime() < end, scenario, expected, "time ran out before this Raft was tried")
-          requireNoAlarm(await findFalseAlarm(variant), scenario)
+          requireNoFailure(await findFalsePositive(variant), scenario)
         }
         await firstFound().bug
       },

@@ -1,7 +1,7 @@
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { toy } from "../raft/toy.ts"
+import { toyProtocol } from "../raft/toy-protocol.ts"
 import { correct, withBugs } from "./rafts.ts"
-import * as toys from "./toys.ts"
+import * as toyProtocols from "./toy-protocols.ts"
 
 export interface Protocol {
   /** A description for failure messages. */
@@ -18,29 +18,53 @@ const withNumber = (what: string, make: (n: number) => Raft) => (n: number) => p
 export const protocols = {
   idlers: protocol(
     "servers that do nothing",
-    toy(() => undefined),
+    toyProtocol(() => undefined),
   ),
-  clocks: protocol("servers that count their timeouts as terms and send nothing", toys.clocks),
-  counters: withNumber("servers that count heartbeats up to n and forget the count when they crash", toys.counters),
-  rings: withNumber("servers that count heartbeats up to n - 1, then wrap around to 0", toys.rings),
-  jumpers: protocol("servers that count heartbeats up to 9; a timeout takes them from 2 to 7", toys.jumpers),
-  resetters: protocol("servers that count timeouts up to 2 and reset their timers on each heartbeat", toys.resetters),
-  commandLoggers: protocol("servers that log every command and send nothing", toys.commandLoggers),
-  timeoutLoggers: protocol("servers that log heartbeats and timeouts, three at most", toys.timeoutLoggers),
-  callers: protocol(
+  timeoutCounters: protocol(
+    "servers that count their timeouts as terms and send nothing",
+    toyProtocols.timeoutCounters,
+  ),
+  heartbeatCounters: withNumber(
+    "servers that count heartbeats up to n and forget the count when they crash",
+    toyProtocols.heartbeatCounters,
+  ),
+  wrappingCounters: withNumber(
+    "servers that count heartbeats up to n - 1, then wrap around to 0",
+    toyProtocols.wrappingCounters,
+  ),
+  jumpingCounters: protocol(
+    "servers that count heartbeats up to 9; a timeout takes them from 2 to 7",
+    toyProtocols.jumpingCounters,
+  ),
+  timerResetters: protocol(
+    "servers that count timeouts up to 2 and reset their timers on each heartbeat",
+    toyProtocols.timerResetters,
+  ),
+  commandLoggers: protocol("servers that log every command and send nothing", toyProtocols.commandLoggers),
+  timeoutLoggers: protocol("servers that log heartbeats and timeouts, three at most", toyProtocols.timeoutLoggers),
+  voteRequesters: protocol(
     "servers that request votes from all others on a timeout and remember who asked them",
-    toys.callers,
+    toyProtocols.voteRequesters,
   ),
-  throwers: protocol("servers that throw when they are asked for a vote after two heartbeats", toys.throwers),
-  relays: withNumber("servers that forward a message to the next server, n times", toys.relays),
-  pingPong: withNumber("servers that send a message back and forth n times", toys.pingPong),
-  roleTogglers: protocol("servers that alternate between leader and follower in the same term", toys.roleTogglers),
-  pollers: protocol("servers that remember who sent a heartbeat and who replied", toys.pollers),
+  throwingVoters: protocol(
+    "servers that throw when they are asked for a vote after two heartbeats",
+    toyProtocols.throwingVoters,
+  ),
+  relays: withNumber("servers that forward a message to the next server, n times", toyProtocols.relays),
+  pingPong: withNumber("servers that send a message back and forth n times", toyProtocols.pingPong),
+  roleTogglers: protocol(
+    "servers that alternate between leader and follower in the same term",
+    toyProtocols.roleTogglers,
+  ),
+  heartbeatRecorders: protocol(
+    "servers that remember who sent a heartbeat and who replied",
+    toyProtocols.heartbeatRecorders,
+  ),
   voteAnnouncers: protocol(
     "servers that grant every vote and tell all others about each vote received",
-    toys.voteAnnouncers,
+    toyProtocols.voteAnnouncers,
   ),
-  random: withNumber("a random protocol (seed n)", toys.randomProtocol),
+  random: withNumber("a random protocol (seed n)", toyProtocols.randomProtocol),
   correct: protocol("a correct Raft (ours)", correct),
 }
 

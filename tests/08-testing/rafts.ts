@@ -8,7 +8,7 @@ import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { linkRaft, linkMutant } from "../../workshop/raft/link/link.ts"
 import { raftMutants } from "../../workshop/run/load-mutants.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
-import { watched } from "../raft/toy.ts"
+import { watched } from "../raft/toy-protocol.ts"
 
 const mutants = raftMutants()
 

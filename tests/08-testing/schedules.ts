@@ -3,13 +3,13 @@ import { deepFreeze } from "#suite"
 import type { Acted, Action, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
 import { figure3, search, runRandomSchedule, act, begin } from "../raft/reference.ts"
 
-interface WalkStep extends Acted {
+interface ScheduleStep extends Acted {
   readonly before: World
   readonly action: Action
 }
 
 /** The actions of a random schedule, up to its first violation of Figure 3. */
-export function* walk(raft: Raft, servers: number, seed: number, length: number): Generator<WalkStep> {
+export function* randomSteps(raft: Raft, servers: number, seed: number, length: number): Generator<ScheduleStep> {
   const { schedule } = runRandomSchedule(raft, servers, seed, length, figure3, new Set())
   let before = begin(raft, servers)
   for (const action of schedule.actions) {

@@ -12,7 +12,7 @@ import { root } from "../../workshop/lib/root.ts"
 import { runWithin } from "../../workshop/suite/time-limit.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { keepAlive, cpuTime } from "../../workshop/suite/watchdog.ts"
-import { watched } from "../raft/toy.ts"
+import { watched } from "../raft/toy-protocol.ts"
 import { revocable, project } from "./project.ts"
 
 export interface MutantRaft {
@@ -41,10 +41,10 @@ export const correctVariants: readonly (MutantRaft & { readonly why: string })[]
  * in it. Trying these first cuts the running time to a third.
  */
 const mixedRafts = mixtures().map((mixture) => ({ ...mixture, raft: linkOnce(() => linkMixture(mixture)) }))
-const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
+const mixtureResults = perProject(() => new Map<string, Promise<FailedTest | null>>())
 
 /** The first of the student's tests that throws on the given correct Raft. */
-export async function findFalseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
+export async function findFalsePositive(mutant: MutantRaft): Promise<FailedTest | null> {
   const mixture = mixedRafts.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
   if (mixture) {
     const known = mixtureResults()
@@ -170,7 +170,7 @@ function splitByCatalogue() {
 }
 
 /** A failure of one of the student's tests: the test's name and the error message. */
-export interface Alarm {
+export interface FailedTest {
   readonly test: string
   readonly message: string
   readonly hung: boolean
@@ -186,7 +186,7 @@ const timeLimitMs = 2_000
  * Runs the student's tests on a Raft until one throws or does not finish. No state carries over from one Raft to the
  * next.
  */
-export async function runTestsOn(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
+export async function runTestsOn(mutant: Pick<MutantRaft, "raft">): Promise<FailedTest | null> {
   const linked = await mutant.raft()
   await reloadProject()
   const raft = revocable(linked)

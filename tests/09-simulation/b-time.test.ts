@@ -82,18 +82,18 @@ group("9b", "Time", () => {
   })
 
   test("9b.4", [8, 11], "random callbacks that schedule and cancel others are called in order", () => {
-    const asks = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
-    const step = fc.record({ at: fc.nat({ max: 5 }), asks, cancels: fc.option(fc.nat({ max: 25 })) })
+    const delays = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
+    const step = fc.record({ at: fc.nat({ max: 5 }), delays, cancels: fc.option(fc.nat({ max: 25 })) })
 
     forAll(fc.array(step, { maxLength: 12 }), (steps) => {
-      const names = steps.flatMap(({ asks }, i) => [`c${i}`, ...asks.map((_, j) => `c${i}.${j}`)])
+      const names = steps.flatMap(({ delays }, i) => [`c${i}`, ...delays.map((_, j) => `c${i}.${j}`)])
       const underTest = new RecordingClock()
       const reference = new RecordingClock(createClock())
 
       for (const clock of [underTest, reference]) {
-        for (const [i, { at, asks, cancels }] of steps.entries()) {
+        for (const [i, { at, delays, cancels }] of steps.entries()) {
           clock.at(at, `c${i}`, () => {
-            for (const [j, delay] of asks.entries()) clock.at(at + delay, `c${i}.${j}`)
+            for (const [j, delay] of delays.entries()) clock.at(at + delay, `c${i}.${j}`)
             if (cancels !== null) clock.cancel(names[cancels] ?? "nothing")
           })
         }

@@ -10,7 +10,7 @@ import {
   requireFrequencies,
   requireUniform,
   refusesNaming,
-} from "./chances.ts"
+} from "./statistical-assertions.ts"
 import { project } from "./project.ts"
 import { constant, between, quantiles } from "./runs.ts"
 import { network, RecordingNetwork } from "./recording-network.ts"

@@ -1,6 +1,6 @@
 import { test, group, holds, same, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
-import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./chances.ts"
+import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./statistical-assertions.ts"
 import { project } from "./project.ts"
 import { constant, between } from "./runs.ts"
 

@@ -4,13 +4,22 @@ import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { observer } from "../08-testing/toy-properties.ts"
 import { logOf, server } from "../raft/build.ts"
-import { watched } from "../raft/toy.ts"
-import { requireVaried } from "./chances.ts"
+import { watched } from "../raft/toy-protocol.ts"
+import { requireVaried } from "./statistical-assertions.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, between, every, never, run, stepTimes } from "./runs.ts"
-import { counter, messagesIn, note, recording, saving, stepsOf, toy, type RecordedStep } from "./toys.ts"
-import { testWithPart } from "./with-part.ts"
+import {
+  counter,
+  messagesIn,
+  numberedMessage,
+  recording,
+  saving,
+  stepsOf,
+  toyProtocol,
+  type RecordedStep,
+} from "./toy-protocols.ts"
+import { testTwice } from "./test-twice.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 
@@ -49,14 +58,14 @@ group("9e", "The run", () => {
     same(seen.toSorted(), expected, scenario)
   })
 
-  testWithPart(
+  testTwice(
     "9e.3",
     [28],
-    { part: "timers", id: "9e.64" },
+    { module: "timers", id: "9e.64" },
     "every server, regardless of role, receives heartbeat timeouts at a steady rate",
     () => {
       expectRun(
-        protocols.changing,
+        protocols.changingRoles,
         { heartbeat: 50, duration: 1040 },
         {
           heartbeatTimeout: {
@@ -69,14 +78,14 @@ group("9e", "The run", () => {
     },
   )
 
-  testWithPart(
+  testTwice(
     "9e.4",
     [29],
-    { part: "timers", id: "9e.65" },
+    { module: "timers", id: "9e.65" },
     "`electionTimeout` keeps firing, regardless of what else the server does",
     () => {
       expectRun(
-        protocols.busy,
+        protocols.changingState,
         { heartbeat: 70, election: 150 },
         { electionTimeout: { n1: every(150, { from: 150, to: 900 }) } },
       )
@@ -89,14 +98,14 @@ group("9e", "The run", () => {
     },
   )
 
-  testWithPart(
+  testTwice(
     "9e.5",
     [29],
-    { part: "timers", id: "9e.66" },
+    { module: "timers", id: "9e.66" },
     "`resetElectionTimer` restarts only the election timer",
     () => {
       expectRun(
-        protocols.resetting2nd,
+        protocols.resettingEveryOtherHeartbeat,
         { heartbeat: 70, election: 100 },
         {
           electionTimeout: { n1: [100, 240, 380, 520, 660, 800, 940] },
@@ -105,7 +114,7 @@ group("9e", "The run", () => {
       )
 
       expectRun(
-        protocols.renewing,
+        protocols.resettingOnTimeout,
         { heartbeat: 70, election: 100 },
         { heartbeatTimeout: { n1: every(70, { from: 70, to: 980 }) } },
       )
@@ -114,10 +123,10 @@ group("9e", "The run", () => {
     },
   )
 
-  testWithPart(
+  testTwice(
     "9e.6",
     [29],
-    { part: "timers", id: "9e.67" },
+    { module: "timers", id: "9e.67" },
     "the election timer draws a new sample each time it starts",
     () => {
       const timers = { election: between(100, 200), heartbeat: never }
@@ -136,10 +145,10 @@ group("9e", "The run", () => {
     },
   )
 
-  testWithPart(
+  testTwice(
     "9e.7",
     [29],
-    { part: "timers", id: "9e.68" },
+    { module: "timers", id: "9e.68" },
     "the election timer also draws a new sample when it is reset",
     () => {
       const { node } = protocols.resetting
@@ -196,8 +205,10 @@ group("9e", "The run", () => {
 
   test("9e.10", [31], "each `send` effect sends one message to its receiver, over the network", () => {
     const got: Readonly<Record<string, RaftEvent[]>> = { n1: [], n2: [], n3: [] }
-    const notes = [note("n1", "n2", 1), note("n1", "n3", 2), note("n1", "n2", 1)]
-    const sending = toy(({ id }, { type }) => (id === "n1" && type === heartbeatEvent ? { send: notes } : undefined))
+    const messages = [numberedMessage("n1", "n2", 1), numberedMessage("n1", "n3", 2), numberedMessage("n1", "n2", 1)]
+    const sending = toyProtocol(({ id }, { type }) =>
+      id === "n1" && type === heartbeatEvent ? { send: messages } : undefined,
+    )
     const node = watched(sending, (event, { id }) => {
       if (event.type !== heartbeatEvent) got[id]?.push(event)
     })
@@ -206,7 +217,7 @@ group("9e", "The run", () => {
     const result = run({ node, duration: 199, timers: { heartbeat: 100 }, network })
 
     const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
-    const [one, two] = notes
+    const [one, two] = messages
     matches(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
 
     const arrived = ["n2", "n3"].map((id) => stepTimes(result, id, "RequestVoteResponse"))
@@ -215,9 +226,9 @@ group("9e", "The run", () => {
 
   test("9e.11", [27, 32], "`step` receives the previous step's state, and events in arrival order", () => {
     const seen: RecordedStep[] = []
-    const node = toy((self, event) => {
+    const node = toyProtocol((self, event) => {
       if (event.type === heartbeatEvent && self.id !== "n2") {
-        return { send: [1, 2, 3].map((n) => note(self.id, "n2", n)) }
+        return { send: [1, 2, 3].map((n) => numberedMessage(self.id, "n2", n)) }
       }
       return { save: event.type !== heartbeatEvent }
     })
@@ -241,10 +252,10 @@ group("9e", "The run", () => {
     same(given, left, `${scenario}: \`step\` receives the previous step's state`)
   })
 
-  testWithPart(
+  testTwice(
     "9e.12",
     [32],
-    { part: "disk", id: "9e.70" },
+    { module: "disk", id: "9e.70" },
     "only a step that changed the term, the vote or the log takes time to save",
     () => {
       const changes: readonly { what: string; saveMs: number; set: (node: RaftNode) => Partial<RaftNode> }[] = [
@@ -263,10 +274,10 @@ group("9e", "The run", () => {
         { what: "the commit index", saveMs: 0, set: () => ({ commitIndex: 1, lastApplied: 1 }) },
       ]
 
-      const node = toy((self, { type }) => {
+      const node = toyProtocol((self, { type }) => {
         if (self.id !== "n1" || type !== heartbeatEvent) return undefined
         const step = stepsOf(self)
-        return { set: changes[step]?.set(self) ?? {}, send: [note("n1", "n2", step)] }
+        return { set: changes[step]?.set(self) ?? {}, send: [numberedMessage("n1", "n2", step)] }
       })
 
       const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: constant(40), duration: 995 })
@@ -282,10 +293,10 @@ group("9e", "The run", () => {
     },
   )
 
-  testWithPart(
+  testTwice(
     "9e.13",
     [32],
-    { part: "disk", id: "9e.71" },
+    { module: "disk", id: "9e.71" },
     "a server keeps its old state until a step is saved; each save draws a new sample",
     () => {
       const terms: string[] = []

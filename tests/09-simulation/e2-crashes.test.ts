@@ -5,17 +5,17 @@ import { server } from "../raft/build.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
-import { messagesIn, note, recording, stepsOf, toy, type RecordedStep } from "./toys.ts"
-import { testWithPart } from "./with-part.ts"
+import { messagesIn, numberedMessage, recording, stepsOf, toyProtocol, type RecordedStep } from "./toy-protocols.ts"
+import { testTwice } from "./test-twice.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
-const noteEvent = "RequestVoteResponse"
+const messageEvent = "RequestVoteResponse"
 
 group("9e", "The run", () => {
-  testWithPart(
+  testTwice(
     "9e.15",
     [33],
-    { part: "timers", id: "9e.69" },
+    { module: "timers", id: "9e.69" },
     "a server does nothing while it is down; both timers start when it restarts",
     () => {
       expectRun(
@@ -32,7 +32,7 @@ group("9e", "The run", () => {
   test("9e.16", [33], "after a crash, a server has the state that `restart` returns", () => {
     const seen: RecordedStep[] = []
     const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { marker: 13 } })
-    const changing = toy(({ log, currentTerm }) => ({
+    const changing = toyProtocol(({ log, currentTerm }) => ({
       save: true,
       set: {
         votedFor: "n2",
@@ -64,9 +64,9 @@ group("9e", "The run", () => {
 
   test("9e.17", [32, 33], "a crash loses the step being saved, its messages, and the queue", () => {
     const seen: RecordedStep[] = []
-    const node = toy((self, { type }) => {
-      if (self.id === "n1") return { send: type === heartbeatEvent ? [note("n1", "n2", stepsOf(self))] : [] }
-      if (self.id === "n2" && type === noteEvent) return { save: true, send: [note("n2", "n3", 7)] }
+    const node = toyProtocol((self, { type }) => {
+      if (self.id === "n1") return { send: type === heartbeatEvent ? [numberedMessage("n1", "n2", stepsOf(self))] : [] }
+      if (self.id === "n2" && type === messageEvent) return { save: true, send: [numberedMessage("n2", "n3", 7)] }
       return undefined
     })
 
@@ -77,19 +77,19 @@ group("9e", "The run", () => {
     const result = run({ node: recording(node, seen), timers, disk: constant(250), faults, duration: 900 })
 
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
-    same(stepTimes(result, "n2", noteEvent), [655], `${scenario}: when n2 finishes saving a note`)
-    same(stepTimes(result, "n3", noteEvent), [660], `${scenario}: when n3 hears from n2`)
+    same(stepTimes(result, "n2", messageEvent), [655], `${scenario}: when n2 finishes saving a note`)
+    same(stepTimes(result, "n3", messageEvent), [660], `${scenario}: when n3 hears from n2`)
 
-    const noteSteps = seen.filter(({ before, event }) => before.id === "n2" && event.type === noteEvent)
-    const numbers = messagesIn(noteSteps).map(({ term }) => term)
+    const messageSteps = seen.filter(({ before, event }) => before.id === "n2" && event.type === messageEvent)
+    const numbers = messagesIn(messageSteps).map(({ term }) => term)
     same(numbers, [0, 3, 4], `${scenario}: which notes n2 handles, counting from 0`)
-    same(noteSteps[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
+    same(messageSteps[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
     same(
-      noteSteps[1]?.before.currentTerm,
+      messageSteps[1]?.before.currentTerm,
       0,
       `${scenario}: n2's term after the crash, which interrupted the save of term 1`,
     )
-    same(noteSteps.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
+    same(messageSteps.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
   })
 
   test("9e.18", [31, 33], "a server that is down misses messages; those it sent earlier still arrive", () => {
@@ -120,8 +120,8 @@ group("9e", "The run", () => {
 
   test("9e.19", [34], "events that arrive during a pause are queued and handled in order afterwards", () => {
     const seen: RecordedStep[] = []
-    const node = toy(({ id }, { type }) =>
-      id === "n2" || type !== heartbeatEvent ? undefined : { send: [1, 2].map((n) => note(id, "n2", n)) },
+    const node = toyProtocol(({ id }, { type }) =>
+      id === "n2" || type !== heartbeatEvent ? undefined : { send: [1, 2].map((n) => numberedMessage(id, "n2", n)) },
     )
     const network = { latency: constant(5), links: { "n3>n2": { latency: constant(12) } } }
     const timers = { heartbeat: 100 }
@@ -131,7 +131,7 @@ group("9e", "The run", () => {
     const scenario =
       "notes reach n2 from n1 at 105, 205 and 305, from n3 at 112, 212 and 312; n2 pauses from 102 to 402"
     same(
-      stepTimes(result, "n2", noteEvent).slice(0, 12),
+      stepTimes(result, "n2", messageEvent).slice(0, 12),
       Array.from({ length: 12 }, () => 402),
       `${scenario}: when they are handled`,
     )

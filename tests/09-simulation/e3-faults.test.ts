@@ -4,7 +4,7 @@ import type { FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, between, crash, every, linesOf, pause, run, type Run } from "./runs.ts"
-import { counter, gossip } from "./toys.ts"
+import { counter, gossip } from "./toy-protocols.ts"
 
 group("9e", "The run", () => {
   test("9e.22", [35], "each save that starts while the disk is slow takes `extra` longer", () => {

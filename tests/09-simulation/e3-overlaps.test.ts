@@ -6,8 +6,8 @@ import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, crash, linesOf, pause, run, stepTimes } from "./runs.ts"
-import { ServerModel, talkers, timing } from "./server-model.ts"
-import { stepsOf } from "./toys.ts"
+import { ServerModel, messageExchange, timing } from "./server-model.ts"
+import { stepsOf } from "./toy-protocols.ts"
 
 type MakeFault = (from: Millis, to: Millis) => Fault
 
@@ -23,10 +23,10 @@ const kinds = {
  * Without faults, n1 saves from 100 to 143. A note reaches it at 119, and its own is in flight until 162. So these
  * times are: before the save, twice during it, after it, and after the next save.
  */
-const moments = [60, 110, 131, 155, 265]
+const faultTimes = [60, 110, 131, 155, 265]
 
 /** All ways to choose `count` of the moments, in order. */
-function combinations(count: number, from = moments): readonly (readonly Millis[])[] {
+function combinations(count: number, from = faultTimes): readonly (readonly Millis[])[] {
   if (count === 0) return [[]]
   return from.flatMap((first, i) => combinations(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
 }
@@ -61,7 +61,7 @@ function simulateWith(faults: readonly Fault[]) {
   }
 
   const result = run({
-    node: talkers.node,
+    node: messageExchange.node,
     servers: 2,
     duration,
     timers: { heartbeat, election: constant(election) },
@@ -78,7 +78,7 @@ function compareWithModel(faults: readonly Fault[]): void {
   const { result, crashes } = simulateWith(faults)
   const model = new ServerModel(faults)
   const scenario = [
-    talkers.what,
+    messageExchange.what,
     `heartbeat ${heartbeat}, election ${election}, disk ${disk}, latency ${latency}`,
     `n1's faults: ${faults.map(describeFault).join("; ") || "none"}`,
   ].join("\n")
@@ -116,7 +116,7 @@ function compareOverlapping(first: MakeFault, second: MakeFault): void {
 /** The request reaches n1 at 55. Its entry is applied with the heartbeat at 100, and the reply takes 5 ms. */
 function expectReply(fault: Fault, returned: Millis | null): void {
   const setup = { servers: 1, heartbeat: 100, duration: 140, workload: { clients: 1 } }
-  expectRun(protocols.late, { ...setup, faults: [fault] }, { returned: [returned] })
+  expectRun(protocols.applyingAtHeartbeat, { ...setup, faults: [fault] }, { returned: [returned] })
 }
 
 group("9e", "The run", () => {

@@ -6,7 +6,7 @@ import { lastIndex } from "../raft/reference.ts"
 import { expectRun, oneClient } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, between, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
-import { applyAtOnce, instantApplier, recording, stepsOf, toy, type RecordedStep } from "./toys.ts"
+import { applyAtOnce, instantApplier, recording, stepsOf, toyProtocol, type RecordedStep } from "./toy-protocols.ts"
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
@@ -27,7 +27,7 @@ group("9e", "The run", () => {
   test("9e.30", [40, 41], "a client thinks, sends a request, and waits for the reply before sending the next", () => {
     // A cycle takes 60 ms: 50 to think, 5 for the request, and 5 for the reply.
     expectRun(
-      protocols.instant,
+      protocols.applyingAtOnce,
       { servers: 1, workload: { until: 800 } },
       {
         propose: { n1: every(60, { from: 55, to: 775 }) },
@@ -39,7 +39,7 @@ group("9e", "The run", () => {
 
   test("9e.31", [40, 43], "a client also thinks after giving up, and sends nothing after `until`", () => {
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       { servers: 1, workload: { timeoutMs: 90, until: 700 } },
       { invoked: every(140, { from: 50, to: 610 }), answered: 0, gaveUp: 5 },
     )
@@ -111,7 +111,7 @@ group("9e", "The run", () => {
     // Entries are applied at each heartbeat. The reply arrives 5 ms later, and the next request leaves 50 ms after
     // that.
     expectRun(
-      protocols.late,
+      protocols.applyingAtHeartbeat,
       { servers: 1, heartbeat: 200, workload: { clients: 1 } },
       { invoked: [50, 255, 455, 655, 855], returned: [205, 405, 605, 805, null] },
     )
@@ -120,7 +120,7 @@ group("9e", "The run", () => {
   test("9e.35", [42], "after a refusal, a client retries with the leader named in the reply", () => {
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
       const asked: string[] = []
-      const node = toy((self, event) => {
+      const node = toyProtocol((self, event) => {
         if (event.type !== "propose") return undefined
         asked.push(self.id)
         return self.id === "n3" ? applyAtOnce(self, event) : { effects: [refused("n3")] }
@@ -140,7 +140,7 @@ group("9e", "The run", () => {
   })
 
   test("9e.36", [42], "if a refusal does not name a leader, the client tries any server", () => {
-    const refusing = toy((self, event) => {
+    const refusing = toyProtocol((self, event) => {
       if (event.type !== "propose") return undefined
       return self.id === "n3" ? applyAtOnce(self, event) : { effects: [refused(null)] }
     })
@@ -165,7 +165,7 @@ group("9e", "The run", () => {
   const title = "an overwritten request is retried; time advances even if two servers redirect to each other"
   test("9e.37", [42], title, () => {
     let count = 0
-    const node = toy((self, event) => {
+    const node = toyProtocol((self, event) => {
       if (event.type !== "propose") return undefined
       count++
       if (count % 2 === 0) return applyAtOnce(self, event)
@@ -190,7 +190,7 @@ group("9e", "The run", () => {
 
   test("9e.38", [43, 44], "a client that has given up ignores a late reply and does not retry", () => {
     expectRun(
-      protocols.instant,
+      protocols.applyingAtOnce,
       { servers: 1, latency: 40, workload: { timeoutMs: 30 } },
       {
         propose: { n1: every(80, { from: 90, to: 970 }) },
@@ -221,7 +221,7 @@ group("9e", "The run", () => {
   test("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {
     // The proposal at 105 is in the log. After the crash, the server does not know that a client is waiting for it.
     expectRun(
-      protocols.late,
+      protocols.applyingAtHeartbeat,
       {
         servers: 1,
         heartbeat: 200,
@@ -256,7 +256,7 @@ group("9e", "The run", () => {
 
   test("9e.40", [37], "a partition never delays clients", () => {
     expectRun(
-      protocols.instant,
+      protocols.applyingAtOnce,
       {
         servers: 2,
         workload: { clients: 1 },
@@ -271,7 +271,7 @@ group("9e", "The run", () => {
 
   test("9e.63", [34], "a pause delays clients", () => {
     expectRun(
-      protocols.instant,
+      protocols.applyingAtOnce,
       { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", { at: 100, for: 200 })] },
       { returned: [60, 305] },
     )
@@ -280,7 +280,7 @@ group("9e", "The run", () => {
   const ordered = "the history lists every request once, in the order sent, with the times seen by the client"
   test("9e.41", [44], ordered, () => {
     const workload = { clients: 5, keys: 2, think: between(5, 60), timeoutMs: 40, until: 2_000 }
-    const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applyAtOnce(self, event)))
+    const node = toyProtocol((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applyAtOnce(self, event)))
     const network = { latency: between(1, 30) }
     const { history, events } = run({ node, servers: 1, workload, network, duration: 2_010 })
 
@@ -303,7 +303,7 @@ group("9e", "The run", () => {
 
     // The client gives up at 550 ms. Its second request is still open when the run ends.
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       { servers: 1, duration: 620, workload: { clients: 1 } },
       { invoked: [50, 600], returned: [null, null], answered: 0, gaveUp: 1 },
     )

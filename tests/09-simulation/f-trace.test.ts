@@ -10,7 +10,16 @@ import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
 import { constant, between, crash, linesOf, pause, run } from "./runs.ts"
-import { counter, gossip, note, recording, instantApplier, stepsOf, toy, type RecordedStep } from "./toys.ts"
+import {
+  counter,
+  gossip,
+  numberedMessage,
+  recording,
+  instantApplier,
+  stepsOf,
+  toyProtocol,
+  type RecordedStep,
+} from "./toy-protocols.ts"
 
 const partition: Fault = { kind: "partition", inside: ["n1"], at: 1_200, for: 500 }
 
@@ -62,11 +71,13 @@ group("9f", "The trace", () => {
 
   test("9f.3", [53], "every step that changes or sends anything has a trace line", () => {
     const seen: RecordedStep[] = []
-    const node = toy((self, event) => {
+    const node = toyProtocol((self, event) => {
       if (event.type !== "heartbeatTimeout") return undefined
       return {
         set: { log: logOf(1, 2), role: "leader", votedFor: "n2", currentTerm: 4, commitIndex: 1 },
-        send: [note(self.id, "n2", stepsOf(self)), note(self.id, "n1", 9)].filter(({ to }) => to !== self.id),
+        send: [numberedMessage(self.id, "n2", stepsOf(self)), numberedMessage(self.id, "n1", 9)].filter(
+          ({ to }) => to !== self.id,
+        ),
         because: ["election.some", "part.of it"],
       }
     })
@@ -84,7 +95,10 @@ group("9f", "The trace", () => {
       const scenario = `${id} handled a ${event.type}: its trace line`
       matches(lines[i], { server: id, event: event.type, because, node: summary }, scenario)
 
-      const messages = event.type === "heartbeatTimeout" ? [note(id, "n2", stepsOf(before)), note(id, "n1", 9)] : []
+      const messages =
+        event.type === "heartbeatTimeout"
+          ? [numberedMessage(id, "n2", stepsOf(before)), numberedMessage(id, "n1", 9)]
+          : []
       same(
         lines[i]?.sent.map(({ message }) => message),
         messages.filter(({ to }) => to !== id),
@@ -97,7 +111,7 @@ group("9f", "The trace", () => {
       ...counter,
       step: (self: RecordedStep["before"]) => ({
         state: self,
-        effects: [{ type: "send", message: note(self.id, "n3", 1) }] as const,
+        effects: [{ type: "send", message: numberedMessage(self.id, "n3", 1) }] as const,
         because: [],
       }),
     }
@@ -187,16 +201,20 @@ group("9f", "The trace", () => {
   })
 
   test("9f.7", [56], "`elections` and `unavailable` match the periods without a leader", () => {
-    expectRun(protocols.leadingBy4, { heartbeat: 100, duration: 1050 }, { elections: [100, 400], unavailable: 500 })
+    expectRun(
+      protocols.leadingFor4Heartbeats,
+      { heartbeat: 100, duration: 1050 },
+      { elections: [100, 400], unavailable: 500 },
+    )
 
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [{ kind: "partition", inside: ["n1"], at: 210, for: 50 }] },
       { elections: [100, 50, 400], unavailable: 550 },
     )
 
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       {
         servers: 4,
         heartbeat: 100,
@@ -207,7 +225,7 @@ group("9f", "The trace", () => {
     )
 
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       {
         heartbeat: 100,
         duration: 1050,
@@ -217,7 +235,7 @@ group("9f", "The trace", () => {
     )
 
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       {
         heartbeat: 100,
         duration: 1050,
@@ -227,13 +245,13 @@ group("9f", "The trace", () => {
     )
 
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [crash("n2", { at: 210, for: 60 })] },
       { elections: [100, 400], unavailable: 500 },
     )
 
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [crash("n1", { at: 210, for: 60 })] },
       { elections: [100, 160], unavailable: 540 },
     )
@@ -241,13 +259,13 @@ group("9f", "The trace", () => {
 
   test("9f.9", [34, 56], "a paused server neither counts as a leader nor towards its majority", () => {
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [pause("n1", { at: 210, for: 20 })] },
       { elections: [100, 20, 400], unavailable: 520 },
     )
 
     expectRun(
-      protocols.leadingBy4,
+      protocols.leadingFor4Heartbeats,
       {
         heartbeat: 100,
         duration: 1050,

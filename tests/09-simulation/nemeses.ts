@@ -12,7 +12,7 @@ import type { TicketName } from "../../workshop/raft/link/ticket.ts"
 /**
  * Loses all messages but the vote requests to n3 and the votes that are granted. A server restarts as soon as it votes.
  */
-const onlyTheThird: CreateNemesis =
+const onlyN3Votes: CreateNemesis =
   () =>
   ({ sent }) =>
     sent.map((message): Attack => {
@@ -83,7 +83,7 @@ const repair: CreateNemesis = () => {
  * Crashes a leader when it gets its first entry or commits. Loses the entries of a leader's own term, and every
  * AppendEntries to the second leader that crashed with its first entry, so that this entry survives.
  */
-const shielded: CreateNemesis = () => {
+const shieldSecondLeader: CreateNemesis = () => {
   const failed: ServerId[] = []
   return ({ before, after, sent }) => {
     if (after.role !== "leader") return []
@@ -114,7 +114,7 @@ const takingTurns: CreateNemesis =
   }
 
 export const otherNemeses: Readonly<Record<TicketName, Readonly<Record<string, CreateNemesis>>>> = {
-  A: { onlyTheThird, secondCandidate },
+  A: { onlyN3Votes, secondCandidate },
   B: { longAbsence, repair },
-  C: { shielded, takingTurns },
+  C: { shieldSecondLeader, takingTurns },
 }

@@ -3,15 +3,17 @@
  */
 import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
-import { note, reset, toy } from "./toys.ts"
+import { numberedMessage, reset, toyProtocol } from "./toy-protocols.ts"
 
-export const talkers: Protocol = {
+export const messageExchange: Protocol = {
   what:
     "at every heartbeat, n2 sends a note to n1; " +
     "at every heartbeat, n1 adds 1 to its term, resets its election timer, and sends a note to n2",
-  node: toy(({ id }, { type }) => {
+  node: toyProtocol(({ id }, { type }) => {
     if (type !== "heartbeatTimeout") return undefined
-    return id === "n1" ? { save: true, effects: [reset], send: [note(id, "n2", 0)] } : { send: [note(id, "n1", 0)] }
+    return id === "n1"
+      ? { save: true, effects: [reset], send: [numberedMessage(id, "n2", 0)] }
+      : { send: [numberedMessage(id, "n1", 0)] }
   }),
 }
 
@@ -22,7 +24,7 @@ type Timer = "heartbeatTimeout" | "electionTimeout"
 /** A "note", the tiny protocol's only message, travels as a RequestVoteResponse. */
 type Event = Timer | "RequestVoteResponse"
 
-/** Predicts what n1 of `talkers` does. The constructor plays the whole run, and the public fields are the result. */
+/** Predicts what n1 of `messageExchange` does. The constructor plays the whole run, and the public fields are the result. */
 export class ServerModel {
   /**
    * When each of n1's steps is finished, and n1's term afterwards. Every save adds 1 to it, unless a crash loses that
@@ -45,7 +47,7 @@ export class ServerModel {
   constructor(faults: readonly Fault[]) {
     this.#faults = faults
     // n2 has four heartbeats within `timing.duration`.
-    const notes = [1, 2, 3, 4].flatMap((heartbeat) => this.#arrival(heartbeat * timing.heartbeat))
+    const messages = [1, 2, 3, 4].flatMap((heartbeat) => this.#arrival(heartbeat * timing.heartbeat))
     const faultEdges = faults.flatMap((fault) => [fault.at, fault.at + fault.for])
 
     let wasDown = true // so that the timers start at time 0
@@ -53,16 +55,16 @@ export class ServerModel {
       const isDown = this.#active("crash").length > 0
       if (isDown && !wasDown) this.#goDown()
       if (!isDown && wasDown) this.#comeUp()
-      if (!isDown) this.#handleDueEvents(notes)
+      if (!isDown) this.#handleDueEvents(messages)
 
       wasDown = isDown
-      this.#now = this.#nextTime([...notes, ...faultEdges])
+      this.#now = this.#nextTime([...messages, ...faultEdges])
     }
   }
 
   /** Queues the events that are due now, and handles them unless n1 is paused. */
-  #handleDueEvents(noteArrivals: readonly Millis[]): void {
-    if (noteArrivals.includes(this.#now)) this.#queue.push("RequestVoteResponse")
+  #handleDueEvents(messageArrivals: readonly Millis[]): void {
+    if (messageArrivals.includes(this.#now)) this.#queue.push("RequestVoteResponse")
     for (const [timer, due] of this.#timers) {
       if (due === this.#now) this.#queue.push(timer)
     }

@@ -102,7 +102,7 @@ const refusesOldLog = ({ event, after }: Pick<Seen, "event" | "after">): boolean
   event.type === "RequestVote" && event.term === after.currentTerm && after.votedFor === null
 
 /** The steps from the crash of a leader that never comes back, if the other two are up in the end. */
-function afterLeadersDeath(run: readonly Happening[]): readonly Happening[] {
+function afterLeaderCrash(run: readonly Happening[]): readonly Happening[] {
   const [dead, ...alsoDown] = run.find(({ type }) => type === "attacksEnd")?.down ?? []
   if (alsoDown.length > 0) return []
 
@@ -120,19 +120,19 @@ const ticketB: Ticket = {
     {
       what: "a leader crashed for good, and the other two were up in the end",
       hint: "The ticket says that the machine died. How long must the crash last? And the other two must not meet the same fate.",
-      find: (run) => afterLeadersDeath(run)[0],
+      find: (run) => afterLeaderCrash(run)[0],
     },
     {
       what: "one of the two stood, although it could not win",
       hint: "One of them had just been repaired. What does a server lack that has been away, and why does that matter in an election? It must still lack that when the leader dies.",
-      find: (run) => findStep(afterLeadersDeath(run), refusesOldLog),
+      find: (run) => findStep(afterLeaderCrash(run), refusesOldLog),
     },
     {
       what: "it stood ten times in a row, and the other not once",
       hint: "As soon as the other server campaigns, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
       find: (run) => {
         let inARow = 0
-        return findStep(afterLeadersDeath(run), (seen) => {
+        return findStep(afterLeaderCrash(run), (seen) => {
           if (seen.after.role === "leader") inARow = 0
           else if (refusesOldLog(seen)) inARow++
           return inARow === 10

@@ -3,7 +3,7 @@ import { TestFailure, forSeeds, lastCall, rethrow, settings } from "#suite"
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
 import { formatActed, formatStateAtThrow, formatStep } from "./format.ts"
-import { findFault } from "./faults.ts"
+import { findSpecViolation } from "./spec-violations.ts"
 import { withOffsets, boundaryOffsets } from "./offsets.ts"
 import { hasWorkLeft, someSituation, twoLeaders, whyImpossible } from "./reference.ts"
 
@@ -19,22 +19,22 @@ export interface Stepper {
  * Whether a test may give this event to this server: only if that can happen among correct servers. The exception is a
  * second leader in one term, for which project 5's spec has rules.
  */
-function isFair(server: RaftNode, event: RaftEvent): boolean {
+function mayBeTested(server: RaftNode, event: RaftEvent): boolean {
   const why = whyImpossible(server, event)
   return why === null || (why === twoLeaders && settings().stage === 5)
 }
 
 /** Runs one step and checks it, unless the event is not fair. Returns the server's next state. */
 function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNode {
-  if (!isFair(before, event)) return before
+  if (!mayBeTested(before, event)) return before
 
   let acted: readonly string[] | undefined
   try {
     const { state, effects, because } = project.step(before, event)
     acted = because
 
-    const fault = findFault({ before, event, after: state, effects })
-    if (fault) throw new TestFailure(fault)
+    const violation = findSpecViolation({ before, event, after: state, effects })
+    if (violation) throw new TestFailure(violation)
     return state
   } catch (failure) {
     return rethrow(failure, formatStep(before, event) + formatActed(acted) + formatStateAtThrow(failure), {

@@ -122,10 +122,13 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
 
   /** Every message that is sent agrees with the server's state. */
   "messages consistent": ({ before, state, effects }) => {
-    const faults = sent(effects).map((message) => [formatMessage(message), findInconsistency(before, state, message)])
+    const inconsistencies = sent(effects).map((message) => [
+      formatMessage(message),
+      findInconsistency(before, state, message),
+    ])
     return {
       what: "messages that are inconsistent with the server's state",
-      got: faults.filter(([, fault]) => fault !== null),
+      got: inconsistencies.filter(([, inconsistency]) => inconsistency !== null),
       expected: [],
     }
   },

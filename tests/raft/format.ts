@@ -103,8 +103,8 @@ export function formatStep(node: RaftNode, event: RaftEvent): string {
 
 /** The usual voters are left out of a server's description, so a sender that is not one of them is pointed out. */
 export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent): string {
-  const isStranger = "from" in event && ![...voters, ...oldVoters].includes(event.from)
-  return formatEvent(event) + (isStranger ? `; ${event.from} is not in its voters, ${formatIds(voters)}` : "")
+  const isUnknownSender = "from" in event && ![...voters, ...oldVoters].includes(event.from)
+  return formatEvent(event) + (isUnknownSender ? `; ${event.from} is not in its voters, ${formatIds(voters)}` : "")
 }
 
 /**

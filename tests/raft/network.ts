@@ -15,7 +15,7 @@ const eventsShown = { usually: 16, inFull: 10_000 }
  * lost or duplicated unless the test says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
-  readonly history = new SafetyMonitor()
+  readonly monitor = new SafetyMonitor()
   /** Messages in flight, oldest first. */
   inFlight: readonly Message[] = []
   readonly #nodes = new Map<ServerId, Node>()
@@ -32,7 +32,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /** Adds a server in its initial state. */
   protected begin(node: Node): void {
     this.#nodes.set(node.id, node)
-    this.history.begin(node)
+    this.monitor.begin(node)
     this.#trace.push(() => this.describe(node))
   }
 
@@ -44,7 +44,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   protected restartAs(node: Node): void {
     this.note(() => `${node.id} crashes and restarts`)
     this.set(node)
-    this.history.begin(node)
+    this.monitor.begin(node)
   }
 
   /** Adds a line to the trace that `trace` returns. */

@@ -19,7 +19,7 @@ export interface Schedule {
   readonly steps: number
   readonly elections: Elections
   /** Whether to check every few steps that running the features' `rules` again changes nothing. */
-  readonly checkRules?: boolean
+  readonly checkTriggers?: boolean
 }
 
 interface Schedules extends Pick<Schedule, "steps" | "elections"> {
@@ -27,7 +27,7 @@ interface Schedules extends Pick<Schedule, "steps" | "elections"> {
   readonly seeds: number
 }
 
-const stepsBetweenRuleChecks = 5
+const stepsBetweenTriggerChecks = 5
 
 /** The heartbeats that a leader is allowed for bringing short logs up to date. */
 const maxHeartbeats = 60
@@ -44,8 +44,8 @@ const timeoutsPerServer = 4
 export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const random = new Random(schedule.seed)
   const names = servers(schedule.servers)
-  const history = random.chance(0.1) ? longHistory() : {}
-  const nodes = names.map((id) => server(id, { voters: names, ...history }))
+  const oldState = random.chance(0.1) ? longRunningState() : {}
+  const nodes = names.map((id) => server(id, { voters: names, ...oldState }))
   const cluster = new Cluster(project, nodes, schedule.elections)
 
   const elect = (id?: ServerId) =>
@@ -65,7 +65,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
 
   for (let step = 0; step < schedule.steps; step++) {
     runEvent(step)
-    if (schedule.checkRules && step % stepsBetweenRuleChecks === 0) cluster.requireNoWorkLeft()
+    if (schedule.checkTriggers && step % stepsBetweenTriggerChecks === 0) cluster.requireTriggersSettled()
   }
 
   const hasRecovered = ({ id, currentTerm }: RaftNode): boolean => {
@@ -94,7 +94,7 @@ export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFo
  * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A run
  * with less random testing than usual (`thoroughness` below 1) gets a shorter log, to save time.
  */
-export function longHistory(fullLength = 1_100) {
+export function longRunningState(fullLength = 1_100) {
   const length = settings().thoroughness < 1 ? 98 : fullLength
   // Each term has two entries, and the last term is `fullLength - 1`.
   const terms = Array.from({ length }, (_, i) => fullLength - Math.ceil((length - i) / 2))
@@ -108,8 +108,8 @@ export function longHistory(fullLength = 1_100) {
  */
 export function runLongPartition(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
-  const history = longHistory(2_000)
-  const nodes = [server("n1", { voters, ...history }), server("n2", { voters, ...history }), server("n3", { voters })]
+  const oldState = longRunningState(2_000)
+  const nodes = [server("n1", { voters, ...oldState }), server("n2", { voters, ...oldState }), server("n3", { voters })]
   const cluster = new Cluster(project, nodes, elections)
 
   cluster.partition("n3")
@@ -149,10 +149,22 @@ export function makeLogsEqual(cluster: Cluster): void {
 }
 
 /** Commands that schedules use repeatedly, including values that are easily confused with one another. */
-export const oddCommands: readonly Json[] = ["x", "5", 5, "", 0, false, [], {}, { type: "x" }, "10", "é\n".repeat(200)]
+export const edgeCaseCommands: readonly Json[] = [
+  "x",
+  "5",
+  5,
+  "",
+  0,
+  false,
+  [],
+  {},
+  { type: "x" },
+  "10",
+  "é\n".repeat(200),
+]
 
 export const someCommand = (random: Random, step: number): Json =>
-  random.chance(0.5) ? `command ${step}` : random.pick(oddCommands)
+  random.chance(0.5) ? `command ${step}` : random.pick(edgeCaseCommands)
 
 /** A kind of event. `chance` is the percentage of events that are of this kind. */
 export interface EventKind {

@@ -5,7 +5,7 @@ import { accepted, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
 import { differing, formatActed, formatEvent, formatNode, formatStateAtThrow, formatStep } from "./format.ts"
-import { findFault } from "./faults.ts"
+import { findSpecViolation } from "./spec-violations.ts"
 
 export type { Stepper }
 
@@ -41,11 +41,11 @@ export class Cluster extends Network<RaftNode, Message> {
       acted = because
       this.set(state)
 
-      const fault = findFault({ before, event, after: state, effects })
-      if (fault) throw new TestFailure(fault)
+      const violation = findSpecViolation({ before, event, after: state, effects })
+      if (violation) throw new TestFailure(violation)
 
       isStepAtFault = false
-      this.history.record({ before, after: state, effects })
+      this.monitor.record({ before, after: state, effects })
 
       const messages = sent(effects)
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
@@ -64,7 +64,7 @@ export class Cluster extends Network<RaftNode, Message> {
     this.set(node)
 
     try {
-      this.history.step({ before, after: node, effects })
+      this.monitor.step({ before, after: node, effects })
     } catch (failure) {
       rethrow(failure, this.trace())
     }
@@ -104,7 +104,7 @@ export class Cluster extends Network<RaftNode, Message> {
    * Fails if a server's rules have not settled, that is, if an event that the server should ignore causes changes or
    * effects.
    */
-  requireNoWorkLeft(): void {
+  requireTriggersSettled(): void {
     for (const node of this.nodes) {
       const ignorable = accepted("elsewhere", node.id, node.currentTerm, 0)
       const { state, effects } = this.#project.step(node, ignorable)

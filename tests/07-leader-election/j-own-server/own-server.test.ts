@@ -169,8 +169,8 @@ group("7j", "Your own server", { points: 0 }, () => {
     expectVote(voter.ask(requestVote("n3", 5)), false, voted)
 
     const candidate = new TestServer(after, { files: ownRequest.files })
-    const stood = "n1 votes for itself, is killed as it asks for votes, and restarts. n3 asks in the same term"
-    expectVote(candidate.ask(requestVote("n3", 6)), false, stood)
+    const votedForItself = "n1 votes for itself, is killed as it asks for votes, and restarts. n3 asks in the same term"
+    expectVote(candidate.ask(requestVote("n3", 6)), false, votedForItself)
   })
 
   test("7j.12", [30, 31], "an entry is saved before it is confirmed, and survives a kill", ({ after }) => {

@@ -22,17 +22,17 @@ export const electionMs = { min: 1_400, max: 3_100 }
 /** Far more than a server needs. One that never stops a timer would soon have millions. */
 const maxTimers = 10
 
-interface Moment {
+interface Observation {
   readonly at: number
   /** What a kill at this moment would have left in the server's folder. */
   readonly files: Files
 }
 
-export interface Sent extends Moment {
+export interface Sent extends Observation {
   readonly message: Message
 }
 
-interface Printed extends Moment {
+interface Printed extends Observation {
   readonly line: string
 }
 
@@ -61,7 +61,7 @@ export class TestServer {
     this.#socket.bind = () =>
       fail("broken", "the socket already listens on this server's port: do not bind it", { rules: [25] })
 
-    const print = (line: string) => this.#printed.push({ line: String(line), ...this.#moment() })
+    const print = (line: string) => this.#printed.push({ line: String(line), ...this.#observe() })
     const options = { id: "n1", ports, socket: this.#socket, clock: this.#clock, folder: this.#folder, print }
     this.#server = withoutRealTimers(() => exercise.startServer(options))
   }
@@ -131,7 +131,7 @@ export class TestServer {
     this.receive({ type: "RequestVoteResponse", from: "n2", to: "n1", term, voteGranted: true })
   }
 
-  #moment(): Moment {
+  #observe(): Observation {
     return { at: this.#clock.now, files: readFiles(filesIn(".", this.#folder), this.#folder) }
   }
 
@@ -141,7 +141,7 @@ export class TestServer {
     const port = rest.findLast((argument) => typeof argument === "number")
     same(port, this.#ports[message.to], `socket.send, with a message to ${message.to}: the port`)
 
-    this.#sent.push({ message, ...this.#moment() })
+    this.#sent.push({ message, ...this.#observe() })
   }
 }
 

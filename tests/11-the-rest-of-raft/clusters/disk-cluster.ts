@@ -178,7 +178,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     let areStepsChecked = false
     const checkStepsOnce = (): void => {
       if (areStepsChecked) return
-      for (const step of steps) this.history.step(step)
+      for (const step of steps) this.monitor.step(step)
       areStepsChecked = true
     }
 

@@ -74,7 +74,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.set(state)
 
       if (isBasicEvent(event)) requireAnswers(event, state, effects)
-      this.history.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
+      this.monitor.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
       this.machines.step(before, state, effects)
 
       const messages = sent(effects)

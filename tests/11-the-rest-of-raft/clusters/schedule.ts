@@ -5,7 +5,14 @@ import { servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
 import { testsOf, withCells } from "../../raft/rows.ts"
-import { randomEventRunner, leadersOf, longHistory, recover, someCommand, type EventKind } from "../../raft/schedule.ts"
+import {
+  randomEventRunner,
+  leadersOf,
+  longRunningState,
+  recover,
+  someCommand,
+  type EventKind,
+} from "../../raft/schedule.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
@@ -100,7 +107,7 @@ function savedAfterLongHistory(
   voters: readonly ServerId[],
   chapters: readonly Chapter[],
 ): Readonly<Record<ServerId, Saved>> {
-  const { currentTerm, log } = longHistory(chapters.includes("backtracking") ? 2_000 : 250)
+  const { currentTerm, log } = longRunningState(chapters.includes("backtracking") ? 2_000 : 250)
   const first = project.firstSaved(voters)
   return Object.fromEntries(voters.slice(0, -1).map((id) => [id, { ...first, currentTerm, log }]))
 }

@@ -8,9 +8,9 @@ import * as build from "../build.ts"
 import { lastIndex, termAt } from "../reference.ts"
 import type { Trace } from "./safety-test.ts"
 import type { Choices } from "./choices.ts"
-import { Leaders } from "./leaders.ts"
+import { LeaderLogs } from "./leader-logs.ts"
 import { everyVoter, hasQuorum, chooseNames, chooseSubset } from "./members.ts"
-import { chooseServer } from "./starts.ts"
+import { chooseServer } from "./initial-states.ts"
 import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
 /** Each move, and how often it is made to a follower, a candidate and a leader. */
@@ -21,7 +21,7 @@ const moves = [
   { name: "successes", follower: 1, candidate: 1, leader: 8 },
   { name: "refusal", follower: 2, candidate: 2, leader: 3 },
   { name: "timeout", follower: 2.5, candidate: 2, leader: 0.5 },
-  { name: "takeOffice", follower: 1.5, candidate: 1, leader: 1.5 },
+  { name: "becomeLeader", follower: 1.5, candidate: 1, leader: 1.5 },
   { name: "outage", follower: 0.25, candidate: 0.25, leader: 0.25 },
   { name: "again", follower: 2, candidate: 2, leader: 2 },
   { name: "restart", follower: 0.5, candidate: 0.5, leader: 0.2 },
@@ -61,7 +61,7 @@ export function* oneServer(choose: Choices, trace: Trace): Generator<WatchedStep
 class RestOfCluster {
   readonly server: WatchedServer
   readonly #choose: Choices
-  readonly #leaders: Leaders
+  readonly #leaders: LeaderLogs
   readonly #names: readonly ServerId[]
   readonly #firstTerm: Term
   /** The terms in which the server has stood for election, and those that it has led. */
@@ -71,7 +71,7 @@ class RestOfCluster {
 
   constructor(choose: Choices, trace: Trace) {
     this.#choose = choose
-    this.#leaders = new Leaders(choose)
+    this.#leaders = new LeaderLogs(choose)
     this.#names = chooseNames(choose, clusterSizes)
     this.server = new WatchedServer(chooseServer(choose, this.#leaders, this.#names), this.#leaders, trace)
     this.#firstTerm = this.server.node.currentTerm
@@ -97,8 +97,8 @@ class RestOfCluster {
         return yield* this.#send(this.#refusal(this.#chooseTerm(), this.#chooseSender()))
       case "timeout":
         return yield* hasElections() ? server.receive({ type: "electionTimeout" }) : this.#election()
-      case "takeOffice":
-        return yield* this.#takeOffice()
+      case "becomeLeader":
+        return yield* this.#becomeLeader()
       case "again": {
         const age = choose.upTo(this.#sent.length - 1)
         return yield* this.#send(this.#sent.at(-1 - age))
@@ -146,7 +146,7 @@ class RestOfCluster {
   }
 
   /** An election and a first command, so that a run has time for several terms as the leader. */
-  *#takeOffice(): Generator<WatchedStep> {
+  *#becomeLeader(): Generator<WatchedStep> {
     const { server } = this
     const earlier = [...this.#termsAsLeader].at(-1)
     const next = server.node.currentTerm + 1
@@ -181,7 +181,7 @@ class RestOfCluster {
     messageFrom: (from: ServerId) => Message | undefined,
     senders = chooseSubset(this.#choose, this.#peers()),
   ): Generator<WatchedStep> {
-    const insists = this.#choose.chance(0.15)
+    const continuesIfIgnored = this.#choose.chance(0.15)
     for (const from of senders) {
       const before = this.server.node
       const message = messageFrom(from)
@@ -190,7 +190,7 @@ class RestOfCluster {
 
       // If one message is ignored, the rest would mostly be wasted steps.
       const wasIgnored = isEqual(before, this.server.node)
-      if (wasIgnored && !insists) return
+      if (wasIgnored && !continuesIfIgnored) return
     }
   }
 

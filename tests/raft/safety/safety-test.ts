@@ -27,23 +27,23 @@ export interface Observation {
 export type Run<T> = (choose: Choices, trace: Trace) => Iterable<T>
 
 /** Describes what is dangerous about a result. Returns `null` if nothing is. */
-export type Danger<T> = (seen: T) => string | null
+export type ViolationFinder<T> = (seen: T) => string | null
 
 /**
  * What the code must do at least once to pass a safety test. Without this, code that does nothing would pass, since it
  * endangers nothing.
  */
-export interface Work<T> {
+export interface MinimumProgress<T> {
   /** Completes the sentence "your code never …". */
   readonly what: string
   readonly isDone: (seen: T) => boolean
 }
 
 /** Combines dangers into one, which reports the first that it finds. */
-export function anyOf<T>(...dangers: readonly Danger<T>[]): Danger<T> {
+export function anyOf<T>(...finders: readonly ViolationFinder<T>[]): ViolationFinder<T> {
   return (seen) => {
-    for (const danger of dangers) {
-      const found = danger(seen)
+    for (const findViolation of finders) {
+      const found = findViolation(seen)
       if (found !== null) return found
     }
     return null
@@ -52,8 +52,8 @@ export function anyOf<T>(...dangers: readonly Danger<T>[]): Danger<T> {
 
 interface Invariant<T> {
   readonly id: SafetyId
-  readonly danger: Danger<T>
-  readonly work: Work<T>
+  readonly findViolation: ViolationFinder<T>
+  readonly progress: MinimumProgress<T>
 }
 
 /** A kind of run, and its number of seeds. The seeds are fixed, so the same code always gets the same verdict. */
@@ -71,25 +71,25 @@ export function defineSafetyTests<T extends Observation>(
   invariants: readonly Invariant<T>[],
   testOptions: { readonly weight?: number } = {},
 ): void {
-  const survey = perProject(() => new Survey(runs, invariants))
+  const sharedRuns = perProject(() => new SharedRuns(runs, invariants))
 
-  for (const [i, { id, work }] of invariants.entries()) {
+  for (const [i, { id, progress }] of invariants.entries()) {
     const { rules, title } = safetyTests[id]
     // The first test makes the runs. The others follow it in the same process, so that they can reuse its survey.
     const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...testOptions }
 
     test(id, rules, title, options, () => {
-      const { exercised, firstError } = survey().complete()
-      const finding = survey().simplest(id)
-      const danger = finding?.dangers.get(id)
-      if (finding && danger !== undefined) {
-        const { trace, callTrace } = finding
-        return fail("broken", danger, { scenario: formatTrace(trace), got: danger, rules, callTrace })
+      const { exercised, firstError } = sharedRuns().complete()
+      const unsafeRun = sharedRuns().simplest(id)
+      const violation = unsafeRun?.violations.get(id)
+      if (unsafeRun && violation !== undefined) {
+        const { trace, callTrace } = unsafeRun
+        return fail("broken", violation, { scenario: formatTrace(trace), got: violation, rules, callTrace })
       }
 
       if (exercised.has(id)) return
       if (firstError) throw firstError
-      fail("not-written", `your code never ${work.what}, so its safety cannot be judged yet`)
+      fail("not-written", `your code never ${progress.what}, so its safety cannot be judged yet`)
     })
   }
 }
@@ -105,20 +105,20 @@ function formatTrace(trace: Trace): string {
 }
 
 /** A run whose last step is dangerous. */
-interface Finding<T> {
+interface UnsafeRun<T> {
   readonly run: Run<T>
   readonly choices: Choices
   readonly trace: Trace
   readonly steps: readonly T[]
-  readonly dangers: ReadonlyMap<SafetyId, string>
+  readonly violations: ReadonlyMap<SafetyId, string>
   /** The code that ran in the last step. */
   readonly callTrace: CallTrace
 }
 
-const isWellFormed = ({ steps }: Finding<Observation>): boolean =>
+const isWellFormed = ({ steps }: UnsafeRun<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
 
-const shortestFirst = (a: Finding<Observation>, b: Finding<Observation>): number =>
+const shortestFirst = (a: UnsafeRun<Observation>, b: UnsafeRun<Observation>): number =>
   a.trace.length - b.trace.length || a.choices.entryLoad - b.choices.entryLoad
 
 /** Each endless loop takes a long time to notice, so after this many, a test judges what it has seen so far. */
@@ -136,20 +136,20 @@ const shrinkBudget = 400_000
 /** What any run costs, however short it is, in the same units. */
 const overhead = { steps: 5, entries: 50 }
 
-function shrinkTriesFor({ steps, choices }: Finding<Observation>): number {
+function shrinkTriesFor({ steps, choices }: UnsafeRun<Observation>): number {
   const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.entryLoad)
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
 /** Makes all runs on one project, and keeps what they find for the tests that share them. */
-class Survey<T extends Observation> {
+class SharedRuns<T extends Observation> {
   /** The tests whose work the project has done. */
   readonly exercised = new Set<SafetyId>()
   /** The first call that threw or did not return. */
   firstError: TestFailure | undefined
   readonly #invariants: readonly Invariant<T>[]
   readonly #pending: { readonly run: Run<T>; readonly seed: number }[]
-  readonly #findings: Finding<T>[] = []
+  readonly #unsafeRuns: UnsafeRun<T>[] = []
   #loops = 0
 
   constructor(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]) {
@@ -185,18 +185,18 @@ class Survey<T extends Observation> {
       const [next] = this.#pending
       if (!next) return
 
-      const finding = this.#tryRun(next.run, new Choices(next.seed))
-      if (finding) this.#findings.push(finding)
+      const unsafeRun = this.#tryRun(next.run, new Choices(next.seed))
+      if (unsafeRun) this.#unsafeRuns.push(unsafeRun)
 
-      const isDecided = finding !== undefined && settings().isVerdictOnly && isWellFormed(finding)
+      const isDecided = unsafeRun !== undefined && settings().isVerdictOnly && isWellFormed(unsafeRun)
       if (isDecided) this.#pending.length = 0
       else this.#pending.shift()
     }
   }
 
   /** Shrinks the shortest run that fails a test. */
-  simplest(id: SafetyId): Finding<T> | undefined {
-    const failing = this.#findings.filter(({ dangers }) => dangers.has(id))
+  simplest(id: SafetyId): UnsafeRun<T> | undefined {
+    const failing = this.#unsafeRuns.filter(({ violations }) => violations.has(id))
     const first = failing.toSorted(shortestFirst).find(isWellFormed)
     if (!first || settings().isVerdictOnly) return first
 
@@ -205,7 +205,7 @@ class Survey<T extends Observation> {
       if (this.#loops >= maxLoops) return false
 
       const candidate = this.#tryRun(first.run, new Choices(simpler))
-      if (!candidate?.dangers.has(id)) return false
+      if (!candidate?.violations.has(id)) return false
       if (candidate.trace.length > first.trace.length) return false
 
       reductions.push(candidate)
@@ -218,20 +218,20 @@ class Survey<T extends Observation> {
     return reductions.findLast(isWellFormed)
   }
 
-  #tryRun(run: Run<T>, choose: Choices): Finding<T> | undefined {
+  #tryRun(run: Run<T>, choose: Choices): UnsafeRun<T> | undefined {
     const trace: Trace = []
     const steps: T[] = []
-    const dangers = new Map<SafetyId, string>()
+    const violations = new Map<SafetyId, string>()
 
     try {
       for (const seen of run(choose, trace)) {
         steps.push(seen)
-        for (const { id, danger, work } of this.#invariants) {
-          const what = danger(seen)
-          if (what !== null) dangers.set(id, what)
-          if (!this.exercised.has(id) && work.isDone(seen)) this.exercised.add(id)
+        for (const { id, findViolation, progress } of this.#invariants) {
+          const what = findViolation(seen)
+          if (what !== null) violations.set(id, what)
+          if (!this.exercised.has(id) && progress.isDone(seen)) this.exercised.add(id)
         }
-        if (dangers.size > 0) return { run, choices: choose, trace, steps, dangers, callTrace: lastCall() }
+        if (violations.size > 0) return { run, choices: choose, trace, steps, violations, callTrace: lastCall() }
       }
     } catch (error) {
       if (!(error instanceof TestFailure)) return undefined // a result of the wrong shape, which other tests report

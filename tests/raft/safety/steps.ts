@@ -1,19 +1,19 @@
 /**
  * What a step of projects 5 and 6 must never do. These also hold in project 7, where terms and roles change. Each
- * `Danger` returns a description of what the step did wrong, or null.
+ * `ViolationFinder` returns a description of what the step did wrong, or null.
  */
 import { show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import { sentOf } from "../build.ts"
 import { entryAt, lastIndex, sameEntry, termAt } from "../reference.ts"
 import { formatLog, formatMessage } from "../format.ts"
-import { changedInPlace } from "./arguments.ts"
-import { anyOf, type Danger, type Work } from "./safety-test.ts"
-import { findLoss, findMixture, startsWith, sharedUpTo } from "./logs.ts"
+import { changedInPlace } from "./mutated-arguments.ts"
+import { anyOf, type ViolationFinder, type MinimumProgress } from "./safety-test.ts"
+import { findLostEntry, findMixedLog, startsWith, sharedUpTo } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
 import type { WatchedStep } from "./watched-server.ts"
 
-export const anyStep: Work<WatchedStep> = { what: "completes a step", isDone: () => true }
+export const anyStep: MinimumProgress<WatchedStep> = { what: "completes a step", isDone: () => true }
 
 /** The sender's log, if the event is an AppendEntries that is not from an older term. */
 const leaderLog = ({ before, event, server }: WatchedStep) =>
@@ -22,7 +22,7 @@ const leaderLog = ({ before, event, server }: WatchedStep) =>
     : undefined
 
 /** Without an AppendEntries, a log gains only a leader's no-op entry, or the command that was proposed. */
-export const wrongAppend: Danger<WatchedStep> = (step) => {
+export const wrongAppend: ViolationFinder<WatchedStep> = (step) => {
   const { before, event, after, effects } = step
   if (leaderLog(step)) return null
 
@@ -48,7 +48,7 @@ export const wrongAppend: Danger<WatchedStep> = (step) => {
 }
 
 /** An AppendEntries that some follower could accept must agree with the sender's state. */
-export const wrongMessage: Danger<WatchedStep> = ({ after, effects }) => {
+export const wrongMessage: ViolationFinder<WatchedStep> = ({ after, effects }) => {
   for (const message of sentOf(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
     const isPrevLogRight = termAt(after.log, prevLogIndex) === prevLogTerm
@@ -69,17 +69,17 @@ export const wrongMessage: Danger<WatchedStep> = ({ after, effects }) => {
   return null
 }
 
-export const wrongLog: Danger<WatchedStep> = (step) => {
+export const wrongLog: ViolationFinder<WatchedStep> = (step) => {
   const before = step.before.log
   const senderLog = leaderLog(step)
   const after = step.after.log
   if (!senderLog || after === before) return null
 
-  return findLoss(before, senderLog, after) ?? findMixture(before, senderLog, after)
+  return findLostEntry(before, senderLog, after) ?? findMixedLog(before, senderLog, after)
 }
 
 /** A success counts only if it goes to the leader of the term that it names. */
-export const wrongConfirmation: Danger<WatchedStep> = ({ after, effects, server }) => {
+export const wrongConfirmation: ViolationFinder<WatchedStep> = ({ after, effects, server }) => {
   for (const { success, matchIndex, term, from, to } of sentOf(effects, "AppendEntriesResponse")) {
     const { leader } = server.receivedIn(term)
     if (!success || leader?.id !== to || from === to) continue
@@ -100,7 +100,7 @@ const confirmedBy = ({ after, server }: WatchedStep, peer: ServerId): Index =>
  * A leader commits only by counting entries of its own term, so too high a matchIndex that stays below those merely
  * stalls it.
  */
-export const wrongMatch: Danger<WatchedStep> = (step) => {
+export const wrongMatch: ViolationFinder<WatchedStep> = (step) => {
   const { id, role, log, currentTerm, matchIndex } = step.after
   if (role !== "leader") return null
 
@@ -115,7 +115,7 @@ export const wrongMatch: Danger<WatchedStep> = (step) => {
   return null
 }
 
-export const forgottenTermOrVote: Danger<WatchedStep> = ({ before, after }) => {
+export const forgottenTermOrVote: ViolationFinder<WatchedStep> = ({ before, after }) => {
   if (after.currentTerm < before.currentTerm) return `it goes back to term ${after.currentTerm}`
 
   const isKept =
@@ -129,7 +129,7 @@ const commitsFirst = ({ before, after, server }: WatchedStep): boolean =>
 
 const hasCopy = (step: WatchedStep) => (peer: ServerId) => confirmedBy(step, peer) >= step.after.commitIndex
 
-export const commitWithoutMajority: Danger<WatchedStep> = (step) => {
+export const commitWithoutMajority: ViolationFinder<WatchedStep> = (step) => {
   const { after, server } = step
   if (leaderLog(step) || !commitsFirst(step)) return null
   if (after.role !== "leader") return `it commits index ${after.commitIndex} by itself, although it is not the leader`
@@ -139,7 +139,7 @@ export const commitWithoutMajority: Danger<WatchedStep> = (step) => {
 }
 
 /** Figure 8 needs a server that lacks the entry, and a term between the entry's and the leader's. */
-export const commitOfOldTerm: Danger<WatchedStep> = (step) => {
+export const commitOfOldTerm: ViolationFinder<WatchedStep> = (step) => {
   const { role, commitIndex, log, currentTerm } = step.after
   const term = termAt(log, commitIndex) ?? currentTerm
   if (role !== "leader" || term >= currentTerm - 1 || !commitsFirst(step)) return null
@@ -148,7 +148,7 @@ export const commitOfOldTerm: Danger<WatchedStep> = (step) => {
   return `the leader of term ${currentTerm} commits index ${commitIndex}, whose entry is from term ${term}`
 }
 
-export const wrongFollowerCommit: Danger<WatchedStep> = (step) => {
+export const wrongFollowerCommit: ViolationFinder<WatchedStep> = (step) => {
   const { commitIndex, log, currentTerm } = step.after
   const senderLog = leaderLog(step)
   if (!senderLog || !commitsFirst(step)) return null
@@ -167,7 +167,7 @@ export const wrongFollowerCommit: Danger<WatchedStep> = (step) => {
 }
 
 /** A no-op entry never reaches the machine, so it does no harm to skip one. */
-export const wrongApply: Danger<WatchedStep> = ({ before, after, effects }) => {
+export const wrongApply: ViolationFinder<WatchedStep> = ({ before, after, effects }) => {
   const skipsCommand = (from: Index, to: Index): boolean => {
     for (let index = from + 1; index <= to; index++) {
       if (entryAt(after.log, index)?.command !== null) return true

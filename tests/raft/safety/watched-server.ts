@@ -21,9 +21,9 @@ import { lastIndex } from "../reference.ts"
 import { formatEventAt, formatLog, formatNode } from "../format.ts"
 import { change, stepped } from "../shapes.ts"
 import { inTerm } from "../stepped-cluster.ts"
-import { lenientSubject, unexamined } from "./arguments.ts"
+import { lenientSubject, returnsAnything } from "./mutated-arguments.ts"
 import type { Observation, Trace } from "./safety-test.ts"
-import type { Leaders } from "./leaders.ts"
+import type { LeaderLogs } from "./leader-logs.ts"
 import { lastTermOf } from "./logs.ts"
 import type { Members } from "./members.ts"
 
@@ -58,7 +58,7 @@ export const compareLogs = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log
 /** Before project 7, the suite changes terms and appoints leaders. */
 export const hasElections = (): boolean => settings().stage >= 7
 
-const project = lenientSubject<Stepper & Pick<Project, "lead">>({ step: unexamined, lead: unexamined })
+const project = lenientSubject<Stepper & Pick<Project, "lead">>({ step: returnsAnything, lead: returnsAnything })
 
 export class WatchedServer {
   node: RaftNode
@@ -69,11 +69,11 @@ export class WatchedServer {
    */
   hasMissedLead = false
   readonly id: ServerId
-  readonly leaders: Leaders
+  readonly leaders: LeaderLogs
   readonly #trace: Trace
   readonly #receivedByTerm = new Map<Term, Received>()
 
-  constructor(node: RaftNode, leaders: Leaders, trace: Trace) {
+  constructor(node: RaftNode, leaders: LeaderLogs, trace: Trace) {
     this.node = node
     this.members = node
     this.id = node.id

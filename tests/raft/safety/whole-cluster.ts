@@ -7,10 +7,10 @@ import * as build from "../build.ts"
 import { lastIndex } from "../reference.ts"
 import type { Trace } from "./safety-test.ts"
 import type { Choices } from "./choices.ts"
-import { Leaders } from "./leaders.ts"
+import { LeaderLogs } from "./leader-logs.ts"
 import { lastTermOf } from "./logs.ts"
 import { hasQuorum } from "./members.ts"
-import { chooseFollowers } from "./starts.ts"
+import { chooseFollowers } from "./initial-states.ts"
 import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
 const elect = { name: "elect", weight: 1 } as const
@@ -38,7 +38,7 @@ function takeMessages(choose: Choices, list: Message[]): readonly Message[] {
 }
 
 export function* wholeCluster(choose: Choices, trace: Trace): Generator<WatchedStep> {
-  const leaders = new Leaders(choose)
+  const leaders = new LeaderLogs(choose)
   const servers = chooseFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, trace))
   const inFlight: Message[] = []
   const delivered: Message[] = []

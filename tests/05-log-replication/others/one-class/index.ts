@@ -56,25 +56,25 @@ class Replicator {
       this.#matchIndex.set(server, 0)
       this.#send(server)
     }
-    return this.#close()
+    return this.#toChange()
   }
 
   propose(command: Json): Change<RaftNode, Effect> {
     if (this.#role !== "leader") {
       this.#effects.push({ type: "refused", leader: this.#leader })
-      return this.#close()
+      return this.#toChange()
     }
     const before = lastIndex(this.#log)
     this.#log = appendNewCommand(this.#log, this.#node.currentTerm, command)
     this.#effects.push({ type: "accepted", index: before + 1, term: this.#node.currentTerm })
     // A follower that lacks entries has a batch in flight, and gets this entry with a later one.
     for (const [server, match] of this.#matchIndex) if (match === before) this.#send(server)
-    return this.#close()
+    return this.#toChange()
   }
 
   heartbeat(): Change<RaftNode, Effect> {
     if (this.#role === "leader") for (const server of this.#nextIndex.keys()) this.#send(server)
-    return this.#close()
+    return this.#toChange()
   }
 
   follow(message: AppendEntries): Change<RaftNode, Effect> {
@@ -99,13 +99,13 @@ class Replicator {
       type: "send",
       message: success ? answer : { ...answer, conflict: this.#conflictAt(prevLogIndex) },
     })
-    return this.#close()
+    return this.#toChange()
   }
 
   learn({ from, success, matchIndex, conflict }: AppendEntriesResponse): Change<RaftNode, Effect> {
     const next = this.#nextIndex.get(from)
     const match = this.#matchIndex.get(from)
-    if (this.#role !== "leader" || next === undefined || match === undefined) return this.#close()
+    if (this.#role !== "leader" || next === undefined || match === undefined) return this.#toChange()
     if (success && matchIndex > match) {
       this.#matchIndex.set(from, matchIndex)
       this.#nextIndex.set(from, matchIndex + 1)
@@ -120,7 +120,7 @@ class Replicator {
       this.#nextIndex.set(from, Math.max(least, Math.min(guess, next - 1)))
       this.#send(from)
     }
-    return this.#close()
+    return this.#toChange()
   }
 
   #send(to: ServerId): void {
@@ -153,7 +153,7 @@ class Replicator {
     return { term, index }
   }
 
-  #close(): Change<RaftNode, Effect> {
+  #toChange(): Change<RaftNode, Effect> {
     return {
       set: {
         role: this.#role,

@@ -54,11 +54,11 @@ class Elector {
     if (message.term === this.#currentTerm) return undefined
     if (message.term < this.#currentTerm) {
       this.#refuse(message)
-      return { ...this.#close(), stop: true }
+      return { ...this.#toChange(), stop: true }
     }
     this.#enter(message.term)
     this.#role = "follower"
-    return this.#close()
+    return this.#toChange()
   }
 
   campaign(): Change<RaftNode, Effect> {
@@ -72,7 +72,7 @@ class Elector {
       const last = { lastLogIndex: lastIndex(log), lastLogTerm: lastTerm(log) }
       this.#effects.push({ type: "send", message: { type: "RequestVote", from, to, term: this.#currentTerm, ...last } })
     }
-    return this.#close()
+    return this.#toChange()
   }
 
   hear({ from, prevLogIndex, entries }: AppendEntries): Change<RaftNode, Effect> | undefined {
@@ -81,7 +81,7 @@ class Elector {
     this.#leader = from
     this.#nextIndex = Object.fromEntries([[from, prevLogIndex + entries.length + 1]])
     this.#effects.push({ type: "resetElectionTimer" })
-    return this.#close()
+    return this.#toChange()
   }
 
   /** Section 5.4.1. */
@@ -95,14 +95,14 @@ class Elector {
       this.#effects.push({ type: "resetElectionTimer" })
     }
     this.#answerVote(from, voteGranted)
-    return this.#close()
+    return this.#toChange()
   }
 
   count({ from, voteGranted }: RequestVoteResponse): Change<RaftNode, Effect> | undefined {
     if (this.#role !== "candidate" || !voteGranted) return undefined
     if (this.#votesGranted.includes(from) || !others(this.#node).includes(from)) return undefined
     this.#votesGranted.push(from)
-    return this.#close()
+    return this.#toChange()
   }
 
   /**
@@ -141,7 +141,7 @@ class Elector {
     this.#effects.push({ type: "send", message: { type: "RequestVoteResponse", ...answer } })
   }
 
-  #close(): Change<RaftNode, Effect> {
+  #toChange(): Change<RaftNode, Effect> {
     return {
       set: {
         currentTerm: this.#currentTerm,

@@ -3,7 +3,7 @@ import { test, group, refuses } from "#suite"
 import { crash, heartbeat, scheduleOf } from "./actions.ts"
 import { project } from "./project.ts"
 import { correct } from "./rafts.ts"
-import { failingRestart } from "./toys.ts"
+import { failingRestart } from "./toy-protocols.ts"
 
 group("8b", "The cluster", () => {
   test("8b.22", [19], "an error in `act` that does not come from `step` is let through", () => {

@@ -153,7 +153,7 @@ group("7g", "The whole cluster", () => {
     cluster.settleOrFail()
     elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
     cluster.heartbeatRounds("n1", 4)
-    const before = cluster.history.committed
+    const before = cluster.monitor.committed
 
     cluster.restart("n1")
     cluster.partition("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
@@ -170,7 +170,7 @@ group("7g", "The whole cluster", () => {
     cluster.heartbeatRounds(winner, 8)
 
     const scenario = `the whole Figure 8 sequence\n${cluster.trace()}`
-    holds(cluster.history.committed > before, scenario, "the last command to be committed", cluster.format())
+    holds(cluster.monitor.committed > before, scenario, "the last command to be committed", cluster.format())
   })
 
   test("7g.12", [24], "a follower with a conflicting log receives the newly elected leader's log", () => {
@@ -192,7 +192,7 @@ group("7g", "The whole cluster", () => {
   test("7g.19", [15, 17], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
     const seeds = { first: 7500, count: 12 }
     forSeeds(seeds.first, seeds.count, (seed) => {
-      runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "project", checkRules: true })
+      runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "project", checkTriggers: true })
     })
   })
 

@@ -3,7 +3,7 @@
  */
 import { test } from "#suite"
 
-const parts = {
+const modules = {
   timers: { rule: 64, name: "TimerPair" },
   disk: { rule: 65, name: "Disk" },
 }
@@ -13,14 +13,14 @@ const parts = {
  * `disk.ts`, and as optional optional work, with the student's own version of one of them.
  * @param optional  which of the two that is, and the id of the second test
  */
-export function testWithPart(
+export function testTwice(
   id: string,
   rules: readonly number[],
-  optional: { readonly part: keyof typeof parts; readonly id: string },
+  optional: { readonly module: keyof typeof modules; readonly id: string },
   title: string,
   body: () => void,
 ): void {
-  const { rule, name } = parts[optional.part]
+  const { rule, name } = modules[optional.module]
   test(id, rules, title, body)
   test(optional.id, [...rules, rule], `with your \`${name}\`: ${title}`, body)
 }

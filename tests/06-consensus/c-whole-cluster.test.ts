@@ -145,7 +145,7 @@ group("6d", "The whole cluster", () => {
   test("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
     const seeds = { first: 6500, count: 6 }
     forSeeds(seeds.first, seeds.count, (seed) => {
-      runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "suite", checkRules: true })
+      runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "suite", checkTriggers: true })
     })
   })
 

@@ -12,7 +12,7 @@ export interface Reaction {
 }
 
 /** Makes a protocol from a function that says how a server reacts to an event. */
-export function toy(
+export function toyProtocol(
   react: (node: RaftNode, event: RaftEvent) => Reaction | undefined,
   initialFields: Partial<RaftNode> = {},
 ): Raft {

@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { test, fail, forSeeds, group, holds, same, show } from "#suite"
 import { commands, leader, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
-import { makeLogsEqual, oddCommands, runLongPartition } from "../raft/schedule.ts"
+import { makeLogsEqual, edgeCaseCommands, runLongPartition } from "../raft/schedule.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { figure7, logPairs } from "../raft/two-logs.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -68,7 +68,7 @@ group("5g", "The whole cluster", () => {
     "commands arrive unchanged, even if they are repeated, empty or long, or look like numbers",
     () => {
       const cluster = clusterOf([[], [], []], 1)
-      const all = [...oddCommands, ...oddCommands]
+      const all = [...edgeCaseCommands, ...edgeCaseCommands]
       for (const command of all) cluster.propose("n1", command)
       makeLogsEqual(cluster)
 

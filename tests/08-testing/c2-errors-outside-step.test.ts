@@ -1,7 +1,7 @@
 import { test, group, refuses } from "#suite"
 import { project } from "./project.ts"
 import { correct } from "./rafts.ts"
-import { failingRestart } from "./toys.ts"
+import { failingRestart } from "./toy-protocols.ts"
 
 group("8c", "Search", () => {
   test("8c.17", [25], "an error in `act` that does not come from `step` is let through", () => {

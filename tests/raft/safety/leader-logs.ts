@@ -9,7 +9,7 @@ import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03
 import { emptyCommands, compacted, entryOf } from "../build.ts"
 import { lastIndex, termAt } from "../reference.ts"
 import { slowLoad, type Choices } from "./choices.ts"
-import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
+import { compactedTo, truncatedAt, sharedUpTo } from "./logs.ts"
 
 /**
  * Keys that mean something to JavaScript, to Raft or to a client's protocol. In a command, they are data like any
@@ -24,7 +24,7 @@ const longText = (middle: string): string => "x".repeat(1000) + middle + "x".rep
  * Commands that are easily dropped, converted, confused or cut short. A new leader's `null` is the commonest. None is a
  * fraction, which the bridge to other languages does not pass on.
  */
-const oddCommands: readonly Json[] = [
+const edgeCaseCommands: readonly Json[] = [
   "x",
   null,
   null,
@@ -46,11 +46,11 @@ const hugeCommand = "x".repeat(600_000)
 const hugeCommandsPerBatch = 2
 
 /** Only this many entries at the start of a batch get an odd command. */
-const oddCommandsPerBatch = 4
+const edgeCaseCommandsPerBatch = 4
 
 export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
 
-export class Leaders {
+export class LeaderLogs {
   /** The latest term that has had a leader. */
   latest: Term
   /** A log that holds just the committed entries. */
@@ -73,7 +73,7 @@ export class Leaders {
     const index = 1 + choose.size()
     const term = 1 + choose.size()
     const repeats = choose.chance(0.2)
-    const command = choose.pick(oddCommands)
+    const command = choose.pick(edgeCaseCommands)
     this.#repeatedCommand = repeats ? command : undefined
     this.#hasHuge = choose.chance(0.05)
 
@@ -101,7 +101,7 @@ export class Leaders {
 
   /** A command that a client may propose. */
   command(): Json {
-    return this.#repeatedCommand ?? this.#choose.pick(oddCommands) ?? "y"
+    return this.#repeatedCommand ?? this.#choose.pick(edgeCaseCommands) ?? "y"
   }
 
   /** The log of a term's leader. If the term had none so far, it has one now. */
@@ -115,14 +115,14 @@ export class Leaders {
   logBefore(term: Term): Log {
     const earlier = [...this.logs].filter(([leaderTerm]) => leaderTerm < term).map(([, log]) => log)
     const complete = earlier.filter((log) => this.isComplete(log)).reverse()
-    const candidates = complete.length > 0 ? complete : [cutAt(this.committed, this.committed.base.index)]
+    const candidates = complete.length > 0 ? complete : [truncatedAt(this.committed, this.committed.base.index)]
     const log = this.#choose.pick(candidates)
 
     const uncommitted = lastIndex(log) - lastIndex(this.committed)
     const anyNumber = this.#choose.upTo(uncommitted)
     const few = this.#choose.size(Math.min(3, uncommitted))
     const missing = this.#choose.pick([anyNumber, few])
-    return cutAt(log, lastIndex(log) - missing)
+    return truncatedAt(log, lastIndex(log) - missing)
   }
 
   /** Whether a log has all committed entries. */
@@ -135,9 +135,9 @@ export class Leaders {
   grow(term: Term): Log {
     const log = this.logOf(term)
     let count = this.#choose.count()
-    const isOdd = this.#choose.chance(0.2)
-    const odd = this.#choose.pick(oddCommands)
-    const command = isOdd ? odd : this.#repeatedCommand
+    const hasEdgeCase = this.#choose.chance(0.2)
+    const edgeCase = this.#choose.pick(edgeCaseCommands)
+    const command = hasEdgeCase ? edgeCase : this.#repeatedCommand
 
     const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.entryLoad < slowLoad
     if (isHuge) {
@@ -152,7 +152,7 @@ export class Leaders {
     const entries = [...log.entries]
     for (let i = 0; i < count; i++) {
       if (isHuge && i < hugeCommandsPerBatch) entries.push({ term, command: hugeCommand })
-      else if (command !== undefined && i < oddCommandsPerBatch) entries.push({ term, command })
+      else if (command !== undefined && i < edgeCaseCommandsPerBatch) entries.push({ term, command })
       else entries.push(entryOf(lastIndex(log) + 1 + i, term, firstPosition + i))
     }
     return this.record(term, { base: log.base, entries })
@@ -167,7 +167,7 @@ export class Leaders {
   }
 
   commit(log: Log, index: Index): void {
-    if (index > lastIndex(this.committed)) this.committed = cutAt(this.#uncompacted(log), index)
+    if (index > lastIndex(this.committed)) this.committed = truncatedAt(this.#uncompacted(log), index)
   }
 
   /**
@@ -229,7 +229,7 @@ export class Leaders {
   }
 
   #uncompacted(log: Log): Log {
-    const { base, entries } = cutAt(this.committed, log.base.index)
+    const { base, entries } = truncatedAt(this.committed, log.base.index)
     return { base, entries: entries.length === 0 ? log.entries : entries.concat(log.entries) }
   }
 }

@@ -3,11 +3,11 @@ import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.
 import * as build from "../build.ts"
 import { lastIndex } from "../reference.ts"
 import type { Choices } from "./choices.ts"
-import type { Leaders } from "./leaders.ts"
+import type { LeaderLogs } from "./leader-logs.ts"
 import { everyVoter, chooseMembers, chooseNames } from "./members.ts"
 
 /** A follower or a leader. A follower may have any `nextIndex` and `matchIndex`, left from a term that it led. */
-export function chooseServer(choose: Choices, leaders: Leaders, names: readonly ServerId[]): RaftNode {
+export function chooseServer(choose: Choices, leaders: LeaderLogs, names: readonly ServerId[]): RaftNode {
   const members = chooseMembers(choose, names)
   const leads = choose.chance(0.3)
   const mayBeNonVoter = choose.chance(0.15) // a server that is joining or leaving
@@ -49,7 +49,7 @@ export function chooseServer(choose: Choices, leaders: Leaders, names: readonly 
 }
 
 /** Followers, with the logs that some earlier leaders have left them. */
-export function chooseFollowers(choose: Choices, leaders: Leaders): readonly RaftNode[] {
+export function chooseFollowers(choose: Choices, leaders: LeaderLogs): readonly RaftNode[] {
   const clusterSizes = [3, 3, 3, 2, 4, 5]
   const members = chooseMembers(choose, chooseNames(choose, clusterSizes))
   const currentTerm = leaders.latest

@@ -32,7 +32,7 @@ function rulesIn(stage: number) {
 }
 
 /** @returns `undefined` if the server has done what Figure 2 specifies, and nothing else */
-export function findFault(step: PlayedStep): Failure | undefined {
+export function findSpecViolation(step: PlayedStep): Failure | undefined {
   const { stage } = settings()
   const { before, event, after, effects } = step
   const breach = findBreach(rulesIn(stage), before, event, after, effects) ?? findBrokenInvariant(step)
@@ -70,8 +70,10 @@ function findBrokenInvariant(step: PlayedStep): Breach | undefined {
   const violation = brokenInvariant(step)
   if (!violation) return undefined
 
-  const untrue = sent(step.effects).find((message) => findInconsistency(step.before, step.after, message) !== null)
-  const cited = rulesByInvariant[violation.property] ?? (untrue && rulesByMessage[untrue.type])
+  const inconsistent = sent(step.effects).find(
+    (message) => findInconsistency(step.before, step.after, message) !== null,
+  )
+  const cited = rulesByInvariant[violation.property] ?? (inconsistent && rulesByMessage[inconsistent.type])
   const citation = cited && cited.project <= settings().stage ? cited : noOtherChanges
   return { ...citation, expected: violation.property, got: violation.what }
 }
@@ -83,9 +85,9 @@ function findBrokenInvariant(step: PlayedStep): Breach | undefined {
 function asElectionRules({ before, event, after }: PlayedStep, breach: Breach): Citation {
   const inProject7 = (rule: number): Citation => ({ project: 7, rules: [rule] })
 
-  const isFromOlderTerm = "term" in event && event.term < before.currentTerm
+  const hasStaleTerm = "term" in event && event.term < before.currentTerm
   const isAboutTimer = breach.project === 7 && breach.rules.includes(22)
-  if (isFromOlderTerm && !isAboutTimer) return inProject7(event.type.endsWith("Response") ? 4 : 3)
+  if (hasStaleTerm && !isAboutTimer) return inProject7(event.type.endsWith("Response") ? 4 : 3)
   if (breach.project === 7) return breach
 
   const hasWon = before.role !== "leader" && after.role === "leader"

@@ -1,6 +1,13 @@
 import { test, group, holds, refuses, same, show } from "#suite"
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
-import { count, requireEvenCounts, requireProportion, generate, requireUniform, refusesNaming } from "./chances.ts"
+import {
+  count,
+  requireEvenCounts,
+  requireProportion,
+  generate,
+  requireUniform,
+  refusesNaming,
+} from "./statistical-assertions.ts"
 import { project } from "./project.ts"
 import { constant, between, quantiles } from "./runs.ts"
 

@@ -6,13 +6,13 @@ import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-pla
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { vote } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
-import * as base from "../raft/toy.ts"
+import * as base from "../raft/toy-protocol.ts"
 
 /** With `save`, the step also changes persistent state by incrementing the term. */
 export type Reaction = base.Reaction & { readonly save?: boolean }
 
-export function toy(react: (node: RaftNode, event: RaftEvent) => Reaction | undefined): Raft {
-  return base.toy((node, event) => {
+export function toyProtocol(react: (node: RaftNode, event: RaftEvent) => Reaction | undefined): Raft {
+  return base.toyProtocol((node, event) => {
     const { set, save = false, ...more } = react(node, event) ?? {}
     const nextIndex = { ...node.nextIndex, steps: stepsOf(node) + 1 }
     return { ...more, set: { nextIndex, currentTerm: node.currentTerm + (save ? 1 : 0), ...set } }
@@ -25,35 +25,35 @@ export function stepsOf(node: RaftNode): number {
 }
 
 /** A protocol that does nothing but count its steps. */
-export const counter = toy(() => undefined)
+export const counter = toyProtocol(() => undefined)
 
 export const reset: Effect = { type: "resetElectionTimer" }
 
 /** Changes persistent state on every event of the given type. */
 export function saving(on: RaftEvent["type"]): Raft {
-  return toy((_, { type }) => ({ save: type === on }))
+  return toyProtocol((_, { type }) => ({ save: type === on }))
 }
 
 /** A note: a small message that carries the number `n`. It is a RequestVoteResponse, with `n` as its term. */
-export function note(from: string, to: string, n: number): Message {
+export function numberedMessage(from: string, to: string, n: number): Message {
   return vote(from, to, n)
 }
 
 /** On every heartbeat, n1 sends a message to the given servers. The others only receive. */
 export function sender(...to: readonly string[]): Raft {
-  return toy((node, { type }) =>
+  return toyProtocol((node, { type }) =>
     node.id === "n1" && type === "heartbeatTimeout"
-      ? { send: to.map((receiver) => note("n1", receiver, stepsOf(node))) }
+      ? { send: to.map((receiver) => numberedMessage("n1", receiver, stepsOf(node))) }
       : undefined,
   )
 }
 
 /** On every heartbeat, every server sends a message to all others. */
-export const gossip = toy((node, { type }) => {
+export const gossip = toyProtocol((node, { type }) => {
   if (type !== "heartbeatTimeout") return undefined
 
   const peers = node.voters.filter((id) => id !== node.id)
-  return { send: peers.map((to) => note(node.id, to, stepsOf(node))) }
+  return { send: peers.map((to) => numberedMessage(node.id, to, stepsOf(node))) }
 })
 
 /** Handles a command as a one-server cluster would, by appending and applying it immediately. */
@@ -72,10 +72,10 @@ export function applyAtOnce(node: RaftNode, event: RaftEvent): Reaction | undefi
 }
 
 /** Applies every proposal immediately. */
-export const instantApplier = toy(applyAtOnce)
+export const instantApplier = toyProtocol(applyAtOnce)
 
 /** Becomes leader on its first event and accepts every proposal, but never applies any. */
-export const silent = toy((node, event) => {
+export const neverApplying = toyProtocol((node, event) => {
   const set = { role: "leader", leader: node.id } as const
   if (event.type !== "propose") return { set }
   return { set, effects: [{ type: "accepted", index: stepsOf(node) + 1, term: 1 }] }

@@ -9,15 +9,15 @@ import { fieldOf } from "../../../workshop/suite/field-of.ts"
 import { formatLog } from "../format.ts"
 import { intercept } from "../intercept.ts"
 import * as shapes from "../shapes.ts"
-import type { Danger } from "./safety-test.ts"
+import type { ViolationFinder } from "./safety-test.ts"
 
 /** The shape of a function whose result is not checked when it returns. */
-export const unexamined = returns(anything)
+export const returnsAnything = returns(anything)
 
 /** What the latest call has done to the persistent state that it was given. */
 let lastChange: string | null = null
 
-export const changedInPlace: Danger<unknown> = () => lastChange
+export const changedInPlace: ViolationFinder<unknown> = () => lastChange
 
 /**
  * The project under test. A function that changes its frozen arguments is called again, with copies that it may change.

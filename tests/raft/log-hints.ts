@@ -6,11 +6,11 @@ import { sentOf } from "./build.ts"
 import type { RowOutcome } from "./claims.ts"
 import { entryAt, sameEntry } from "./reference.ts"
 
-type Clue = (outcome: RowOutcome) => string | undefined
+type Hint = (outcome: RowOutcome) => string | undefined
 
 const checkEntriesFrom = "Check the arguments of entriesFrom(log, index, max)"
 
-const needlessSnapshot: Clue = ({ state, effects }) => {
+const needlessSnapshot: Hint = ({ state, effects }) => {
   if (state.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return undefined
   return (
     "it returns needSnapshot, although no entry was discarded. " +
@@ -18,7 +18,7 @@ const needlessSnapshot: Clue = ({ state, effects }) => {
   )
 }
 
-const shiftedEntries: Clue = ({ state: { log }, effects }) => {
+const shiftedEntries: Hint = ({ state: { log }, effects }) => {
   for (const { to, prevLogIndex, entries } of sentOf(effects, "AppendEntries")) {
     const [first] = entries
     if (!first || sameEntry(first, entryAt(log, prevLogIndex + 1))) continue
@@ -32,13 +32,13 @@ const shiftedEntries: Clue = ({ state: { log }, effects }) => {
   return undefined
 }
 
-const noEntries: Clue = ({ effects }) => {
+const noEntries: Hint = ({ effects }) => {
   const messages = sentOf(effects, "AppendEntries")
   if (messages.length === 0 || messages.some(({ entries }) => entries.length > 0)) return undefined
   return `none of its messages has entries. ${checkEntriesFrom}`
 }
 
-const nothingApplied: Clue = ({ before, state, effects }) => {
+const nothingApplied: Hint = ({ before, state, effects }) => {
   const count = state.lastApplied - before.lastApplied
   if (count <= 0 || effects.some(({ type }) => type === "apply")) return undefined
 
@@ -47,7 +47,7 @@ const nothingApplied: Clue = ({ before, state, effects }) => {
 }
 
 /** The clues that can explain a claim, by the first word of its phrase. */
-const cluesByClaim: Readonly<Record<string, readonly Clue[]>> = {
+const hintsByClaim: Readonly<Record<string, readonly Hint[]>> = {
   AppendEntries: [needlessSnapshot],
   messages: [shiftedEntries],
   entry: [needlessSnapshot, noEntries],
@@ -55,9 +55,9 @@ const cluesByClaim: Readonly<Record<string, readonly Clue[]>> = {
 }
 
 /** Returns a line to add to the scenario of a claim, or an empty string. */
-export function formatLogClue(claim: string, outcome: RowOutcome): string {
-  for (const clue of cluesByClaim[claim] ?? []) {
-    const text = clue(outcome)
+export function formatLogHint(claim: string, outcome: RowOutcome): string {
+  for (const hint of hintsByClaim[claim] ?? []) {
+    const text = hint(outcome)
     if (text !== undefined) return `\n${text}`
   }
   return ""

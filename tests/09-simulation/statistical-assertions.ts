@@ -30,16 +30,16 @@ export function requireUniform(numbers: readonly number[], from: number, to: num
   requireEvenCounts(clamped, buckets, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
-/** Fails unless each value occurs about as often as expected. `parts` maps every allowed value to its probability. */
+/** Fails unless each value occurs about as often as expected. `probabilities` maps every allowed value to its probability. */
 export function requireFrequencies(
   values: readonly number[],
-  parts: Readonly<Record<number, number>>,
+  probabilities: Readonly<Record<number, number>>,
   scenario: string,
 ): void {
-  const outlier = values.find((value) => !(value in parts))
-  holds(outlier === undefined, scenario, `one of ${Object.keys(parts).join(", ")}`, String(outlier))
+  const outlier = values.find((value) => !(value in probabilities))
+  holds(outlier === undefined, scenario, `one of ${Object.keys(probabilities).join(", ")}`, String(outlier))
 
-  for (const [value, probability] of Object.entries(parts)) {
+  for (const [value, probability] of Object.entries(probabilities)) {
     const got = count(values, (drawn) => drawn === Number(value))
     requireProportion(got, values.length, probability, `${scenario}: ${value}`)
   }

@@ -6,25 +6,25 @@ import type { Json, RaftEvent, RaftNode, ServerId } from "../../projects/03-plan
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { accepted, appendEntries, requestVote, vote } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
-import { toy, type Reaction } from "../raft/toy.ts"
+import { toyProtocol, type Reaction } from "../raft/toy-protocol.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
 function peers({ id, voters }: RaftNode): readonly ServerId[] {
   return voters.filter((voter) => voter !== id)
 }
 
-export const clocks = toy((node, { type }) =>
+export const timeoutCounters = toyProtocol((node, { type }) =>
   type === "electionTimeout" ? { set: { currentTerm: node.currentTerm + 1 } } : undefined,
 )
 
-export function counters(n: number): Raft {
-  return toy((node, { type }) =>
+export function heartbeatCounters(n: number): Raft {
+  return toyProtocol((node, { type }) =>
     type === "heartbeatTimeout" && node.commitIndex < n ? { set: { commitIndex: node.commitIndex + 1 } } : undefined,
   )
 }
 
 /** Servers that count heartbeats and throw on a timeout after two of them. */
-export const brokenClocks = toy(({ commitIndex }, { type }) => {
+export const throwsOnTimeout = toyProtocol(({ commitIndex }, { type }) => {
   if (type === "electionTimeout" && commitIndex === 2) throw new RangeError("the clock is broken")
   return type === "heartbeatTimeout" ? { set: { commitIndex: commitIndex + 1 } } : undefined
 })
@@ -46,23 +46,23 @@ export function failingRestart({ initialNode, step }: Raft): Raft {
   }
 }
 
-export function rings(n: number): Raft {
-  return toy((node, { type }) =>
+export function wrappingCounters(n: number): Raft {
+  return toyProtocol((node, { type }) =>
     type === "heartbeatTimeout" ? { set: { commitIndex: (node.commitIndex + 1) % n } } : undefined,
   )
 }
 
-export const jumpers = toy(({ commitIndex: count }, { type }) => {
+export const jumpingCounters = toyProtocol(({ commitIndex: count }, { type }) => {
   if (type === "heartbeatTimeout" && count < 9) return { set: { commitIndex: count + 1 } }
   return type === "electionTimeout" && count === 2 ? { set: { commitIndex: 7 } } : undefined
 })
 
-export const resetters = toy(({ commitIndex: count }, { type }) => {
+export const timerResetters = toyProtocol(({ commitIndex: count }, { type }) => {
   if (type === "electionTimeout" && count < 2) return { set: { commitIndex: count + 1 } }
   return type === "heartbeatTimeout" ? { effects: [{ type: "resetElectionTimer" }] } : undefined
 })
 
-export const commandLoggers = toy((node, event) =>
+export const commandLoggers = toyProtocol((node, event) =>
   event.type === "propose" ? { set: { log: withCommand(node, event.command) } } : undefined,
 )
 
@@ -70,7 +70,7 @@ function withCommand({ log, currentTerm }: RaftNode, command: Json) {
   return { ...log, entries: [...log.entries, { term: currentTerm, command }] }
 }
 
-export const timeoutLoggers = toy((node, { type }) => {
+export const timeoutLoggers = toyProtocol((node, { type }) => {
   if (node.log.entries.length === 3) return undefined
   if (type !== "heartbeatTimeout" && type !== "electionTimeout") return undefined
   return { set: { log: withCommand(node, type) } }
@@ -81,36 +81,36 @@ function askForVotes(node: RaftNode): Reaction {
   return { set: { currentTerm: term }, send: peers(node).map((to) => requestVote(node.id, to, term)) }
 }
 
-export const callers = toy((node, event) => {
+export const voteRequesters = toyProtocol((node, event) => {
   const { votesGranted } = node
   if (event.type === "electionTimeout") return askForVotes(node)
   if (event.type !== "RequestVote" || votesGranted.includes(event.from)) return undefined
   return { set: { votesGranted: [...votesGranted, event.from] } }
 })
 
-export const throwers = toy((node, event) => {
+export const throwingVoters = toyProtocol((node, event) => {
   const { commitIndex } = node
   if (event.type === "RequestVote" && commitIndex === 2) throw new RangeError("unexpected event")
   if (event.type === "heartbeatTimeout" && commitIndex < 3) return { set: { commitIndex: commitIndex + 1 } }
 
-  const { state, effects } = callers.step(node, event)
+  const { state, effects } = voteRequesters.step(node, event)
   return state === node ? undefined : { set: state, effects }
 })
 
 export function relays(n: number): Raft {
   const next = ({ id, voters }: RaftNode) => voters[(voters.indexOf(id) + 1) % voters.length] ?? id
-  return toy((node, event) => {
+  return toyProtocol((node, event) => {
     if (event.type === "heartbeatTimeout") return { send: [requestVote(node.id, next(node), 1)] }
     if (event.type !== "RequestVote" || event.term >= n) return undefined
     return { send: [requestVote(node.id, next(node), event.term + 1)] }
   })
 }
 
-export const roleTogglers = toy((node, { type }) =>
+export const roleTogglers = toyProtocol((node, { type }) =>
   type === "heartbeatTimeout" ? { set: { role: node.role === "leader" ? "follower" : "leader" } } : undefined,
 )
 
-export const pollers = toy((node, event) => {
+export const heartbeatRecorders = toyProtocol((node, event) => {
   const { id, votesGranted, matchIndex } = node
   if (event.type === "heartbeatTimeout") return { send: peers(node).map((to) => appendEntries(node, to, 0)) }
   if (event.type === "AppendEntriesResponse") return { set: { matchIndex: { ...matchIndex, [event.from]: 1 } } }
@@ -122,7 +122,7 @@ export const pollers = toy((node, event) => {
 
 export function pingPong(n: number): Raft {
   const message = (from: ServerId, to: ServerId, count: number) => accepted(from, to, 0, count)
-  return toy((node, event) => {
+  return toyProtocol((node, event) => {
     const { id, commitIndex } = node
     if (event.type === "heartbeatTimeout") {
       return commitIndex === 0 ? { send: peers(node).map((to) => message(id, to, 1)) } : undefined
@@ -134,7 +134,7 @@ export function pingPong(n: number): Raft {
   })
 }
 
-export const voteAnnouncers = toy((node, event) => {
+export const voteAnnouncers = toyProtocol((node, event) => {
   const { id, votesGranted } = node
   switch (event.type) {
     case "electionTimeout":
@@ -182,9 +182,9 @@ function kindOf(event: RaftEvent): string {
 export function randomProtocol(seed: number): Raft {
   const random = new Random(seed)
   const states = 2 + random.below(2)
-  const table = Array.from({ length: states }, () => kinds.map(() => randomTransition(random, states)))
+  const table = Array.from({ length: states }, () => kinds.map(() => randomToyStep(random, states)))
 
-  return toy((node, event) => {
+  return toyProtocol((node, event) => {
     const column = kinds.indexOf(kindOf(event))
     const toyStep = table[node.commitIndex]?.[column]
     if (!toyStep || lastIndex(node.log) > maxEntries) return undefined
@@ -215,7 +215,7 @@ function react(node: RaftNode, event: RaftEvent, toyStep: ToyStep): Reaction {
   }
 }
 
-function randomTransition(random: Random, states: number): ToyStep {
+function randomToyStep(random: Random, states: number): ToyStep {
   return {
     state: random.below(states),
     incrementsTerm: random.chance(0.7),

@@ -8,7 +8,7 @@ import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
 import { constant, between, crash, never, pause, run } from "./runs.ts"
-import { counter, reset, note, stepsOf, toy } from "./toys.ts"
+import { counter, reset, numberedMessage, stepsOf, toyProtocol } from "./toy-protocols.ts"
 
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
 
@@ -38,15 +38,15 @@ group("9e", "The run", () => {
   test("9e.43", [45], "a transition has the old and new states, the effects, all servers and the history", () => {
     const transitions: Transition[] = []
     const watch = observer((transition) => transitions.push(transition))
-    const node = toy((self, { type }) => {
+    const node = toyProtocol((self, { type }) => {
       if (type !== "heartbeatTimeout") return undefined
-      return { save: true, set: leads(self), send: [note(self.id, "n1", 1)], effects: [reset] }
+      return { save: true, set: leads(self), send: [numberedMessage(self.id, "n1", 1)], effects: [reset] }
     })
 
     const faults = [crash("n1", { at: 50, for: 5_000 }), crash("n2", { at: 150, for: 1 })]
     run({ node, servers: 2, timers: { heartbeat: 100 }, properties: [watch], faults, duration: 190 })
 
-    const effects = [reset, { type: "send", message: note("n2", "n1", 1) }]
+    const effects = [reset, { type: "send", message: numberedMessage("n2", "n1", 1) }]
     const n1 = { id: "n1", role: "follower", currentTerm: 0 }
     const old = { id: "n2", role: "follower", currentTerm: 0 }
     const leader = { id: "n2", role: "leader", currentTerm: 1 }
@@ -76,13 +76,13 @@ group("9e", "The run", () => {
     const stale = stateProperty("keeps its role", ({ before, after }) =>
       before.role === "leader" && after.role !== "leader" ? "it no longer leads" : null,
     )
-    const node = toy((self) => ({ set: leads(self) }))
+    const node = toyProtocol((self) => ({ set: leads(self) }))
     const options = { node, servers: 1, timers: { heartbeat: 100 } }
     const { violation } = run({ ...options, properties: [stale], faults: [crash("n1", { at: 250, for: 100 })] })
     const expected = { property: "keeps its role", what: "it no longer leads", at: 250 }
     matches(violation, expected, "a leader crashes at 250, which violates a property: violation")
 
-    const both = toy((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
+    const both = toyProtocol((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
     const judged = project.simulate({
       seed: 1,
       servers: 3,
@@ -96,7 +96,7 @@ group("9e", "The run", () => {
   })
 
   test("9e.45", [46], "a step that throws, or whose effects make `serve` throw, ends the run", () => {
-    const throwing = toy((self, { type }) => {
+    const throwing = toyProtocol((self, { type }) => {
       if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2) {
         throw new TypeError("unexpected heartbeat")
       }
@@ -111,7 +111,7 @@ group("9e", "The run", () => {
     holds(what.includes("unexpected heartbeat"), `${scenario}: what`, "the error's message", what)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
 
-    const accepting = toy((_, { type }) =>
+    const accepting = toyProtocol((_, { type }) =>
       type === "heartbeatTimeout" ? { effects: [{ type: "accepted", index: 1, term: 1 }] } : undefined,
     )
     const accepted = run({ node: accepting, timers: { heartbeat: 100 } })
@@ -197,7 +197,7 @@ group("9e", "The run", () => {
 
   test("9e.48", [48], "a client that gives up too many times in a row ends the run (Every client is answered)", () => {
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -209,7 +209,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -222,7 +222,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -234,7 +234,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -248,7 +248,7 @@ group("9e", "The run", () => {
 
   test("9e.49", [48], "a reply resets the count of abandoned requests, and each client has its own count", () => {
     expectRun(
-      protocols.answering5th,
+      protocols.applyingEvery5th,
       {
         servers: 1,
         heartbeat: 500,
@@ -260,7 +260,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -298,7 +298,7 @@ group("9e", "The run", () => {
 
   test("9e.50", [13, 49], "a message storm ends the run (Messages die down)", () => {
     expectRun(
-      protocols.doubling,
+      protocols.doublingMessages,
       { servers: 2, heartbeat: 100, duration: 195 },
       { violation: { at: 170, property: "Messages die down" } },
     )
@@ -310,7 +310,7 @@ group("9e", "The run", () => {
     "an endless exchange with zero latency also ends the run; traffic below the limit does not",
     () => {
       expectRun(
-        protocols.endless,
+        protocols.endlessExchange,
         { servers: 2, heartbeat: 100, latency: 0, duration: 195 },
         { violation: { at: 100, property: "Messages die down" } },
       )
