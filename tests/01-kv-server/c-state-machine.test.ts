@@ -1,4 +1,4 @@
-// The notation of the rows is explained in `machine-rows.ts`.
+// Some of these tests are tables. Their notation is explained in `machine-rows.ts`.
 import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -24,7 +24,7 @@ const overflow = "ERR increment or decrement would overflow"
 const max = "9223372036854775807"
 const min = "-9223372036854775808"
 
-/** A command that the required work defines, with the right number of arguments. */
+/** A random one of the required commands, with the right number of arguments. */
 function anyCommand(random: Random): Command {
   const key = () => random.pick(["a", "b", "ab", "10", "9"])
   const value = () => random.pick(["0", "1", "-1", "30", "", "x", "X y"])

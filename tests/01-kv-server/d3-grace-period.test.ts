@@ -72,7 +72,7 @@ group("1d", "The server", () => {
         const wasReset = await isReset(socket, other)
         if (!wasReset) return
 
-        const scenario = `a client sends ${last}, and more bytes a quarter of a second after the reply (the test hurries your timers)`
+        const scenario = `a client sends ${last}, and more bytes a quarter of a second after the reply (the test speeds up your timers)`
         holds(attempt < 3, scenario, "the server to discard them", "a connection reset")
       }
     }
@@ -87,9 +87,9 @@ group("1d", "The server", () => {
     const open = new Map<string, Socket>()
     for (const last of lastLines) open.set(last, await provokeHangUp(after, port, last))
 
-    // The longer pauses are for a server whose timers cannot be hurried. Each write may restart its grace period.
+    // The longer pauses are for a server whose timers cannot be sped up. Each write may restart its grace period.
     for (const pauseMs of [2, 20, 1_200, 2_500]) {
-      // A server that does only the required work must not wait for this in every run.
+      // The grace period is optional. A server that has none must not make every run of the suite wait this long.
       if (pauseMs > 20 && isNothingPending()) break
       if (open.size > 0) await awaiting("the server to destroy its socket", wait(pauseMs))
 
@@ -104,25 +104,31 @@ group("1d", "The server", () => {
     }
   })
 
-  test("1d.26", [42], "that second begins only when the last reply has been sent", async ({ after }) => {
-    const { port } = await startServer(after)
-    const other = await Wire.open(port, after)
-    await other.command("PING")
+  test(
+    "1d.26",
+    [42],
+    "the one-second grace period begins only when the last reply has been sent",
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const other = await Wire.open(port, after)
+      await other.command("PING")
 
-    const wait = speedUpTimers(after, 3_000)
-    const release = holdWrites(after)
-    const garbage = await Wire.open(port, after)
-    const quit = await Wire.open(port, after)
-    garbage.send("$oops\r\n")
-    quit.send("ECHO bye\r\nQUIT\r\n")
+      const wait = speedUpTimers(after, 3_000)
+      const release = holdWrites(after)
+      const garbage = await Wire.open(port, after)
+      const quit = await Wire.open(port, after)
+      garbage.send("$oops\r\n")
+      quit.send("ECHO bye\r\nQUIT\r\n")
 
-    await other.roundTrips(3)
-    await wait(2)
-    release()
+      await other.roundTrips(3)
+      await wait(2)
+      release()
 
-    const slow = "over a network that takes three seconds to accept the server's writes (the test hurries your timers)"
-    const error = await garbage.untilEnd()
-    holds(error.startsWith("-ERR Protocol error"), `garbage, ${slow}`, "the error reply", show(error))
-    same(await quit.untilEnd(), "$3\r\nbye\r\n+OK\r\n", `ECHO bye and QUIT, ${slow}: the replies`)
-  })
+      const slow =
+        "over a network that takes three seconds to accept the server's writes (the test speeds up your timers)"
+      const error = await garbage.untilEnd()
+      holds(error.startsWith("-ERR Protocol error"), `garbage, ${slow}`, "the error reply", show(error))
+      same(await quit.untilEnd(), "$3\r\nbye\r\n+OK\r\n", `ECHO bye and QUIT, ${slow}: the replies`)
+    },
+  )
 })

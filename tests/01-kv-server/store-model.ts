@@ -1,4 +1,4 @@
-/** What the required work's commands must return, for comparison with the state machines of projects 1 and 10. */
+/** What the required commands must return, for comparison with the state machines of projects 1 and 10. */
 import { holds, matches, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { array, bulk, integer, nothing, simple } from "./project.ts"

@@ -20,7 +20,7 @@ export async function connect(port: number, after: After): Promise<Client> {
   return client
 }
 
-/** The suite's own connection to a server, also used in project 10. It uses none of the code under test. */
+/** A raw TCP connection from the suite to a server, also used in project 10. It uses none of the code under test. */
 export class Wire {
   readonly socket: Socket
   /** What a timeout's message says that the suite was waiting for. */

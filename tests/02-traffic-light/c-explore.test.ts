@@ -5,7 +5,7 @@ import { brokenLight, counter, distances, graph, jugs, locks } from "./machines.
 import { countStates } from "./model.ts"
 import { allEvents, project, sameData } from "./project.ts"
 
-/** The state after `events`, computed without the explorer. */
+/** The state after `events`, computed without `explore`. */
 function follow<S, E>(machine: Exploration<S, E>, events: readonly E[]): S {
   let state = machine.initial
   for (const event of events) state = machine.step(state, event).state
@@ -23,7 +23,7 @@ function formatGraph(edges: readonly (readonly number[])[]): string {
   return `the graph ${arrows.join(" ")}`
 }
 
-/** Returns the number of states that the explorer finds in a machine that cycles through `states`. */
+/** Returns the number of states that `explore` finds in a machine that cycles through `states`. */
 function countDistinct(...states: readonly unknown[]): number {
   const key = (state: unknown) => JSON.stringify(state)
   const step = (state: unknown) => {
@@ -36,7 +36,7 @@ function countDistinct(...states: readonly unknown[]): number {
 /** The two jugs, with an invariant that fails when the large jug holds 4 litres. */
 const jugsWithInvariant = { ...jugs, invariants: { "never 4 litres": ({ large }: { large: number }) => large !== 4 } }
 
-/** Tells an explorer that is slow from one that hangs, without making the student wait for either. */
+/** Tells a model checker that is slow from one that hangs, without making the student wait for either. */
 function withDeadline<Event>(exploration: Exploration<number, Event>): Exploration<number, Event> {
   const start = cpuTime()
   const limit = 1.5 * settings().timeLimits.computing
@@ -222,24 +222,29 @@ group("2c", "The model checker", () => {
     sameData(violation?.events, ["tick", "tick"], scenario)
   })
 
-  test("2c.17", [3, 13, 17], "your explorer confirms that your crossing is always safe and has no deadlock", () => {
-    const explored = project.explore({
-      initial: project.initial,
-      events: () => allEvents,
-      step: (state, event) => project.step(state, event),
-      maxStates: 1000,
-      invariants: {
-        "one is red": (state) => {
-          const { NS, EW } = project.lights(state)
-          return NS === "red" || EW === "red"
+  test(
+    "2c.17",
+    [3, 13, 17],
+    "your model checker confirms that your crossing is always safe and has no deadlock",
+    () => {
+      const explored = project.explore({
+        initial: project.initial,
+        events: () => allEvents,
+        step: (state, event) => project.step(state, event),
+        maxStates: 1000,
+        invariants: {
+          "one is red": (state) => {
+            const { NS, EW } = project.lights(state)
+            return NS === "red" || EW === "red"
+          },
         },
-      },
-    })
-    matches(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
+      })
+      matches(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
 
-    const states = countStates(project.initial, (state, event) => project.step(state, event).state)
-    same(explored.states, states, "the number of states of your crossing")
-  })
+      const states = countStates(project.initial, (state, event) => project.step(state, event).state)
+      same(explored.states, states, "the number of states of your crossing")
+    },
+  )
 
   test("2c.18", [20], "`explore` does not modify its arguments", () => {
     const machine = { ...jugs, invariants: { any: () => true } }

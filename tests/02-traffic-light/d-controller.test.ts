@@ -5,7 +5,7 @@ import type { Controller } from "../../projects/02-traffic-light/contract.ts"
 import { FakeClock } from "./fake-clock.ts"
 import { project } from "./project.ts"
 
-/** A fallback for the lights that records the datagrams it receives. */
+/** A fake of the lights' hardware, which records the datagrams it receives. */
 class Hardware {
   readonly socket: Socket
   readonly datagrams: string[] = []

@@ -1,4 +1,4 @@
-/** Small state machines for testing the explorer. */
+/** Small state machines for testing the model checker, `explore`. */
 import type { Exploration, Stepped } from "../../projects/02-traffic-light/contract.ts"
 
 const moveTo = <S>(state: S): Stepped<S, never> => ({ state, effects: [] })

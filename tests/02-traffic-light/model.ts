@@ -4,8 +4,8 @@ import { allEvents, play, project, formatEvents, formatLights, type Lights } fro
 
 /**
  * A reference model of the crossing. Its state is the current second of the cycle and the directions whose buttons were
- * pressed. It shares no code with any solution. `visitAllStates` compares it with the crossing under test in every reachable
- * state.
+ * pressed. It shares no code with any solution. `visitAllStates` compares it with the crossing under test in every
+ * reachable state.
  */
 export interface Model {
   /** The second of the cycle, from 0 to 99. */

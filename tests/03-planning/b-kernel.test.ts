@@ -53,7 +53,7 @@ const apply: TestFeature = {
   },
 }
 
-// Given code earns no points.
+// Provided code earns no points.
 group("3b", "Composing features (given)", { points: 0 }, () => {
   test("3b.1", [7, 9], "all guards run before any handler, and each part sees what earlier parts changed", () => {
     const node = newNode()

@@ -236,7 +236,7 @@ group("3e", "The network between servers", () => {
     bad.socket.allowHalfOpen = true // it sends one more message after n1 has closed its half
     bad.socket.on("end", () => bad.socket.end(textFrame("n2", "n1", "later")))
     await bad.untilClosed("the suite sent a message, garbage and another message")
-    await waitForLog(one, ["not a letter"], "the codec threw “not a letter”")
+    await waitForLog(one, ["not a text message"], "the codec threw “not a text message”")
 
     good.send(textFrame("n2", "n1", "3"))
     await until("the valid connection's next message", () => one.got.includes("n2:3"))
@@ -269,7 +269,7 @@ group("3e", "The network between servers", () => {
     }
 
     same(one.got, [], "what arrived")
-    await requireServing(after, cluster, one, "connections with invalid senders and recipients were cut off")
+    await requireServing(after, cluster, one, "connections with invalid senders and recipients were closed")
   })
 
   test("3e.13", [30], "`send` does not throw if the recipient is unknown or is the sender", async ({ after }) => {

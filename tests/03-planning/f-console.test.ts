@@ -299,7 +299,7 @@ group("3f", "The console", () => {
 
 /** Starts a server using the `RaftNet`, codec and commands from the project under test. */
 async function startConsole(id: string, after: After, cluster: Cluster): Promise<NetCommands> {
-  // The network and the console each need the other, so the console is filled in afterwards.
+  // The network and the console each need the other, so the console is assigned afterwards.
   const made: { console?: NetCommands } = {}
   const net = await project.startRaftNet<Packet>({
     cluster,

@@ -25,7 +25,7 @@ export const project = subject<Project>({
   runLine: returns(promiseOf(z.string())),
 })
 
-/** For a test of code that the skeleton already has. */
+/** The options for a test of provided code, which the skeleton already has. */
 export const noPoints = { points: 0 }
 
 /** A new server `n1` in a cluster of `n1`, `n2` and `n3`, created by the project under test. */

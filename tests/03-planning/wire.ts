@@ -18,7 +18,7 @@ export const codec: Codec<TextMessage> = {
   encode: ({ from, to, text }) => Buffer.from(`${from}>${to}:${text}`),
   decode: (payload) => {
     const [, from, to, text] = /^(\w+)>(\w+):(.*)$/s.exec(Buffer.from(payload).toString()) ?? []
-    if (from === undefined || to === undefined || text === undefined) throw new Error("not a letter")
+    if (from === undefined || to === undefined || text === undefined) throw new Error("not a text message")
     return { from, to, text }
   },
 }
@@ -38,6 +38,7 @@ export const frame = (payload: string | Uint8Array): Buffer => {
   return Buffer.concat([headerOf(body.length), body])
 }
 
+/** The frame of a `TextMessage`. */
 export const textFrame = (from: ServerId, to: ServerId, text: string): Buffer => frame(`${from}>${to}:${text}`)
 
 // ---- Addresses. ----

@@ -92,7 +92,7 @@ function randomCase(random: Random): Case {
 /** Computed on first use, since there are many cases. */
 let classified: readonly { example: Case; kind: Kind }[] | undefined
 
-/** Calls `test` with every case of the given kind. An instructor's seeds add random cases. */
+/** Calls `verify` with every case of the given kind. An instructor's seeds add random cases. */
 function forCases(kind: Kind, verify: (example: Case) => void): void {
   const { seedShift } = settings()
   const random = new Random(seedShift)
@@ -131,7 +131,7 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   // Something is wrong. These slower assertions say what.
   const call = { log: before, prevIndex, prevTerm, sent }
   sameResult(call, { success, log }, { success: shouldSucceed, log: { ...before, entries: after } })
-  // The contents are right, so the only fault left is that an unchanged log was copied.
+  // The contents are right, so the only mistake left is that an unchanged log was copied.
   citing([18], () => sameObject(log, before, formatCall(before, prevIndex, prevTerm, sent)))
 }
 

@@ -1,4 +1,4 @@
-// The notation of the rows is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import { sampledProject, rows } from "./project.ts"

@@ -1,4 +1,4 @@
-// The notation of the rows is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group, holds, same } from "#suite"
 import { accepted, leader, logOf, rejected, sentOf, servers } from "../raft/build.ts"
 import { formatStep } from "../raft/format.ts"

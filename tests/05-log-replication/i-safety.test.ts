@@ -1,4 +1,5 @@
-// Safety tests judge every step of generated runs. `tests/raft/safety/safety-test.ts` explains `ViolationFinder` and `MinimumProgress`.
+// Each safety test looks for one kind of safety violation in every step of randomly generated runs.
+// `tests/raft/safety/safety-test.ts` explains how.
 import { group } from "#suite"
 import { sentOf } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"

@@ -22,7 +22,7 @@ function figure8(): Cluster {
   return new Cluster(sampledProject, nodes, termsHandledBy)
 }
 
-/** Makes the leader send four heartbeats while the given servers are cut off from the rest. */
+/** Makes the leader send four heartbeats while a network partition cuts off the given servers from the rest. */
 function replicateAmong(cluster: Cluster, leaderId: string, ids: readonly string[]): void {
   cluster.partition(...ids)
   cluster.heartbeatRounds(leaderId, 4)
@@ -79,29 +79,34 @@ group("6d", "The whole cluster", () => {
     requireAppliedUpTo(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
   })
 
-  test("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
-    const cluster = clusterLedByN1(5)
-    cluster.partition("n4", "n5")
-    cluster.propose("n1", "with three of five")
-    cluster.settleOrFail()
-    // Unlike `heartbeatRounds`, `heartbeat` delivers nothing, so all four are in flight together.
-    for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
-    cluster.settleOrFail()
-    same(cluster.node("n1").commitIndex, 1, `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`)
+  test(
+    "6d.7",
+    [1, 11],
+    "in a network partition, a leader commits only if it can reach a majority of the servers",
+    () => {
+      const cluster = clusterLedByN1(5)
+      cluster.partition("n4", "n5")
+      cluster.propose("n1", "with three of five")
+      cluster.settleOrFail()
+      // Unlike `heartbeatRounds`, `heartbeat` delivers nothing, so all four are in flight together.
+      for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
+      cluster.settleOrFail()
+      same(cluster.node("n1").commitIndex, 1, `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`)
 
-    cluster.partition("n1", "n2")
-    cluster.propose("n1", "with two of five")
-    cluster.heartbeatRounds("n1", 4)
-    same(
-      cluster.node("n1").commitIndex,
-      1,
-      `n1 receives another command while it can reach only n2\n${cluster.format()}\nn1's commitIndex`,
-    )
+      cluster.partition("n1", "n2")
+      cluster.propose("n1", "with two of five")
+      cluster.heartbeatRounds("n1", 4)
+      same(
+        cluster.node("n1").commitIndex,
+        1,
+        `n1 receives another command while it can reach only n2\n${cluster.format()}\nn1's commitIndex`,
+      )
 
-    cluster.heal()
-    cluster.heartbeatRounds("n1")
-    requireAppliedUpTo(cluster, 2, "the network heals")
-  })
+      cluster.heal()
+      cluster.heartbeatRounds("n1")
+      requireAppliedUpTo(cluster, 2, "the partition heals")
+    },
+  )
 
   test("6d.8", [2, 11], "Figure 8: an older entry stored on a majority is overwritten, not committed", () => {
     const cluster = figure8b()
@@ -142,7 +147,7 @@ group("6d", "The whole cluster", () => {
     },
   )
 
-  test("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
+  test("6d.13", [1, 8], "after a step, running the triggers again changes nothing", { timeFactor: 5 }, () => {
     const seeds = { first: 6500, count: 6 }
     forSeeds(seeds.first, seeds.count, (seed) => {
       runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "suite", checkTriggers: true })
@@ -152,7 +157,7 @@ group("6d", "The whole cluster", () => {
   test(
     "6d.15",
     [7, 11],
-    "a server cut off for 2,000 terms receives and commits all commands",
+    "a server cut off by a network partition for 2,000 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
       const cluster = runLongPartition(sampledProject, "suite")

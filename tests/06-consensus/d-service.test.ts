@@ -1,4 +1,4 @@
-// The notation of the rows is explained in `service.ts`.
+// These tests are tables. Their notation is explained in `service.ts`.
 import fc from "fast-check"
 import { test, exactly, forAll, group, isEqual, matches, refuses, same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
@@ -33,7 +33,7 @@ function needsProposal(effect: Effect, what: string): void {
 }
 
 group("6e", "The service", () => {
-  test("6e.1", [12], "a service starts with the machine's initial state and no waiting proposals", () => {
+  test("6e.1", [12], "a service starts with the state machine's initial state and no waiting proposals", () => {
     matches(project.startService(machine), { machine: [], waiting: [] }, "startService")
   })
 
@@ -52,13 +52,13 @@ group("6e", "The service", () => {
       a 1/1, b 2/1, c 3/1 | apply 1/1 2/1 3/1 | applied a 1, applied b 2, applied c 3
   `)
 
-  test("6e.6", [14], "the machine receives every command, in order, even if no proposal is waiting", () => {
+  test("6e.6", [14], "the state machine receives every command, in order, even if no proposal is waiting", () => {
     const served = project.serve(machine, waitingFor("none"), [apply(1, "A"), apply(2, "B"), apply(3, "C")])
     const expected = { service: { machine: ["A", "B", "C"] }, answers: [] }
     matches(served, expected, "three entries are applied, and no proposal is waiting")
   })
 
-  test("6e.7", [14], "a null command is not passed to the machine", () => {
+  test("6e.7", [14], "a no-op entry, whose command is null, is not passed to the state machine", () => {
     const served = project.serve(machine, waitingFor("p 2/3"), [apply(1, null, 3), apply(2, "A", 3)])
     const expected = { service: { machine: ["A"] }, answers: [{ type: "applied", proposal: "p", result: 1 }] }
     matches(served, expected, "entries with the commands null and “A” are applied")
@@ -150,12 +150,12 @@ group("6g", "Corner cases in the service", () => {
       new 5/4 | apply 5/1 | overwritten new
   `)
 
-  test("6g.5", [14, 15], "a leader's null entry also overwrites proposals at or after its index", () => {
+  test("6g.5", [14, 15], "a leader's no-op entry also overwrites proposals at or after its index", () => {
     const { service, answers } = project.serve(machine, waitingFor("a 2/1, b 3/1, c 4000/1"), [apply(2, null, 2)])
 
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
     const expected = ["overwritten a", "overwritten b", "overwritten c"]
-    same(got, expected, "three term 1 proposals are waiting; a term 2 null entry is applied at index 2: the answers")
+    same(got, expected, "three term 1 proposals are waiting; a term 2 no-op entry is applied at index 2: the answers")
     matches(service, { machine: [], waiting: [] }, "the service afterwards")
   })
 
@@ -189,24 +189,29 @@ group("6g", "Corner cases in the service", () => {
     same(project.serve(machine, a, [apply(1, "A")]), done, "the same call again")
   })
 
-  test("6g.9", [14], "the machine receives every command exactly once", () => {
+  test("6g.9", [14], "the state machine receives every command exactly once", () => {
     const seen: Json[] = []
     serveCommands(recordingMachine(seen), "p", "A", "B")
     same(seen, ["A", "B"], "the commands that the machine receives")
   })
 
-  test("6g.13", [13, 14], "the machine receives all of 6,000 commands, even those that are empty or equal", () => {
-    const seen: Json[] = []
-    const commands = entries(1, Array<number>(6_000).fill(1)).map(({ command }) => command)
-    serveCommands(recordingMachine(seen), "p", ...commands)
+  test(
+    "6g.13",
+    [13, 14],
+    "the state machine receives all of 6,000 commands, even those that are empty or equal",
+    () => {
+      const seen: Json[] = []
+      const commands = entries(1, Array<number>(6_000).fill(1)).map(({ command }) => command)
+      serveCommands(recordingMachine(seen), "p", ...commands)
 
-    const expected = commands.filter((command) => command !== null)
-    const firstDifference = expected.findIndex((command, i) => !isEqual(seen[i], command))
-    const at = Math.max(0, firstDifference - 1)
-    const scenario = "6,000 entries are applied in one call; the machine must receive all commands but null"
-    same(seen.slice(at, at + 3), expected.slice(at, at + 3), `${scenario}\nthe three from number ${at + 1} on`)
-    same(seen.length, expected.length, `${scenario}\nhow many it receives`)
-  })
+      const expected = commands.filter((command) => command !== null)
+      const firstDifference = expected.findIndex((command, i) => !isEqual(seen[i], command))
+      const at = Math.max(0, firstDifference - 1)
+      const scenario = "6,000 entries are applied in one call; the machine must receive all commands but null"
+      same(seen.slice(at, at + 3), expected.slice(at, at + 3), `${scenario}\nthe three from number ${at + 1} on`)
+      same(seen.length, expected.length, `${scenario}\nhow many it receives`)
+    },
+  )
 
   test("6g.10", [17], "an accepted effect without a proposal causes an error, regardless of its index", () => {
     needsProposal(accept(9), "accepted at index 9")

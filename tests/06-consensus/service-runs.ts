@@ -1,6 +1,6 @@
 /**
- * A run of one server's service, for the safety tests. The server leads in some terms, and applies what any leader
- * commits.
+ * Generates a random run of one server's service (project 6's `serve`), for the safety tests. The server leads in some
+ * terms, and applies what any leader commits.
  */
 import * as z from "zod"
 import { showOnOneLine } from "#suite"
@@ -46,6 +46,7 @@ function checksum(state: Json, command: Json): number {
   return sum
 }
 
+/** One call of `serve`, for the safety tests to check. */
 export interface Served extends Observation {
   readonly answers: readonly Answer<string, Json>[]
   readonly state: Json

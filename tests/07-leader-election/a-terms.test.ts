@@ -1,4 +1,4 @@
-// The notation of the rows is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { group } from "#suite"
 import { rows } from "./project.ts"
 
@@ -44,13 +44,13 @@ group("7a", "Terms", () => {
       candidate       | voteGranted, term 8 | effects none
       leader, log 5 5 | success 2, term 8   | follower, commitIndex 0
 
-    7a.5 [3] a request from an older term changes nothing
+    7a.5 [3] a request with a stale term changes nothing
       ${anyRole} | ${staleRequests} | unchanged
 
-    7a.6 [3] a request from an older term is either ignored or refused with a reply that carries the server's own term
+    7a.6 [3] a request with a stale term is either ignored or refused with a reply that carries the server's own term
       ${anyRole} | ${staleRequests} | at most a refusal
 
-    7a.7 [4] a reply from an older term changes nothing
+    7a.7 [4] a reply with a stale term changes nothing
       candidate | voteGranted, term 4 or voteGranted, term 3 | unchanged, effects none
       leader, log 1 5 5 | success 3, term 4 or success false, term 4 or success false, term 1 | unchanged, effects none
 
@@ -95,7 +95,7 @@ group("7f", "The election timer", () => {
       ${anyRole} | RequestVote, term 4, lastLog 9/3 | resetElectionTimer false
       log 1 2 3, votedFor n3 or ${candidate} or ${leading} | RequestVote, lastLog 3/3 | resetElectionTimer false
 
-    7f.5 [22] a message from an older term does not reset the timer
+    7f.5 [22] a message with a stale term does not reset the timer
       ${anyRole} | ${stale} | resetElectionTimer false
 
     7f.6 [22] the timer is not reset by heartbeatTimeout, propose, or a reply from any term

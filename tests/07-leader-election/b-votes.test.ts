@@ -1,4 +1,4 @@
-// The notation of the rows is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, forAll, group } from "#suite"
 import fc from "fast-check"
 import { requestVote, server } from "../raft/build.ts"
@@ -29,7 +29,7 @@ group("7b", "Voting", () => {
       log 1 3 3       | RequestVote, term 6, lastLog 2/5 | voteGranted
       log 1 1 1 1 1 1 | RequestVote, term 6, lastLog 2/2 | voteGranted
 
-    7b.6 [7] a candidate whose last entry has an earlier term is refused, even if its log is longer
+    7b.6 [7] the election restriction: a candidate whose last entry has an earlier term is refused, even if its log is longer
       log 1 3 3 | RequestVote, lastLog 9/2         | voteGranted false
       log 1 3 3 | RequestVote, term 6, lastLog 4/1 | voteGranted false
       log 4     | RequestVote, term 6, lastLog 3/3 | voteGranted false

@@ -73,47 +73,57 @@ group("7g", "The whole cluster", () => {
     elect(cluster, "n2")
   })
 
-  test("7g.8", [1, 4, 23], "a leader that was cut off loses its uncommitted entries when it reconnects", () => {
-    const cluster = newCluster(3)
-    elect(cluster, "n1")
-    cluster.propose("n1", "kept")
-    cluster.heartbeatRounds("n1", 2)
+  test(
+    "7g.8",
+    [1, 4, 23],
+    "a leader cut off by a network partition loses its uncommitted entries when it reconnects",
+    () => {
+      const cluster = newCluster(3)
+      elect(cluster, "n1")
+      cluster.propose("n1", "kept")
+      cluster.heartbeatRounds("n1", 2)
 
-    cluster.partition("n1")
-    cluster.propose("n1", "lost")
-    cluster.settleOrFail()
-    elect(cluster, "n2")
-    cluster.propose("n2", "instead")
-    cluster.heartbeatRounds("n2", 3)
-    same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
+      cluster.partition("n1")
+      cluster.propose("n1", "lost")
+      cluster.settleOrFail()
+      elect(cluster, "n2")
+      cluster.propose("n2", "instead")
+      cluster.heartbeatRounds("n2", 3)
+      same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
 
-    cluster.heal()
-    cluster.heartbeatRounds("n1", 1)
-    cluster.heartbeatRounds("n2", 8)
-    requireAllFollow(cluster, "n2", ["kept", "instead"], "the network heals")
-  })
+      cluster.heal()
+      cluster.heartbeatRounds("n1", 1)
+      cluster.heartbeatRounds("n2", 8)
+      requireAllFollow(cluster, "n2", ["kept", "instead"], "the partition heals")
+    },
+  )
 
-  test("7g.9", [7, 8, 24], "a server that lacks a committed entry cannot win an election, but another can", () => {
-    const cluster = newCluster(3)
-    elect(cluster, "n1")
-    cluster.partition("n3")
-    cluster.propose("n1", "missed by n3")
-    cluster.heartbeatRounds("n1", 3)
+  test(
+    "7g.9",
+    [7, 8, 24],
+    "the election restriction: a server that lacks a committed entry cannot win, but another can",
+    () => {
+      const cluster = newCluster(3)
+      elect(cluster, "n1")
+      cluster.partition("n3")
+      cluster.propose("n1", "missed by n3")
+      cluster.heartbeatRounds("n1", 3)
 
-    for (let times = 0; times < 5; times++) cluster.timeout("n3")
-    cluster.settleOrFail()
-    cluster.heal()
-    cluster.timeout("n3")
-    cluster.settleOrFail()
+      for (let times = 0; times < 5; times++) cluster.timeout("n3")
+      cluster.settleOrFail()
+      cluster.heal()
+      cluster.timeout("n3")
+      cluster.settleOrFail()
 
-    const scenario = `n3 starts an election without the committed entry\n${cluster.trace()}`
-    holds(cluster.node("n3").role !== "leader", scenario, "n3 not to be the leader", cluster.format())
-    same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
+      const scenario = `n3 starts an election without the committed entry\n${cluster.trace()}`
+      holds(cluster.node("n3").role !== "leader", scenario, "n3 not to be the leader", cluster.format())
+      same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
 
-    elect(cluster, "n2")
-    cluster.heartbeatRounds("n2", 4)
-    same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
-  })
+      elect(cluster, "n2")
+      cluster.heartbeatRounds("n2", 4)
+      same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
+    },
+  )
 
   test("7g.10", [6, 23], "a server that crashes after voting does not vote again", () => {
     const cluster = newCluster(3)
@@ -189,7 +199,7 @@ group("7g", "The whole cluster", () => {
     requireAllCommitted(cluster)
   })
 
-  test("7g.19", [15, 17], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
+  test("7g.19", [15, 17], "after a step, running the triggers again changes nothing", { timeFactor: 5 }, () => {
     const seeds = { first: 7500, count: 12 }
     forSeeds(seeds.first, seeds.count, (seed) => {
       runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "project", checkTriggers: true })
@@ -199,7 +209,7 @@ group("7g", "The whole cluster", () => {
   test(
     "7g.21",
     [5, 23, 24],
-    "a server cut off for 2,000 terms receives and commits all commands",
+    "a server cut off by a network partition for 2,000 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
       const cluster = runLongPartition(sampledProject, "project")

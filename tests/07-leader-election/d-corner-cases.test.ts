@@ -1,4 +1,4 @@
-// The notation of the rows is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group, matches, same } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
@@ -17,11 +17,11 @@ group("7h", "Corner cases", () => {
       ${follower} | AppendEntries, prevLog 3/3 or AppendEntries, prevLog 3/3, entries 5 | resetElectionTimer
       ${follower} | AppendEntries, prevLog 9/3                                          | resetElectionTimer
 
-    7h.2 [3 22] a request from an older term changes nothing, even if its sender is now the leader
+    7h.2 [3 22] a request with a stale term changes nothing, even if its sender is now the leader
       ${follower} | RequestVote, term 4, lastLog 9/3 or AppendEntries, term 4, prevLog 3/3 | unchanged, at most a refusal
       ${follower} | AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3          | unchanged, at most a refusal
 
-    7h.3 [3 4] a request from an older term is ignored, or refused with the matching reply type; an old reply has no effects
+    7h.3 [3 4] a request with a stale term is ignored, or refused with the matching reply type; a stale reply has no effects
       ${anyRole} | RequestVote, term 4, lastLog 9/3 or AppendEntries, term 4, prevLog 3/3 | at most a refusal
       ${anyRole} | voteGranted, term 4 or success false, term 4 or success 3, term 4      | effects none
 
@@ -79,7 +79,7 @@ group("7h", "Corner cases", () => {
     },
   )
 
-  test("7h.14", [3, 4], "a message from an older term is dropped, even if its type is from project 11", () => {
+  test("7h.14", [3, 4], "a message with a stale term is dropped, even if its type is from project 11", () => {
     const node = serverOf(follower)
     for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
       const unknown = { type, from: "n3", to: "n1", term: 4 }

@@ -1,4 +1,4 @@
-// The shorthand for transitions and histories is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group, holds, matches, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { HistoryVariables } from "../../projects/08-testing/contract.ts"

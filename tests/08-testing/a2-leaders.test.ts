@@ -1,4 +1,4 @@
-// The shorthand for transitions and histories is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group, same } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
 import { figure3 } from "../raft/reference.ts"
@@ -41,7 +41,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.8", [3], "Election Safety: broken by a second leader in the same term", () => {
+  test("8a.8", [3], "Election Safety: broken by a second leader in the same term (split brain)", () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const history = { leaders: { 3: "n3", 7: "n1" } }
 

@@ -1,4 +1,4 @@
-// The shorthand for transitions and histories is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group } from "#suite"
 import type { Log } from "../../projects/03-planning/contract.ts"
 import { compacted, logOf, server } from "../raft/build.ts"

@@ -1,4 +1,4 @@
-// The shorthand for transitions and histories is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
 import { committed, transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"

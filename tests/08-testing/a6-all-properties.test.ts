@@ -1,4 +1,4 @@
-// The shorthand for transitions and histories is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, forSeeds, group, holds, matches, same, settings } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -245,7 +245,7 @@ group("8a", "Properties", () => {
             same(
               got,
               expected,
-              `planted: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
+              `planted bug: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
             )
           }
         }

@@ -1,4 +1,4 @@
-/** Only an error from `step` is a violation. Any other must not look like a bug in Raft. */
+/** Only an error that `step` throws is a violation. Any other error must not be reported as a bug in Raft. */
 import { test, group, refuses } from "#suite"
 import { crash, heartbeat, scheduleOf } from "./actions.ts"
 import { project } from "./project.ts"
@@ -6,7 +6,7 @@ import { correct } from "./rafts.ts"
 import { failingRestart } from "./toy-protocols.ts"
 
 group("8b", "The cluster", () => {
-  test("8b.22", [19], "an error in `act` that does not come from `step` is let through", () => {
+  test("8b.22", [19], "an error in `act` that does not come from `step` is rethrown", () => {
     const schedule = scheduleOf(1, [heartbeat("n1"), crash("n1")])
     const scenario = "replay: n1 gets a heartbeat, and crashes; while it restarts, `initialNode` throws a RangeError"
     refuses(() => project.replay(failingRestart(correct), schedule, []), "RangeError", ["no restart"], scenario)

@@ -43,7 +43,7 @@ const bugsByServers: Readonly<Record<number, readonly string[]>> = {
 
 async function loadBugs(servers: number, ids: readonly string[]) {
   const bugs = await withBugs(ids)
-  return bugs.map((bug) => ({ ...bug, what: `planted: ${bug.id}; ${servers} servers`, servers }))
+  return bugs.map((bug) => ({ ...bug, what: `planted bug: ${bug.id}; ${servers} servers`, servers }))
 }
 
 const loading = Object.entries(bugsByServers).map(([servers, ids]) => loadBugs(Number(servers), ids))
@@ -59,7 +59,8 @@ const quickBugs = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vot
 const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + lastIndex(log) >= 10)
 
 /**
- * A property that is broken once entries have been committed in two terms. Used to test whether a search gets that far.
+ * A property that is broken once entries have been committed in two terms. Used to test whether the fuzzer gets that
+ * far.
  */
 const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
@@ -81,9 +82,9 @@ interface Finding {
 }
 
 /**
- * Runs a search that must find a violation. The suite's own replay checks the schedule: every action is possible, and
- * the last one causes the violation. It uses the suite's properties, since the student's could report anything as a
- * violation.
+ * Runs the fuzzer, `search`, which must find a violation. The suite's own replay checks the schedule: every action is
+ * possible, and the last one causes the violation. It uses the suite's properties, since the student's could report
+ * anything as a violation.
  */
 function expectFinds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
@@ -269,8 +270,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
 
-    // Stopping the search at a schedule's last transition gives a lower bound on the number of actions, including dropped
-    // messages.
+    // Stopping the search at a schedule's last transition gives a lower bound on the number of actions, including
+    // dropped messages.
     for (let seed = 1; seed <= 9; seed++) {
       let transitions = 0
       const one = { ...options, seed, schedules: 1 }
@@ -400,7 +401,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
   // interrupted and restarted.
   test("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
-    const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
+    const what = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
     const { searched } = expectFinds(what, {
       ...watchedFigure8(),
       servers: 3,

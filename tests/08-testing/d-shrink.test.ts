@@ -250,7 +250,7 @@ group("8d", "Shrink", () => {
 
   test("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
     for (const { id, raft } of planted) {
-      expectShrinks(raft, findViolatingSchedule(raft), figure3, `planted: ${id}; a random schedule`)
+      expectShrinks(raft, findViolatingSchedule(raft), figure3, `planted bug: ${id}; a random schedule`)
     }
   })
 
@@ -260,7 +260,7 @@ group("8d", "Shrink", () => {
       figure8,
       schedule,
       figure3,
-      "planted: commits an entry from an older term by counting replicas (Figure 8)",
+      "planted bug: commits an entry from an older term by counting replicas (Figure 8)",
     )
 
     const read = JSON.parse(JSON.stringify(schedule)) as Schedule
@@ -279,7 +279,7 @@ group("8d", "Shrink", () => {
     const schedule = findViolatingSchedule(first.raft, 2)
     const text = JSON.stringify(schedule)
     const small = project.shrink(first.raft, schedule)
-    const label = `planted: ${first.id}\n${formatSchedule(schedule, 12)}\nshrunk to\n${formatSchedule(small)}`
+    const label = `planted bug: ${first.id}\n${formatSchedule(schedule, 12)}\nshrunk to\n${formatSchedule(small)}`
     same(
       small,
       project.shrink(first.raft, schedule, project.properties),

@@ -160,7 +160,7 @@ group("8e", "Explain", () => {
   })
 
   test("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
-    expectExplains(voteTwice, twoLeaders, figure3, "planted: vote-twice")
+    expectExplains(voteTwice, twoLeaders, figure3, "planted bug: vote-twice")
 
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const heartbeats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
@@ -183,13 +183,13 @@ group("8e", "Explain", () => {
 
   test("8e.3", [30, 31], "`explain` checks `properties` by default", () => {
     const text = project.explain(voteTwice, twoLeaders)
-    const scenario = `planted: vote-twice\n${formatSchedule(twoLeaders)}\nexplain`
+    const scenario = `planted bug: vote-twice\n${formatSchedule(twoLeaders)}\nexplain`
     same(
       text,
       project.explain(voteTwice, twoLeaders, project.properties),
       `${scenario}, with and without \`properties\``,
     )
-    expectExplains(voteTwice, twoLeaders, project.properties, "planted: vote-twice")
+    expectExplains(voteTwice, twoLeaders, project.properties, "planted bug: vote-twice")
   })
 
   test("8e.4", [31], "every kind of action gets a line that includes its number and its server", () => {

@@ -29,7 +29,7 @@ export function actOrFail(raft: Raft, world: World, action: Action): Acted {
   return acted ?? { world, transition: null }
 }
 
-/** One action on three servers that count their events. */
+/** A test case for `act`: one action on three servers that count their events. */
 export interface ActCase {
   readonly inFlight: readonly Message[]
   readonly action: Action

@@ -1,5 +1,5 @@
 /**
- * The shorthand for tests of `exhaust`. For example,
+ * The shorthand for tests of the model checker, `exhaust`. For example,
  *
  *     expectNoViolation(protocols.clocks, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
  *

@@ -1,4 +1,4 @@
-// The shorthand for searches is explained in `expect-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
 import { test, group } from "#suite"
 import { figure3 } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"

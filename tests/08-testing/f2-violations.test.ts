@@ -1,4 +1,4 @@
-// The shorthand for searches is explained in `expect-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
 import { test, group, refuses } from "#suite"
 import type { Always } from "../../projects/08-testing/contract.ts"
 import { figure3 } from "../raft/reference.ts"
@@ -98,8 +98,8 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     }
   })
 
-  test("8f.27", [37], "an error that does not come from `step` is let through", () => {
-    let hasThrown = false // only once, or a replay of the supposed violation would let the error through after all
+  test("8f.27", [37], "an error that does not come from `step` is rethrown", () => {
+    let hasThrown = false // only once, or a replay of the supposed violation would rethrow the error after all
     const broken: Always["broken"] = ({ before, after }) => {
       if (hasThrown || after.commitIndex <= before.commitIndex) return null
       hasThrown = true

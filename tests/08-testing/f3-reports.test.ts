@@ -1,4 +1,4 @@
-// The shorthand for searches is explained in `expect-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
 import { test, forSeeds, group, matches, same } from "#suite"
 import type { Exhausted, ExhaustProgress } from "../../projects/08-testing/contract.ts"
 import { exhaust } from "../raft/reference.ts"
@@ -86,17 +86,22 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     )
   })
 
-  test("8f.26", [33, 34], "for additional random protocols, the number of states and the depth match ours", () => {
-    forSeeds(8600, 8, (seed) => {
-      const { what, raft } = protocols.random(seed)
-      const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
-      const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
-      const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [toyProperties.stepsBack] }
+  test(
+    "8f.26",
+    [33, 34],
+    "for additional random protocols, the states and the depth match the reference solution's",
+    () => {
+      forSeeds(8600, 8, (seed) => {
+        const { what, raft } = protocols.random(seed)
+        const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
+        const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
+        const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [toyProperties.stepsBack] }
 
-      const { states, depth, never } = exhaust(options)
-      matches(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)
-    })
-  })
+        const { states, depth, never } = exhaust(options)
+        matches(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)
+      })
+    },
+  )
 
   test("8f.25", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
     // `levels` is the number of states found so far, at each depth.

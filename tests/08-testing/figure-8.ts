@@ -1,7 +1,8 @@
 /**
- * A search that cannot find Figure 8 would need a minute to show that. But the harm has a first half, which is far more
- * common: a leader commits an entry from an older term. Searches that work get that far in most schedules, and need
- * about 200 such schedules. One that almost never gets there can be told so after a few seconds.
+ * Lets the test for Figure 8 fail early. A fuzzer that cannot find that safety violation would need a minute to show
+ * that. But the violation has a first half, which is far more common: a leader commits an entry from an older term.
+ * Good fuzzers get that far in most schedules, and need about 200 such schedules. A fuzzer that almost never gets there
+ * can be recognized after a few seconds.
  */
 import { fail, remark } from "#suite"
 import type { SearchOptions } from "../../projects/08-testing/contract.ts"
@@ -12,7 +13,7 @@ import { withBug } from "./rafts.ts"
 
 const figure8 = await withBug("commit-old-term")
 
-/** So many of the first schedules must get halfway: see the fine print of rule 26. */
+/** How many of the first schedules must reach the first half of Figure 8: see the fine print of rule 26. */
 const halfway = { atLeast: 5, ofFirst: 1000 }
 
 /** The Raft with the bug of Figure 8, and an `onProgress` that fails the test if the search gets nowhere. */

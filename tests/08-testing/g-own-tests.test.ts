@@ -1,6 +1,6 @@
 // In project 8, students write tests of their own. These tests run them on correct Rafts, and on Rafts with a planted
-// bug. The *catalogue* lists the bugs that students are told about. `perProject` computes a value once for each
-// project.
+// bug (mutation testing). The *catalogue*, `projects/08-testing/CATALOGUE.md`, lists the bugs that students are told
+// about. `perProject` computes a value once for each project.
 import { test, fail, group, holds, perProject } from "#suite"
 import { cpuTime } from "../../workshop/suite/watchdog.ts"
 import {
@@ -21,7 +21,7 @@ function requireNoFailure(failure: FailedTest | null, what: string): void {
   if (failure) holds(false, what, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
 }
 
-/** The result on our correct Raft. If a test throws on this Raft, its results on other Rafts are meaningless. */
+/** The result on the reference Raft. If a test throws on this Raft, its results on other Rafts are meaningless. */
 const resultOnReference = perProject(() => ({ failure: runTestsOn({ raft: referenceRaft }) }))
 
 async function requirePassOnReference(): Promise<void> {
@@ -55,13 +55,13 @@ group("8g", "Your tests", { timeFactor: 100, expensive: true }, () => {
     test(
       `8g.${2 + i}`,
       [41],
-      `your tests pass on ${variants.length} correct Rafts that differ from ours in project ${stage}`,
+      `your tests pass on ${variants.length} correct Rafts that differ from the reference in project ${stage}`,
       { points: 2 },
       async () => {
         const end = cpuTime() + budgetMs
         for (const variant of variants) {
           const { what, why } = variant
-          const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
+          const scenario = `a correct Raft, which differs from the reference in project ${stage}: ${what}\n(this is allowed: ${why})`
           const expected = "your tests to take at most a second on each Raft"
           holds(cpuTime() < end, scenario, expected, "time ran out before this Raft was tried")
           requireNoFailure(await findFalsePositive(variant), scenario)

@@ -14,7 +14,7 @@ const protocol = (what: string, raft: Raft): Protocol => ({ what, raft })
 /** For a protocol with a parameter, which its description calls n. */
 const withNumber = (what: string, make: (n: number) => Raft) => (n: number) => protocol(`${what}; n is ${n}`, make(n))
 
-/** Tiny protocols that a search explores in place of Raft, and the reference Raft. */
+/** The toy protocols that the model checker explores in place of Raft, and the reference Raft. */
 export const protocols = {
   idlers: protocol(
     "servers that do nothing",
@@ -65,7 +65,7 @@ export const protocols = {
     toyProtocols.voteAnnouncers,
   ),
   random: withNumber("a random protocol (seed n)", toyProtocols.randomProtocol),
-  correct: protocol("a correct Raft (ours)", correct),
+  correct: protocol("the reference Raft", correct),
 }
 
 const bugs = ["commit-old-term", "vote-twice", "count-refusals", "commit-self-only", "vote-any-log"] as const
@@ -75,5 +75,5 @@ const buggyRafts = await withBugs(bugs)
 export function planted(id: (typeof bugs)[number]): Protocol {
   const bug = buggyRafts.find((loaded) => loaded.id === id)
   if (!bug) throw new Error(`${id} was not loaded`)
-  return protocol(`planted: ${id}`, bug.raft)
+  return protocol(`planted bug: ${id}`, bug.raft)
 }

@@ -1,6 +1,6 @@
 /**
- * Our own Raft, and versions of it with a planted bug or a different design that the spec allows. They contain none of
- * the student's code. Every step tells the watchdog that the test is still running, so that a test that takes
+ * The reference Raft, and versions of it with a planted bug or a different design that the spec allows. They contain
+ * none of the student's code. Every step tells the watchdog that the test is still running, so that a test that takes
  * millions of steps is not mistaken for one that has hung.
  */
 import { referenceSource } from "../../workshop/run/code-source.ts"

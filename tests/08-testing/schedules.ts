@@ -1,4 +1,4 @@
-/** Random schedules. They always come from the reference solution's search, never from the project under test. */
+/** Random schedules. They always come from the reference solution's fuzzer, never from the project under test. */
 import { deepFreeze } from "#suite"
 import type { Acted, Action, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
 import { figure3, search, runRandomSchedule, act, begin } from "../raft/reference.ts"

@@ -1,4 +1,4 @@
-/** Runs the student's tests on correct Rafts, and on Rafts with planted bugs. */
+/** Mutation testing: runs the student's tests on correct Rafts, and on Rafts with planted bugs. */
 import { referenceSource } from "../../workshop/run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -20,14 +20,14 @@ export interface MutantRaft {
   readonly stage: number
   readonly id: string
   readonly what: string
-  /** Bundled and loaded ("linked") on first use, because there are hundreds of them. */
+  /** Bundled and loaded on first use, because there are hundreds of them. */
   readonly raft: () => Promise<RaftUnderTest>
 }
 
 export const referenceRaft = linkOnce(() => linkRaft(referenceSource))
 const mutants = raftMutants()
 
-/** Correct Rafts that differ from ours. */
+/** Correct Rafts that differ from the reference Raft. */
 export const correctVariants: readonly (MutantRaft & { readonly why: string })[] = mutants.flatMap(
   ({ stage, variants }) =>
     variants.map((variant) => {
@@ -59,7 +59,7 @@ export async function findFalsePositive(mutant: MutantRaft): Promise<FailedTest 
 
 /**
  * Planted bugs in projects 4 to 7 on which a student's tests are not scored. Most show only with huge numbers, long
- * logs or odd commands. List a new bug here unless it should change everybody's marks.
+ * logs or unusual commands. List a new bug here unless it should change everybody's score.
  */
 const notScored = [
   "rep-ack-log-end-if-full",

@@ -9,7 +9,7 @@ export const sometimesNames = ["a leader is elected", "an entry is committed", "
 export const toyProperties = {
   never: (n: number) => noServer(`never-${n}`, ({ commitIndex }) => commitIndex === n),
   votesBelow: (n: number) => noServer(`votes-below-${n}`, ({ votesGranted }) => votesGranted.length >= n),
-  noLeaderWithVotesAt1: noServer("no-noted-leader", ({ commitIndex, role, votesGranted }) => {
+  noLeaderWithVotesAt1: noServer("no-leader-with-votes-at-1", ({ commitIndex, role, votesGranted }) => {
     return commitIndex === 1 && role === "leader" && votesGranted.length > 0
   }),
   neverBack: noStep("never-back", ({ before, after }) => after.commitIndex < before.commitIndex),

@@ -1,6 +1,7 @@
 /**
- * Tiny protocols with the same interface as a Raft implementation; `protocols.ts` says what each one does. Their state
- * counts and the distances between states can be computed by hand. Their counters are stored in RaftNode fields.
+ * Toy protocols: tiny protocols with the same interface as a Raft implementation; `protocols.ts` says what each one
+ * does. Their state counts and the distances between states can be computed by hand. Their counters are stored in
+ * RaftNode fields.
  */
 import type { Json, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"

@@ -1,6 +1,7 @@
 /**
- * The shorthand for transitions and histories, which are built without any of the student's code. A *transition* is what a
- * property judges: one server's step, all servers' states after it, and the history so far. For example,
+ * The shorthand for transitions and history variables, which are built without any of the student's code. A
+ * *transition* is what a property judges: one server's step, all servers' states after it, and `history`, the history
+ * variables. They record which servers have led, and which entries were committed and applied. For example,
  *
  *     transitionOf({
  *       before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
@@ -19,7 +20,7 @@ import { emptyHistory, figure3, remember } from "../raft/reference.ts"
 export interface TransitionSpec {
   /** Servers that are not listed are in their initial state. */
   readonly before?: readonly RaftNode[]
-  /** What changes in one server. With a `role`, its vote and a leader's tables are set to match. */
+  /** What changes in one server. With a `role`, its vote, `nextIndex` and `matchIndex` are set to match. */
   readonly after: Pick<RaftNode, "id"> & Partial<RaftNode>
   readonly history?: Partial<HistoryVariables>
 }
@@ -51,7 +52,7 @@ function withFields(before: RaftNode, fields: Partial<RaftNode>): RaftNode {
   return build(id, { currentTerm, log, commitIndex, lastApplied, ...fields })
 }
 
-/** A history's committed entries, from index 1: each one's term, and the term in which it was committed. */
+/** The history variable `committed`, from index 1: each entry's term, and the term in which it was committed. */
 export function committed(
   ...all: readonly { readonly term: Term; readonly by: Term }[]
 ): HistoryVariables["committed"] {

@@ -4,7 +4,9 @@ import type { Transition } from "../../projects/08-testing/contract.ts"
 import { formatTransition } from "./format.ts"
 import { occursAsWord, violationOf, sometimesProperty } from "./project.ts"
 
-/** Assertions about the student's property of this name. Their `what` describes the transition, for a failure message. */
+/**
+ * Assertions about the student's property of this name. Their `what` describes the transition, for a failure message.
+ */
 export function verdictsOf(property: string) {
   const scenario = (what: string, transition: Transition): string =>
     `${what}\n${formatTransition(transition)}\n"${property}"`

@@ -29,8 +29,8 @@ const paceSlack = 0.15
 
 /**
  * Returns a function to call for each of the next `total` operations. It fails as soon as the clock is too far behind
- * to finish in time. The required work allows a slow clock, which would otherwise use up the time limit in every run of the
- * suite.
+ * to finish in time. The required rules allow a slow clock, which would otherwise use up the time limit in every run of
+ * the suite.
  */
 function createPacer(total: number, scenario: string): () => void {
   const start = cpuTime()

@@ -216,7 +216,8 @@ group("9e", "The run", () => {
     const network = { latency: constant(5), links: { "n1>n3": { latency: constant(40) } } }
     const result = run({ node, duration: 199, timers: { heartbeat: 100 }, network })
 
-    const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
+    const scenario =
+      "n1 sends message 1 to n2, message 2 to n3 and message 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
     const [one, two] = messages
     matches(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
 
@@ -236,7 +237,7 @@ group("9e", "The run", () => {
     const timers = { heartbeat: 100 }
     const result = run({ node: recording(node, seen), duration: 195, timers, network, disk: constant(10) })
 
-    const scenario = "three notes from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
+    const scenario = "three messages from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
     same(
       stepTimes(result, "n2", "RequestVoteResponse"),
       every(10, { from: 115, to: 165 }),
@@ -288,7 +289,7 @@ group("9e", "The run", () => {
         const begin = 100 * (i + 1)
         const scenario = `a disk that takes 40 ms; n1's step at ${begin} changes ${what}`
         same(leave[i], begin + saveMs, `${scenario}: when it ends`)
-        same(arrive[i], begin + saveMs + 5, `${scenario}, and sends a note (5 ms): when it arrives`)
+        same(arrive[i], begin + saveMs + 5, `${scenario}, and sends a message (5 ms): when it arrives`)
       }
     },
   )

@@ -73,23 +73,27 @@ group("9e", "The run", () => {
     const faults = [crash("n2", { at: 340, for: 30 })]
     const timers = { heartbeat: 100 }
     const scenario =
-      "notes from n1 reach n2 at 105, 205, …; n2 takes 250 ms to save each, then tells n3; n2 is down from 340 to 370"
+      "messages from n1 reach n2 at 105, 205, …; n2 takes 250 ms to save each, then tells n3; n2 is down from 340 to 370"
     const result = run({ node: recording(node, seen), timers, disk: constant(250), faults, duration: 900 })
 
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
-    same(stepTimes(result, "n2", messageEvent), [655], `${scenario}: when n2 finishes saving a note`)
+    same(stepTimes(result, "n2", messageEvent), [655], `${scenario}: when n2 finishes saving a message`)
     same(stepTimes(result, "n3", messageEvent), [660], `${scenario}: when n3 hears from n2`)
 
     const messageSteps = seen.filter(({ before, event }) => before.id === "n2" && event.type === messageEvent)
     const numbers = messagesIn(messageSteps).map(({ term }) => term)
-    same(numbers, [0, 3, 4], `${scenario}: which notes n2 handles, counting from 0`)
+    same(numbers, [0, 3, 4], `${scenario}: which messages n2 handles, counting from 0`)
     same(messageSteps[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
     same(
       messageSteps[1]?.before.currentTerm,
       0,
       `${scenario}: n2's term after the crash, which interrupted the save of term 1`,
     )
-    same(messageSteps.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
+    same(
+      messageSteps.length,
+      3,
+      `${scenario}: n2's steps for messages (at 105, at 405, and at 655 for the message from 505)`,
+    )
   })
 
   test("9e.18", [31, 33], "a server that is down misses messages; those it sent earlier still arrive", () => {
@@ -129,7 +133,7 @@ group("9e", "The run", () => {
     const result = run({ node: recording(node, seen), timers, network, faults, duration: 450 })
 
     const scenario =
-      "notes reach n2 from n1 at 105, 205 and 305, from n3 at 112, 212 and 312; n2 pauses from 102 to 402"
+      "messages reach n2 from n1 at 105, 205 and 305, from n3 at 112, 212 and 312; n2 pauses from 102 to 402"
     same(
       stepTimes(result, "n2", messageEvent).slice(0, 12),
       Array.from({ length: 12 }, () => 402),

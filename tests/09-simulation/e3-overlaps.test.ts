@@ -1,4 +1,7 @@
-/** Every fault begins and ends inside a save, a message's flight, a request and every other fault (ADR 35). */
+/**
+ * Tests of overlaps: each kind of fault begins and ends during a save, while a message is in flight, during a request,
+ * and during each other kind of fault (ADR 35).
+ */
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, same } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
@@ -20,12 +23,12 @@ const kinds = {
 } satisfies Readonly<Record<string, MakeFault>>
 
 /**
- * Without faults, n1 saves from 100 to 143. A note reaches it at 119, and its own is in flight until 162. So these
+ * Without faults, n1 saves from 100 to 143. A message reaches it at 119, and its own is in flight until 162. So these
  * times are: before the save, twice during it, after it, and after the next save.
  */
 const faultTimes = [60, 110, 131, 155, 265]
 
-/** All ways to choose `count` of the moments, in order. */
+/** All ways to choose `count` of the `faultTimes`, in order. */
 function combinations(count: number, from = faultTimes): readonly (readonly Millis[])[] {
   if (count === 0) return [[]]
   return from.flatMap((first, i) => combinations(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
@@ -97,7 +100,7 @@ function compareWithModel(faults: readonly Fault[]): void {
   same(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
 
   const arrivals = stepTimes(result, "n2", "RequestVoteResponse")
-  same(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's notes reach n2`)
+  same(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's messages reach n2`)
   same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
 }
 

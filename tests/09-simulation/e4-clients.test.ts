@@ -277,7 +277,7 @@ group("9e", "The run", () => {
     )
   })
 
-  const ordered = "the history lists every request once, in the order sent, with the times seen by the client"
+  const ordered = "the client history lists every request once, in the order sent, with the times seen by the client"
   test("9e.41", [44], ordered, () => {
     const workload = { clients: 5, keys: 2, think: between(5, 60), timeoutMs: 40, until: 2_000 }
     const node = toyProtocol((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applyAtOnce(self, event)))
@@ -287,7 +287,7 @@ group("9e", "The run", () => {
     const scenario = "five clients and a server that replies to three out of four requests; some replies are late"
     const asked = linesOf(events, "invoke").map(({ at, client, key, what }) => [at, client, key, what])
     const requests = history.map(({ invoked, client, key, type }) => [invoked, client, key, type])
-    same(requests, asked, `${scenario}: the history, compared with the trace's \`invoke\` lines`)
+    same(requests, asked, `${scenario}: the client history, compared with the trace's \`invoke\` lines`)
 
     const returns = linesOf(events, "return")
     const answers = returns.filter(({ answered }) => answered).map(({ at, client }) => `${client} at ${at}`)

@@ -35,30 +35,35 @@ group("9e", "The run", () => {
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
   })
 
-  test("9e.43", [45], "a transition has the old and new states, the effects, all servers and the history", () => {
-    const transitions: Transition[] = []
-    const watch = observer((transition) => transitions.push(transition))
-    const node = toyProtocol((self, { type }) => {
-      if (type !== "heartbeatTimeout") return undefined
-      return { save: true, set: leads(self), send: [numberedMessage(self.id, "n1", 1)], effects: [reset] }
-    })
+  test(
+    "9e.43",
+    [45],
+    "a transition has the old and new states, the effects, all servers and the history variables",
+    () => {
+      const transitions: Transition[] = []
+      const watch = observer((transition) => transitions.push(transition))
+      const node = toyProtocol((self, { type }) => {
+        if (type !== "heartbeatTimeout") return undefined
+        return { save: true, set: leads(self), send: [numberedMessage(self.id, "n1", 1)], effects: [reset] }
+      })
 
-    const faults = [crash("n1", { at: 50, for: 5_000 }), crash("n2", { at: 150, for: 1 })]
-    run({ node, servers: 2, timers: { heartbeat: 100 }, properties: [watch], faults, duration: 190 })
+      const faults = [crash("n1", { at: 50, for: 5_000 }), crash("n2", { at: 150, for: 1 })]
+      run({ node, servers: 2, timers: { heartbeat: 100 }, properties: [watch], faults, duration: 190 })
 
-    const effects = [reset, { type: "send", message: numberedMessage("n2", "n1", 1) }]
-    const n1 = { id: "n1", role: "follower", currentTerm: 0 }
-    const old = { id: "n2", role: "follower", currentTerm: 0 }
-    const leader = { id: "n2", role: "leader", currentTerm: 1 }
-    const follower = { id: "n2", role: "follower", currentTerm: 1 }
-    const expected = [
-      { before: n1, after: n1, effects: [], nodes: [n1, old] },
-      { before: old, after: leader, effects, nodes: [n1, leader], history: { leaders: { 1: "n2" } } },
-      { before: leader, after: follower, effects: [], nodes: [n1, follower] },
-    ]
-    const scenario = "n1 crashes at 50; n2 becomes leader of term 1 at its heartbeat at 100, and crashes at 150"
-    matches(transitions, expected, `${scenario}: the transitions that properties see`)
-  })
+      const effects = [reset, { type: "send", message: numberedMessage("n2", "n1", 1) }]
+      const n1 = { id: "n1", role: "follower", currentTerm: 0 }
+      const old = { id: "n2", role: "follower", currentTerm: 0 }
+      const leader = { id: "n2", role: "leader", currentTerm: 1 }
+      const follower = { id: "n2", role: "follower", currentTerm: 1 }
+      const expected = [
+        { before: n1, after: n1, effects: [], nodes: [n1, old] },
+        { before: old, after: leader, effects, nodes: [n1, leader], history: { leaders: { 1: "n2" } } },
+        { before: leader, after: follower, effects: [], nodes: [n1, follower] },
+      ]
+      const scenario = "n1 crashes at 50; n2 becomes leader of term 1 at its heartbeat at 100, and crashes at 150"
+      matches(transitions, expected, `${scenario}: the transitions that properties see`)
+    },
+  )
 
   test("9e.55", [45], "a step that has effects is checked even if the state stays the same", () => {
     const quiet = stateProperty("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))

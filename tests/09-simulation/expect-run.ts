@@ -8,8 +8,8 @@
  *     )
  *
  * runs a protocol from `protocols.ts` on three servers, of which n1 is down from 250 to 550. n1 and n2 must finish
- * handling a heartbeatTimeout at exactly the times listed. Most of these protocols send only "notes": messages that
- * carry a number, and have the type RequestVoteResponse.
+ * handling a heartbeatTimeout at exactly the times listed. Most of these protocols send only messages that carry
+ * nothing but a number, and have the type RequestVoteResponse.
  */
 import { matches, same, show } from "#suite"
 import type { Fault, Link, Millis, Operation, Workload } from "../../projects/09-simulation/contract.ts"

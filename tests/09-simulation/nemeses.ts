@@ -1,6 +1,6 @@
 /**
- * SPOILERS. A nemesis sees every step of a simulation, and returns attacks, in order to reproduce a bug report in
- * `tickets.ts`. These are written differently from the solution's, and must succeed too: see
+ * SPOILERS. A nemesis sees every step of a simulation, and returns attacks, in order to reproduce a ticket (a bug
+ * report) in `tickets.ts`. These are written differently from the reference solution's, and must succeed too: see
  * `workshop/tests/raft/simulation/hunt.e2e.test.ts`.
  */
 

@@ -30,7 +30,7 @@ export interface Protocol {
 
 const protocol = (what: string, node: Protocol["node"]): Protocol => ({ what, node })
 
-/** Tiny protocols that a simulation runs in place of Raft. */
+/** The toy protocols that a simulation runs in place of Raft. */
 export const protocols = {
   counter: protocol("servers that only count their steps", counter),
   gossip: protocol("servers that send a message to all others at every heartbeat", gossip),

@@ -12,8 +12,8 @@ export function network(options: Partial<NetworkOptions> = {}, seed = 1): Networ
 }
 
 /**
- * A network that records its partitions, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a message
- * at time 0, which must arrive twice at time 5.
+ * A network that records its partitions, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a
+ * message at time 0, which must arrive twice at time 5.
  */
 export class RecordingNetwork {
   readonly #network: Network
@@ -41,7 +41,7 @@ export class RecordingNetwork {
 
   /**
    * Sends a message at time 0.
-   * @param arrivals  empty if it must be lost, and `partition` if that direction must be partitioned
+   * @param arrivals  empty if it must be lost, and `partitioned` if that direction must be partitioned
    */
   expectSend(from: string, to: string, arrivals: readonly Millis[] | "partitioned"): void {
     const scenario = `${this.#trace.join("\n")}\nfrom ${from} to ${to}`

@@ -1,4 +1,4 @@
-/** Runs the project's simulation with quiet defaults, and reads its trace. */
+/** Runs the project's simulation with defaults under which nothing happens by itself, and reads its trace. */
 import * as z from "zod"
 import { fail } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"

@@ -1,5 +1,6 @@
 /**
- * Rules 27 to 38 for one server of a tiny protocol, so that a test can work out what any combination of faults does.
+ * A model of the spec's rules 27 to 38 for one server of a toy protocol, so that a test can work out what any
+ * combination of faults does.
  */
 import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
@@ -7,8 +8,8 @@ import { numberedMessage, reset, toyProtocol } from "./toy-protocols.ts"
 
 export const messageExchange: Protocol = {
   what:
-    "at every heartbeat, n2 sends a note to n1; " +
-    "at every heartbeat, n1 adds 1 to its term, resets its election timer, and sends a note to n2",
+    "at every heartbeat, n2 sends a message to n1; " +
+    "at every heartbeat, n1 adds 1 to its term, resets its election timer, and sends a message to n2",
   node: toyProtocol(({ id }, { type }) => {
     if (type !== "heartbeatTimeout") return undefined
     return id === "n1"
@@ -21,17 +22,20 @@ export const messageExchange: Protocol = {
 export const timing = { heartbeat: 100, election: 71.3, disk: 43.07, latency: 19.011, duration: 450 }
 
 type Timer = "heartbeatTimeout" | "electionTimeout"
-/** A "note", the tiny protocol's only message, travels as a RequestVoteResponse. */
+/** The toy protocol's only message has the type RequestVoteResponse. */
 type Event = Timer | "RequestVoteResponse"
 
-/** Predicts what n1 of `messageExchange` does. The constructor plays the whole run, and the public fields are the result. */
+/**
+ * Predicts what n1 of `messageExchange` does. The constructor plays the whole run, and the public fields are the
+ * result.
+ */
 export class ServerModel {
   /**
    * When each of n1's steps is finished, and n1's term afterwards. Every save adds 1 to it, unless a crash loses that
    * save.
    */
   readonly steps: { readonly at: Millis; readonly event: Event; readonly term: number }[] = []
-  /** When n1's notes reach n2. */
+  /** When n1's messages reach n2. */
   readonly arrivals: Millis[] = []
   /** How often n1 goes down. */
   crashes = 0
@@ -82,7 +86,7 @@ export class ServerModel {
     return this.#faults.filter((fault) => fault.kind === kind && fault.at <= time && time < fault.at + fault.for)
   }
 
-  /** Returns the time at which a note arrives, unless it is cut off. */
+  /** Returns the time at which a message arrives, unless a partition blocks it. */
   #arrival(sent: Millis): readonly Millis[] {
     const arrives = sent + timing.latency
     const isPartitioned = [sent, arrives].some((time) => this.#active("partition", time).length > 0)

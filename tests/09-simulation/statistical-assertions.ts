@@ -30,7 +30,10 @@ export function requireUniform(numbers: readonly number[], from: number, to: num
   requireEvenCounts(clamped, buckets, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
-/** Fails unless each value occurs about as often as expected. `probabilities` maps every allowed value to its probability. */
+/**
+ * Fails unless each value occurs about as often as expected. `probabilities` maps every allowed value to its
+ * probability.
+ */
 export function requireFrequencies(
   values: readonly number[],
   probabilities: Readonly<Record<number, number>>,

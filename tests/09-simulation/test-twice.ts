@@ -1,5 +1,6 @@
 /**
- * Students get the simulator's timers and disk from us, and may write their own later. Some tests cover both cases.
+ * The simulator's timers and disk fall back to the reference solution until students write their own, which is
+ * optional. Some tests cover both cases.
  */
 import { test } from "#suite"
 
@@ -9,8 +10,8 @@ const modules = {
 }
 
 /**
- * Defines the same test twice: in the required work (the required part of the project), where it runs with our `timers.ts` and
- * `disk.ts`, and as optional optional work, with the student's own version of one of them.
+ * Defines the same test twice: as a required test, which runs with the reference solution's `timers.ts` and `disk.ts`,
+ * and as an optional test, with the student's own version of one of them.
  * @param optional  which of the two that is, and the id of the second test
  */
 export function testTwice(

@@ -1,6 +1,6 @@
 /**
  * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that students must reproduce). A
- * ticket's `leads` are the stages on the way to the failure; each `find` returns where a run reached that stage.
+ * ticket lists the preconditions of its failure, in order; each `find` returns where a run met that precondition.
  */
 
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
@@ -123,12 +123,12 @@ const ticketB: Ticket = {
       find: (run) => afterLeaderCrash(run)[0],
     },
     {
-      what: "one of the two stood, although it could not win",
+      what: "one of the two campaigned, although it could not win",
       hint: "One of them had just been repaired. What does a server lack that has been away, and why does that matter in an election? It must still lack that when the leader dies.",
       find: (run) => findStep(afterLeaderCrash(run), refusesOldLog),
     },
     {
-      what: "it stood ten times in a row, and the other not once",
+      what: "it campaigned ten times in a row, and the other not once",
       hint: "As soon as the other server campaigns, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
       find: (run) => {
         let inARow = 0
@@ -154,7 +154,7 @@ const ticketB: Ticket = {
     },
   },
   cause:
-    "This Raft restarts its election timer when it refuses a vote. A server that cannot win, but always times out first, keeps the one that could win from ever standing. Nothing is lost, so no safety property notices. Figure 2 restarts the timer only for a vote that is granted.",
+    "This Raft restarts its election timer when it refuses a vote. A server that cannot win, but always times out first, keeps the one that could win from ever campaigning. Nothing is lost, so no safety property notices. Figure 2 restarts the timer only for a vote that is granted.",
 }
 
 // ---- C. ----
@@ -187,7 +187,7 @@ const ticketC: Ticket = {
     },
     {
       what: "a follower received an entry from an earlier term, and none from the leader's own",
-      hint: "A leader that has come back needs a moment to pass on what it has. Is it struck too early? If a new command arrives first, is it struck too late?",
+      hint: "A leader that has come back needs a moment to pass on what it has. Do you crash it too early? If a new command arrives first, do you crash it too late?",
       find: firstStep(takesOldEntry),
     },
     {

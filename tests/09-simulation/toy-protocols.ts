@@ -1,6 +1,7 @@
 /**
- * Tiny protocols whose behaviour and timing can be worked out by hand. They count their steps in `nextIndex` (which is
- * volatile), so that every step changes something and gets a line in the trace.
+ * Toy protocols: tiny protocols with the same interface as a Raft, whose behaviour and timing can be worked out by
+ * hand. They count their steps in `nextIndex` (which is volatile), so that every step changes something and gets a line
+ * in the trace.
  */
 import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
@@ -34,7 +35,7 @@ export function saving(on: RaftEvent["type"]): Raft {
   return toyProtocol((_, { type }) => ({ save: type === on }))
 }
 
-/** A note: a small message that carries the number `n`. It is a RequestVoteResponse, with `n` as its term. */
+/** A message that carries nothing but the number `n`. It is a RequestVoteResponse, with `n` as its term. */
 export function numberedMessage(from: string, to: string, n: number): Message {
   return vote(from, to, n)
 }

@@ -1,4 +1,7 @@
-/** Compares steps of projects 5 to 7 with Figure 2, and generates random servers and events to compare. */
+/**
+ * Property-based tests of `step` in projects 5 to 7: generates random servers and events, and compares each step with
+ * Figure 2 of the Raft paper.
+ */
 import { TestFailure, forSeeds, lastCall, rethrow, settings } from "#suite"
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
@@ -24,7 +27,7 @@ function mayBeTested(server: RaftNode, event: RaftEvent): boolean {
   return why === null || (why === twoLeaders && settings().stage === 5)
 }
 
-/** Runs one step and checks it, unless the event is not fair. Returns the server's next state. */
+/** Runs one step and checks it, unless `mayBeTested` rules the event out. Returns the server's next state. */
 function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNode {
   if (!mayBeTested(before, event)) return before
 

@@ -27,8 +27,8 @@ const firstEmptyCommandIndex = 20
 
 /**
  * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those
- * from 20 to 31 have the empty commands, each twice in a row. So every long log has odd and equal commands, and short
- * ones are easy to read.
+ * from 20 to 31 have the empty commands, each twice in a row. So every long log has both empty and repeated commands,
+ * and short ones are easy to read.
  * @param position  decides in place of the index whether the command is empty
  */
 export function entryOf(index: Index, term: Term, position = index): Entry {
@@ -106,7 +106,7 @@ export function restarted({ id, voters, oldVoters, currentTerm, votedFor, log }:
 
 // ---- Reading logs without using the project's own functions. ----
 
-/** The commands that clients proposed. A leader's own entries, whose command is null, are skipped. */
+/** The commands that clients proposed. No-op entries, whose command is null, are skipped. */
 export function commands(node: RaftNode): readonly unknown[] {
   return node.log.entries.map(({ command }) => command).filter((command) => command !== null)
 }

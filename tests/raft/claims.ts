@@ -1,4 +1,8 @@
-/** The phrases that say what must be true after an event. `rows.ts` explains the notation. */
+/**
+ * The assertions of the table-driven tests, whose notation `rows.ts` explains. The last cell of a table's row lists
+ * what must be true after an event, such as `commitIndex 2, effects none`. Each item of that list is a *phrase*. This
+ * file turns a phrase into a *claim*: an actual value, and the value that is expected.
+ */
 import { exactly, show } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { sent, sentOf } from "./build.ts"
@@ -17,7 +21,7 @@ export interface RowOutcome {
   readonly scenario: string
 }
 
-/** A comparison to make with `matches`, so `expected` is a pattern. */
+/** One assertion of a row. It is checked with `matches`, so `got` may have fields that `expected` does not mention. */
 export interface RowClaim {
   readonly what: string
   readonly got: unknown
@@ -70,6 +74,7 @@ function withoutOwnIndexes(node: RaftNode): RaftNode {
   return { ...node, nextIndex: ofOthers(node.nextIndex), matchIndex: ofOthers(node.matchIndex) }
 }
 
+/** The phrases that name neither a field of the server nor a type of effect. */
 const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly string[]) => RowClaim>> = {
   /** `unchanged`, or `unchanged but log leader`: no other field of the server has changed. */
   unchanged: ({ before, state }, exceptions) => {

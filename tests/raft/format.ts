@@ -108,8 +108,8 @@ export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent)
 }
 
 /**
- * Lists the guards, handlers and triggers that acted in a step, to help locate a bug or a missing rule. Those of earlier
- * projects may come from the reference solution.
+ * Lists the guards, handlers and triggers that acted in a step, to help locate a bug or a missing rule. Those of
+ * earlier projects may come from the reference solution.
  */
 export function formatActed(because: unknown, event?: RaftEvent): string {
   if (!Array.isArray(because) || because.length === 0) return ""
@@ -125,8 +125,8 @@ export function formatActed(because: unknown, event?: RaftEvent): string {
 }
 
 /**
- * If a step has thrown after some of its parts acted, describes the state that they had made. The code that threw may
- * be right, and that state wrong.
+ * If a step has thrown after some guards, handlers or triggers acted, describes the state that they had made. The code
+ * that threw may be right, and that state wrong.
  */
 export function formatStateAtThrow(failure: unknown): string {
   const { state, because } = stepSoFar(failure instanceof Error ? failure.cause : undefined) ?? {}

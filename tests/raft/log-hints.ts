@@ -1,6 +1,7 @@
 /**
- * Project 4 does not validate its arguments, so a wrong index returns the wrong entries, none, or `null`. A clue names
- * the call that is the likely cause of a failed claim. It never decides whether a test passes.
+ * Hints for the failure messages of the table-driven tests (see `rows.ts`). Project 4's log functions do not validate
+ * their arguments, so a wrong index returns the wrong entries, none, or `null`. A hint names the call that is the
+ * likely cause of a failed assertion. It never decides whether a test passes.
  */
 import { sentOf } from "./build.ts"
 import type { RowOutcome } from "./claims.ts"
@@ -46,7 +47,9 @@ const nothingApplied: Hint = ({ before, state, effects }) => {
   return `lastApplied moves to ${state.lastApplied}, but nothing is applied. ${checkEntriesFrom}: ${right}`
 }
 
-/** The clues that can explain a claim, by the first word of its phrase. */
+/**
+ * The hints that can explain a failed claim (an assertion in a row, such as `apply 1/1`), by the claim's first word.
+ */
 const hintsByClaim: Readonly<Record<string, readonly Hint[]>> = {
   AppendEntries: [needlessSnapshot],
   messages: [shiftedEntries],
@@ -54,7 +57,7 @@ const hintsByClaim: Readonly<Record<string, readonly Hint[]>> = {
   apply: [nothingApplied],
 }
 
-/** Returns a line to add to the scenario of a claim, or an empty string. */
+/** Returns a line to add to the failure message of a claim, or an empty string. */
 export function formatLogHint(claim: string, outcome: RowOutcome): string {
   for (const hint of hintsByClaim[claim] ?? []) {
     const text = hint(outcome)

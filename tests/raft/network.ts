@@ -15,6 +15,7 @@ const eventsShown = { usually: 16, inFull: 10_000 }
  * lost or duplicated unless the test says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
+  /** Checks Raft's safety properties after every step. */
   readonly monitor = new SafetyMonitor()
   /** Messages in flight, oldest first. */
   inFlight: readonly Message[] = []
@@ -47,7 +48,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.monitor.begin(node)
   }
 
-  /** Adds a line to the trace that `trace` returns. */
+  /** Adds a line to the trace, which a failure message shows. */
   protected note(what: () => string): void {
     this.#trace.push(what)
   }
@@ -144,7 +145,9 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
    * Partitions the network so that the given servers can reach only each other. With no arguments, heals the network.
    */
   partition(...servers: readonly ServerId[]): void {
-    this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
+    this.note(() =>
+      servers.length === 0 ? "the partition heals" : `a network partition cuts off ${servers.join(", ")}`,
+    )
     this.#cutOff = servers
   }
 

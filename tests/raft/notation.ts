@@ -3,7 +3,7 @@ import type { Index, RaftEvent, RaftNode, ServerId, Term } from "../../projects/
 import * as build from "./build.ts"
 import { lastIndex } from "./reference.ts"
 
-/** A name and its values, such as `votedFor n3`. */
+/** One comma-separated item in a cell of a test's table. It has a name and values, such as `votedFor n3`. */
 export interface Phrase {
   readonly name: string
   readonly values: readonly string[]

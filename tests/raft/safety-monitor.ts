@@ -5,8 +5,8 @@ import { figure3Meanings } from "../../workshop/raft/link/meanings.ts"
 import { brokenInvariant, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
- * Records what a cluster has done so far. After each server's step, it checks the single-server invariants and the properties
- * in Figure 3. It uses only states and effects.
+ * Records what a cluster has done so far. After each server's step, it checks the single-server invariants and the
+ * properties in Figure 3. It uses only states and effects.
  */
 export class SafetyMonitor {
   readonly #nodes = new Map<ServerId, RaftNode>()
@@ -22,7 +22,9 @@ export class SafetyMonitor {
     this.step({ before: this.#nodes.get(node.id) ?? node, after: node, effects: [] })
   }
 
-  /** Records one step of a server. Throws if the step breaks an invariant, or if the cluster now breaks a property. */
+  /**
+   * Records one step of a server. Throws if the step violates an invariant, or if the cluster now violates a property.
+   */
   step(step: Stepped): void {
     checkInvariants(step)
     this.record(step)

@@ -18,7 +18,7 @@ export interface Schedule {
   readonly servers: number
   readonly steps: number
   readonly elections: Elections
-  /** Whether to check every few steps that running the features' `rules` again changes nothing. */
+  /** Whether to check every few steps that running the features' triggers again changes nothing. */
   readonly checkTriggers?: boolean
 }
 
@@ -39,7 +39,7 @@ const timeoutsPerServer = 4
 
 /**
  * Drives a cluster through a random schedule: messages are delivered late, in any order, twice or not at all; servers
- * time out, crash and are cut off. Then all faults end, and the cluster must recover.
+ * time out and crash, and the network is partitioned. Then all faults end, and the cluster must recover.
  */
 export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const random = new Random(schedule.seed)
@@ -103,8 +103,8 @@ export function longRunningState(fullLength = 1_100) {
 }
 
 /**
- * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 take turns leading, with a new term for
- * each command. When n3 reconnects, it must receive all the commands.
+ * A network partition cuts off n3 for thousands of terms and commands. In the meantime, n1 and n2 take turns leading,
+ * with a new term for each command. When n3 reconnects, it must receive all the commands.
  */
 export function runLongPartition(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
@@ -173,9 +173,9 @@ export interface EventKind {
 }
 
 /**
- * Returns a function that runs one random event per call: messages are delayed, lost and duplicated, servers crash and
- * are cut off, and events of the given kinds happen. Each schedule has its own probabilities, since different mixes
- * reveal different bugs.
+ * Returns a function that runs one random event per call: messages are delayed, lost and duplicated, servers crash, the
+ * network is partitioned, and events of the given kinds happen. Each schedule has its own probabilities, since
+ * different mixes reveal different bugs.
  */
 export function randomEventRunner(
   cluster: AnyCluster,

@@ -13,6 +13,7 @@ import {
   type Breach,
 } from "./reference.ts"
 
+/** One call of the project's `step`, with its arguments and its result. */
 export interface PlayedStep {
   readonly before: RaftNode
   readonly event: RaftEvent
@@ -47,7 +48,7 @@ export function findSpecViolation(step: PlayedStep): Failure | undefined {
   return { kind: "broken", summary, expected, got, rules: project === stage ? rules : [] }
 }
 
-/** The rules behind the invariants that say more than the rules of Figure 2. */
+/** Some invariants demand more than Figure 2 does. These are the spec's rules to cite when one of them is violated. */
 const rulesByInvariant: Readonly<Record<string, Citation>> = {
   "Committed entries stay in the log": { project: 6, rules: [7] },
   "Committed entries are applied in order, each once": { project: 6, rules: [8, 9] },
@@ -79,8 +80,8 @@ function findBrokenInvariant(step: PlayedStep): Breach | undefined {
 }
 
 /**
- * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes show as a
- * breach of another rule than the one that the student has overlooked.
+ * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes look like
+ * a violation of another rule than the one that the student has overlooked. This returns the overlooked rule.
  */
 function asElectionRules({ before, event, after }: PlayedStep, breach: Breach): Citation {
   const inProject7 = (rule: number): Citation => ({ project: 7, rules: [rule] })

@@ -10,8 +10,8 @@ import { findSpecViolation } from "./spec-violations.ts"
 export type { Stepper }
 
 /**
- * A cluster for projects 5 to 7. After every step, `History` checks Raft's safety properties, and the step is compared
- * with Figure 2. (Project 11 departs from Figure 2, and has its own clusters.)
+ * A cluster for projects 5 to 7. After every step, a `SafetyMonitor` checks Raft's safety properties, and the step is
+ * compared with Figure 2. (Project 11 departs from Figure 2, and has its own clusters.)
  */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
@@ -94,14 +94,14 @@ export class Cluster extends Network<RaftNode, Message> {
   protected override handleMessage(message: Message): void {
     const node = this.node(message.to)
     if (this.#terms === "suite" && message.term !== node.currentTerm) {
-      if (message.term < node.currentTerm) return // project 7 handles older terms
+      if (message.term < node.currentTerm) return // project 7 handles stale terms
       this.replaceState(node.id, `learns of term ${message.term}`, inTerm(node, message.term))
     }
     this.handle(message.to, message)
   }
 
   /**
-   * Fails if a server's rules have not settled, that is, if an event that the server should ignore causes changes or
+   * Fails if a server's triggers have not settled, that is, if an event that the server should ignore causes changes or
    * effects.
    */
   requireTriggersSettled(): void {
@@ -111,7 +111,7 @@ export class Cluster extends Network<RaftNode, Message> {
       const { got } = differing(state, node)
       if (effects.length === 0 && Object.keys(got).length === 0) continue
 
-      fail("broken", "after a step, the rules still had work to do", {
+      fail("broken", "after a step, the triggers still had work to do", {
         scenario: `${this.trace()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
         expected: "no change and no effects: the previous step should have left no work",
         got: show({ changed: got, effects }),

@@ -1,9 +1,13 @@
-/** Tiny protocols for the suites of projects 8 and 9. They are not Raft but have the same interface. */
+/**
+ * Makes toy protocols for the suites of projects 8 and 9. A toy protocol has the same interface as a Raft
+ * (`initialNode` and `step`), but is so simple that a test can predict exactly what it does.
+ */
 import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { server } from "./build.ts"
 
+/** What a server does in one step: the fields that it sets, the messages that it sends, and its other effects. */
 export interface Reaction {
   readonly set?: Partial<RaftNode>
   readonly send?: readonly Message[]

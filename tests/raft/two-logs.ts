@@ -1,4 +1,4 @@
-/** Logs for `forAll`, each represented as a list of its entries' terms. */
+/** Random logs for property-based tests (`forAll`), each represented as a list of its entries' terms. */
 import fc from "fast-check"
 import type { Term } from "../../projects/03-planning/contract.ts"
 

@@ -154,7 +154,7 @@ export const safetyTests = {
   },
   "7i.2": {
     rules: [3, 4],
-    title: "a message from an older term never counts",
+    title: "a message with a stale term never counts",
     consequence:
       "If stale messages count, a deposed leader can overwrite committed entries, and a stale reply passes for a vote or a copy that was never given.",
   },

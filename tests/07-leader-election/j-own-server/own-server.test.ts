@@ -51,8 +51,8 @@ function confirmEntries(n1: TestServer): void {
   }
 }
 
-// A test never uses a server again once it has started the next. In a real run, each has its own process, so a server
-// may keep its state in variables of its module.
+// A test never uses a server again once it has started the next one. In a real run, each has its own process, so a
+// server may keep its state in variables of its module.
 group("7j", "Your own server", { points: 0 }, () => {
   test("7j.1", [25], "a datagram is answered, and the new state is kept", ({ after }) => {
     const n1 = new TestServer(after)
@@ -149,7 +149,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     same(timesApplied(n1, "one"), 1, 'propose("one") on the leader, and n2 confirms it: `applied` lines for it')
   })
 
-  test("7j.10", [30, 31], "a term is saved before it is sent, and survives a kill", ({ after }) => {
+  test("7j.10", [30, 31], "a term is saved before it is sent, and survives a crash", ({ after }) => {
     const { files } = new TestServer(after).ask(appendEntries(5))
 
     const { term } = new TestServer(after, { files }).awaitElection().message
@@ -158,7 +158,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     same({ term }, { term: 6 }, scenario)
   })
 
-  test("7j.11", [30, 31], "a vote is saved before it is sent, and survives a kill", ({ after }) => {
+  test("7j.11", [30, 31], "a vote is saved before it is sent, and survives a crash", ({ after }) => {
     const n1 = new TestServer(after)
     n1.ask(appendEntries(5)) // so that only the vote changes next
     const vote = n1.ask(requestVote("n2", 5))
@@ -173,7 +173,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     expectVote(candidate.ask(requestVote("n3", 6)), false, votedForItself)
   })
 
-  test("7j.12", [30, 31], "an entry is saved before it is confirmed, and survives a kill", ({ after }) => {
+  test("7j.12", [30, 31], "an entry is saved before it is confirmed, and survives a crash", ({ after }) => {
     const n1 = new TestServer(after)
     const cases = [
       { term: 1, command: "one", what: "its first entry" },

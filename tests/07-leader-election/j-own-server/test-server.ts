@@ -16,7 +16,7 @@ import { message as messageShape } from "../../raft/shapes.ts"
 
 const exercise = subject<Exercise>({ startServer: returns(objectWith("server", { propose: returns(anything) })) })
 
-/** Rule 26, with its fine print. */
+/** The range of election timeouts in rule 26, widened by the tolerance that the rule's fine print allows. */
 export const electionMs = { min: 1_400, max: 3_100 }
 
 /** Far more than a server needs. One that never stops a timer would soon have millions. */
@@ -24,7 +24,7 @@ const maxTimers = 10
 
 interface Observation {
   readonly at: number
-  /** What a kill at this moment would have left in the server's folder. */
+  /** What a crash at this time would have left in the server's folder. */
   readonly files: Files
 }
 

@@ -1,7 +1,8 @@
 /**
- * The choices from which a run is made. They are recorded, so a run is shrunk by making it again from fewer and smaller
- * choices. Whatever comes of that is a run that could have been generated. The idea is from Hypothesis:
- * https://doi.org/10.4230/LIPIcs.ECOOP.2020.13
+ * The source of randomness for the safety tests. A *run* is a random starting state followed by random *moves*, such as
+ * a message or a crash. All random choices of a run are recorded, so a failing run is shrunk by generating it again
+ * from fewer and smaller choices. The result is always a run that the generator could have produced. The idea is from
+ * Hypothesis: https://doi.org/10.4230/LIPIcs.ECOOP.2020.13
  */
 import { Random } from "../../../workshop/lib/random.ts"
 
@@ -11,7 +12,7 @@ import { Random } from "../../../workshop/lib/random.ts"
  */
 export type Recording = readonly (readonly number[])[]
 
-/** Where a number gains a digit or a bit, or reaches a limit that someone might choose. */
+/** Boundary values, at which a number gains a digit or a bit, or reaches a limit that someone might choose. */
 const roundCounts = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
 const largeCounts = [500, 1000, 1000, 1024, 5000]
 const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9, 2 ** 31, 2 ** 32, 2 ** 40]
@@ -46,16 +47,19 @@ export interface WeightedMove<Name extends string> {
 export class Choices {
   #row: number[] = []
   readonly made: number[][] = [this.#row]
-  /** Like `made`, but without the numbers from `derived`, which are no choices to repeat. */
+  /** Like `made`, the recording so far, but without the numbers from `derived`, which must not be repeated. */
   readonly #drawn: number[][] = [[]]
   readonly #recording: Recording | undefined
   readonly #random: Random
 
-  /** How often a size is large. Runs that differ in this and in their mix of moves find more than uniform ones. */
+  /** How often a size is large. Runs that differ in this and in their mix of moves find more bugs than uniform ones. */
   readonly #largeSizeChance: number
   /** This run's factor for the weight of each kind of move. */
   readonly #moveFactors = new Map<string, number>()
-  /** Many numbers of a run are near this one, so that a batch, a log and a distance reach one limit together. */
+  /**
+   * The run's boundary value. Many of its numbers are near this one, so that a batch, a log and a distance reach one
+   * limit together.
+   */
   readonly #boundary: number
   /** How many more long batches of entries the run may have. */
   #longBatchesLeft: number
@@ -161,7 +165,7 @@ export class Choices {
     })
   }
 
-  /** A number that follows from earlier choices. It is recorded like one, so that it stays when those shrink. */
+  /** Records a number that was computed from earlier choices, so that it keeps its value when those are shrunk. */
   derived(value: number): number {
     const kept = this.#recordedChoice() ?? value
     this.#row.push(kept)

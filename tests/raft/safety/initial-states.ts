@@ -1,4 +1,7 @@
-/** The states in which runs begin. None is a candidate, so it does not matter how a project counts votes. */
+/**
+ * The random states in which the safety tests' runs begin. None is a candidate, so it does not matter how a project
+ * counts votes.
+ */
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
 import { lastIndex } from "../reference.ts"

@@ -1,7 +1,7 @@
 /**
- * The logs of a cluster's leaders, one for each term, and what is committed. Each begins as the start of an earlier one
- * that has all committed entries, and then only grows. So whatever is taken from them keeps Log Matching and Leader
- * Completeness (Figure 3).
+ * The logs of a cluster's leaders, one for each term, and what is committed. The safety tests generate their logs and
+ * messages from these. Each log begins as a prefix of an earlier one that has all committed entries, and then only
+ * grows. So whatever is taken from them satisfies Log Matching and Leader Completeness (Figure 3).
  *
  * Many choices here are drawn even if they go unused, so that shrinking one does not shift those after it.
  */
@@ -21,8 +21,8 @@ const withKeys = (value: Json): Json => ({ ...Object.fromEntries(keys.map((key) 
 const longText = (middle: string): string => "x".repeat(1000) + middle + "x".repeat(1000)
 
 /**
- * Commands that are easily dropped, converted, confused or cut short. A new leader's `null` is the commonest. None is a
- * fraction, which the bridge to other languages does not pass on.
+ * Commands that are easily dropped, converted, confused or truncated. The `null` of a no-op entry is the commonest.
+ * None is a fraction, since fractions do not survive the way to a solution in Python or Go.
  */
 const edgeCaseCommands: readonly Json[] = [
   "x",
@@ -45,9 +45,10 @@ const edgeCaseCommands: readonly Json[] = [
 const hugeCommand = "x".repeat(600_000)
 const hugeCommandsPerBatch = 2
 
-/** Only this many entries at the start of a batch get an odd command. */
+/** Only this many entries at the start of a batch get one of the `edgeCaseCommands`. */
 const edgeCaseCommandsPerBatch = 4
 
+/** The entries of one AppendEntries, and their position in the log. */
 export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
 
 export class LeaderLogs {
@@ -158,7 +159,7 @@ export class LeaderLogs {
     return this.record(term, { base: log.base, entries })
   }
 
-  /** Sets the log of a term's leader. What it has compacted is put back. */
+  /** Sets the log of a term's leader. Entries that the leader has compacted are restored. */
   record(term: Term, log: Log): Log {
     const whole = this.#uncompacted(log)
     this.logs.set(term, whole)
@@ -196,7 +197,7 @@ export class LeaderLogs {
     return compactedTo(log, log.base.index + this.#choose.upTo(maxDiscarded))
   }
 
-  /** Where a batch begins, and its length. Most begin or end near `shared`, where the two logs part. */
+  /** Where a batch begins, and its length. Most begin or end near `shared`, where the two logs diverge. */
   #chooseSpan(first: Index, shared: Index, last: Index): { prevLogIndex: Index; count: number } {
     const choose = this.#choose
     const overshoots = choose.chance(0.2) && shared < last

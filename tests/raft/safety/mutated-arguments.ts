@@ -1,6 +1,6 @@
 /**
- * Code that changes its arguments is judged by what that does to the data. To sort a list in place is harmless. But a
- * log, a term and a vote are saved only if they differ from those before the step, so to change one of them in place
+ * The safety tests fail code that mutates its arguments only if that can lose data. Sorting a list in place cannot. But
+ * a log, a term and a vote are saved only if they differ from those before the step, so to change one of them in place
  * hides the change from the disk.
  */
 import { anything, TestFailure, isEqual, returns, show, subject, type Shapes } from "#suite"

@@ -1,6 +1,7 @@
 /**
- * A run of one server. The suite plays the rest of the cluster, and sends whatever correct servers could send after
- * what has happened so far. It need not simulate them, so every step is the project's, and a number may be of any size.
+ * Generates a random run of one server, for the safety tests. The suite plays the rest of the cluster, and sends
+ * whatever correct servers could send after what has happened so far. It need not simulate those servers, so all the
+ * time goes into steps of the project under test, and indexes and terms may be of any size.
  */
 import { isEqual } from "#suite"
 import type { Message, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
@@ -13,7 +14,7 @@ import { everyVoter, hasQuorum, chooseNames, chooseSubset } from "./members.ts"
 import { chooseServer } from "./initial-states.ts"
 import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
-/** Each move, and how often it is made to a follower, a candidate and a leader. */
+/** What can happen next (a move), and its relative weight if the server is a follower, a candidate or a leader. */
 const moves = [
   { name: "heartbeat", follower: 1, candidate: 0.7, leader: 2 },
   { name: "propose", follower: 1, candidate: 1, leader: 5 },
@@ -38,7 +39,10 @@ const maxRunLength = 24
 /** The usual sizes are repeated, so that they are picked more often. */
 const clusterSizes = [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11]
 
-/** An outage takes many steps, so it ends once the run has this many entries. */
+/**
+ * An outage (a long series of timeouts or vote requests) takes many steps, so it ends once the run has this many
+ * entries.
+ */
 const maxLoadForOutage = 300
 
 function movesFor(role: RaftNode["role"]) {
@@ -64,7 +68,7 @@ class RestOfCluster {
   readonly #leaders: LeaderLogs
   readonly #names: readonly ServerId[]
   readonly #firstTerm: Term
-  /** The terms in which the server has stood for election, and those that it has led. */
+  /** The terms in which the server has been a candidate, and those that it has led. */
   readonly #termsAsCandidate = new Set<Term>()
   readonly #termsAsLeader = new Set<Term>()
   readonly #sent: Message[] = []
@@ -277,7 +281,7 @@ class RestOfCluster {
     return (from) => build.accepted(from, this.server.id, term, differ ? chooseIndex() : index)
   }
 
-  /** A server in any term may refuse an old request. */
+  /** A server in any term may refuse a stale request. */
   #refusal(term: Term, from: ServerId): Message {
     const { id, log } = this.server.node
     const index = Math.max(1, lastIndex(log) - this.#choose.upTo(log.entries.length))
@@ -290,7 +294,10 @@ class RestOfCluster {
     ])
   }
 
-  /** The candidate's log ends like a part of the server's, or goes on from there in any older term, for any length. */
+  /**
+   * The candidate's log shares a prefix with the server's. It may end there, or go on with any number of entries from
+   * any term before the request's.
+   */
   #requestVote(term: Term, from: ServerId): Message | undefined {
     const choose = this.#choose
     const { id, log } = this.server.node
@@ -336,7 +343,7 @@ class RestOfCluster {
     }
   }
 
-  /** Before project 7: the server stands for election, and usually wins. */
+  /** Before project 7: the server becomes a candidate, and usually wins. */
   *#election(): Generator<WatchedStep> {
     const { server } = this
     const { id, currentTerm } = server.node

@@ -1,9 +1,10 @@
 /**
- * A safety test fails only for a result that can endanger data. Other tests demand the right result, so they also
- * fail if a server merely does too little, throws, returns the wrong shape or changes an argument. Here, none of
- * those counts in itself: see ADR 38.
+ * Defines the safety tests of projects 4 to 7. A safety test fails only for a safety violation: a result that can lose
+ * or corrupt data. Other tests demand the right result, so they also fail if a server merely does too little, throws,
+ * returns the wrong shape or changes an argument. Here, none of those counts in itself: see ADR 38.
  *
- * The tests of a project share generated runs, and each of them judges every step: see ADR 50.
+ * The tests of a project share randomly generated runs (sequences of steps), and each test checks its invariant after
+ * every step: see ADR 50.
  */
 import type * as z from "zod"
 import { test, TestFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
@@ -26,12 +27,12 @@ export interface Observation {
 /** Runs the project, adds what happens to `trace`, and yields after each step. It is resumed only after a safe step. */
 export type Run<T> = (choose: Choices, trace: Trace) => Iterable<T>
 
-/** Describes what is dangerous about a result. Returns `null` if nothing is. */
+/** Looks for a safety violation in one step. Returns its description, or `null` if the step is safe. */
 export type ViolationFinder<T> = (seen: T) => string | null
 
 /**
  * What the code must do at least once to pass a safety test. Without this, code that does nothing would pass, since it
- * endangers nothing.
+ * is trivially safe.
  */
 export interface MinimumProgress<T> {
   /** Completes the sentence "your code never …". */
@@ -39,7 +40,7 @@ export interface MinimumProgress<T> {
   readonly isDone: (seen: T) => boolean
 }
 
-/** Combines dangers into one, which reports the first that it finds. */
+/** Combines several finders into one, which reports the first violation that it finds. */
 export function anyOf<T>(...finders: readonly ViolationFinder<T>[]): ViolationFinder<T> {
   return (seen) => {
     for (const findViolation of finders) {
@@ -75,7 +76,7 @@ export function defineSafetyTests<T extends Observation>(
 
   for (const [i, { id, progress }] of invariants.entries()) {
     const { rules, title } = safetyTests[id]
-    // The first test makes the runs. The others follow it in the same process, so that they can reuse its survey.
+    // The first test makes the runs. The others follow it in the same process, so that they can reuse the results.
     const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...testOptions }
 
     test(id, rules, title, options, () => {
@@ -104,7 +105,7 @@ function formatTrace(trace: Trace): string {
   return lines.join("\n")
 }
 
-/** A run whose last step is dangerous. */
+/** A run whose last step violates at least one invariant. */
 interface UnsafeRun<T> {
   readonly run: Run<T>
   readonly choices: Choices
@@ -130,7 +131,7 @@ const isLoop = ({ cause }: TestFailure): boolean =>
 
 const minShrinkTries = 30
 
-/** The work that further tries at shrinking may take, in steps times log entries. */
+/** The effort that further tries at shrinking may take, in steps times log entries. */
 const shrinkBudget = 400_000
 
 /** What any run costs, however short it is, in the same units. */
@@ -143,7 +144,7 @@ function shrinkTriesFor({ steps, choices }: UnsafeRun<Observation>): number {
 
 /** Makes all runs on one project, and keeps what they find for the tests that share them. */
 class SharedRuns<T extends Observation> {
-  /** The tests whose work the project has done. */
+  /** The tests whose `MinimumProgress` the project has made. */
   readonly exercised = new Set<SafetyId>()
   /** The first call that threw or did not return. */
   firstError: TestFailure | undefined

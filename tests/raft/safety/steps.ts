@@ -15,7 +15,7 @@ import type { WatchedStep } from "./watched-server.ts"
 
 export const anyStep: MinimumProgress<WatchedStep> = { what: "completes a step", isDone: () => true }
 
-/** The sender's log, if the event is an AppendEntries that is not from an older term. */
+/** The sender's log, if the event is an AppendEntries whose term is not stale. */
 const leaderLog = ({ before, event, server }: WatchedStep) =>
   event.type === "AppendEntries" && event.term >= before.currentTerm
     ? server.receivedIn(event.term).leader?.log
@@ -166,7 +166,7 @@ export const wrongFollowerCommit: ViolationFinder<WatchedStep> = (step) => {
   return `it commits index ${commitIndex}, ${why}`
 }
 
-/** A no-op entry never reaches the machine, so it does no harm to skip one. */
+/** A no-op entry never reaches the state machine, so it is safe to skip one. */
 export const wrongApply: ViolationFinder<WatchedStep> = ({ before, after, effects }) => {
   const skipsCommand = (from: Index, to: Index): boolean => {
     for (let index = from + 1; index <= to; index++) {

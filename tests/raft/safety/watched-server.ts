@@ -1,5 +1,6 @@
 /**
- * A server that runs the project's `step` on the states that it has made itself, and a record of what it has received.
+ * A server for the safety tests. It passes each state that the project's `step` returns to the next call of `step`, and
+ * records the messages that it receives.
  */
 import { settings } from "#suite"
 import type {
@@ -28,7 +29,8 @@ import { lastTermOf } from "./logs.ts"
 import type { Members } from "./members.ts"
 
 /**
- * What a server has received in one term. Steps are judged by this record, however the project itself keeps count.
+ * What a server has received in one term. The tests rely on this record, and not on the project's own count of votes
+ * and copies.
  */
 export class Received {
   /** The highest index that each follower has confirmed. */
@@ -40,6 +42,7 @@ export class Received {
   leader: { readonly id: ServerId; readonly log: Log } | undefined
 }
 
+/** One step of a `WatchedServer`, for the safety tests to check. */
 export interface WatchedStep extends Observation {
   readonly before: RaftNode
   readonly event: RaftEvent | { readonly type: "lead" }
@@ -62,7 +65,7 @@ const project = lenientSubject<Stepper & Pick<Project, "lead">>({ step: returnsA
 
 export class WatchedServer {
   node: RaftNode
-  /** The true members, even if the project changes them in its state. */
+  /** The cluster's actual membership, even if the project changes them in its state. */
   members: Members
   /**
    * Whether the state has extra fields that `lead` might have reset, but the server became the leader without `lead`.
@@ -94,7 +97,8 @@ export class WatchedServer {
     // Only project 11 compacts logs, and this is how it passes a message on.
     const event = arrived.type === "AppendEntries" ? trimToBase(arrived, this.node.log) : arrived
 
-    // A message from before the base's term now names an entry that its sender never had. Treat it as lost.
+    // If the message's term is older than that of the log's base, trimming has made it name an entry that its sender
+    // never had. Treat it as lost.
     if (event.type === "AppendEntries" && event.prevLogTerm > event.term) return
 
     if ("term" in event && !hasElections()) {

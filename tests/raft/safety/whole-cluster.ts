@@ -1,6 +1,7 @@
 /**
- * A run in which every server is the project's, and gets the messages that the others have really sent. That finds
- * mistakes with two halves, such as a follower that puts a matchIndex in a refusal and a leader that believes it.
+ * Generates a random run for the safety tests in which every server runs the project's code, and gets the messages that
+ * the others have really sent. That finds mistakes with two halves, such as a follower that puts a matchIndex in a
+ * refusal and a leader that believes it.
  */
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"

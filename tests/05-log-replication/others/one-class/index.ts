@@ -24,8 +24,8 @@ export const maxEntries = 100
 
 /**
  * Both sides of AppendEntries. Each event gets a new instance, made from the server's state and turned back into plain
- * data. There are no triggers: each handler sends what has become necessary. At most one batch is in flight to a follower.
- * The next batch goes out after the answer, and a lost batch is sent again with a heartbeat.
+ * data. There are no triggers: each handler sends what has become necessary. At most one batch is in flight to a
+ * follower. The next batch goes out after the answer, and a lost batch is sent again with a heartbeat.
  */
 class Replicator {
   readonly #node: RaftNode

@@ -78,7 +78,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
     },
     heartbeatTimeout: (node) => {
       if (node.role !== "leader") return undefined
-      // Also those we are waiting for: their message may have been lost.
+      // This includes the followers whose reply is still awaited: their message may have been lost.
       return { set: mark(node, Object.keys(node.nextIndex), "due") }
     },
     AppendEntries: (node, { from, prevLogIndex, prevLogTerm, entries }) => {

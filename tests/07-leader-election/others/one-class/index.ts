@@ -128,7 +128,7 @@ class Elector {
     this.#votesGranted.length = 0
   }
 
-  /** The answer to a request from an older term. The sender learns the current term from it. */
+  /** The answer to a request with a stale term. The sender learns the current term from it. */
   #refuse({ type, from: to }: Envelope): void {
     if (type === "RequestVote") this.#answerVote(to, false)
     if (type !== "AppendEntries") return
