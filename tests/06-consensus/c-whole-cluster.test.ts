@@ -75,7 +75,8 @@ group("6d", "The whole cluster", () => {
       cluster.settleOrFail()
     }
 
-    cluster.heartbeatRounds("n1", 302, ({ lastApplied }) => lastApplied === 300) // a leader may send one entry per heartbeat
+    // A leader may send only one entry per heartbeat.
+    cluster.heartbeatRounds("n1", 302, ({ lastApplied }) => lastApplied === 300)
     requireAppliedUpTo(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
   })
 

@@ -312,7 +312,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   test("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
-    const { searched, lengths } = searchWithProgress({ raft: timeoutCounters, servers: 1, seed: 1 }) // the cheapest protocol
+    // This is the cheapest protocol.
+    const { searched, lengths } = searchWithProgress({ raft: timeoutCounters, servers: 1, seed: 1 })
     const scenario = "a server that counts its timeouts; a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
 
