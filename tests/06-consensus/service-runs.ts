@@ -1,19 +1,22 @@
 /**
- * A run of one server's service, for the safety tests. The server leads in some terms, and applies what any leader
- * commits.
+ * Generates a random run of one server's service (project 6's `serve`), for the safety tests. The server leads in some
+ * terms, and applies what any leader commits.
  */
 import * as z from "zod"
 import { showOnOneLine } from "#suite"
 import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { lastIndex, termAt, termsOf } from "../raft/reference.ts"
-import { lenientSubject, unexamined } from "../raft/safety/arguments.ts"
+import { lenientSubject, returnsAnything } from "../raft/safety/mutated-arguments.ts"
 import type { Observation, Trace } from "../raft/safety/safety-test.ts"
 import type { Choices } from "../raft/safety/choices.ts"
-import { Leaders } from "../raft/safety/leaders.ts"
+import { LeaderLogs } from "../raft/safety/leader-logs.ts"
 import { answer } from "./project.ts"
 
-const project = lenientSubject<Pick<Project, "startService" | "serve">>({ startService: unexamined, serve: unexamined })
+const project = lenientSubject<Pick<Project, "startService" | "serve">>({
+  startService: returnsAnything,
+  serve: returnsAnything,
+})
 
 export const initialState = 1
 
@@ -43,6 +46,7 @@ function checksum(state: Json, command: Json): number {
   return sum
 }
 
+/** One call of `serve`, for the safety tests to check. */
 export interface Served extends Observation {
   readonly answers: readonly Answer<string, Json>[]
   readonly state: Json
@@ -82,7 +86,7 @@ class ServiceRun {
   readonly results = new Map<string, Json>()
   readonly #choose: Choices
   readonly #trace: Trace
-  readonly #leaders: Leaders
+  readonly #leaders: LeaderLogs
   readonly #machine: StateMachine<Json, Json>
   #service: Service<Json, string>
   #leads = false
@@ -90,7 +94,7 @@ class ServiceRun {
   constructor(choose: Choices, trace: Trace) {
     this.#choose = choose
     this.#trace = trace
-    this.#leaders = new Leaders(choose, 0)
+    this.#leaders = new LeaderLogs(choose, 0)
 
     const { description, machine } = choose.chance(0.25) ? lastCommandMachine : checksumMachine
     trace.push(

@@ -11,13 +11,13 @@ import type {
 } from "../../projects/08-testing/contract.ts"
 import { servers } from "../raft/build.ts"
 import { figure3, lastIndex, replay } from "../raft/reference.ts"
-import { watched } from "../raft/toy.ts"
+import { watched } from "../raft/toy-protocol.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { happens, noServer, observer, sometimesNames, stateProperty } from "./toy-properties.ts"
 import { affectedServer, project } from "./project.ts"
 import { correct, withBugs } from "./rafts.ts"
 import { watchedFigure8 } from "./figure-8.ts"
-import { clocks } from "./toys.ts"
+import { timeoutCounters } from "./toy-protocols.ts"
 import { formatSchedule } from "./format.ts"
 import { count } from "../../workshop/lib/text/style.ts"
 
@@ -43,7 +43,7 @@ const bugsByServers: Readonly<Record<number, readonly string[]>> = {
 
 async function loadBugs(servers: number, ids: readonly string[]) {
   const bugs = await withBugs(ids)
-  return bugs.map((bug) => ({ ...bug, what: `planted: ${bug.id}; ${servers} servers`, servers }))
+  return bugs.map((bug) => ({ ...bug, what: `planted bug: ${bug.id}; ${servers} servers`, servers }))
 }
 
 const loading = Object.entries(bugsByServers).map(([servers, ids]) => loadBugs(Number(servers), ids))
@@ -59,7 +59,8 @@ const quickBugs = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vot
 const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + lastIndex(log) >= 10)
 
 /**
- * A property that is broken once entries have been committed in two terms. Used to test whether a search gets that far.
+ * A property that is broken once entries have been committed in two terms. Used to test whether the fuzzer gets that
+ * far.
  */
 const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
@@ -81,9 +82,9 @@ interface Finding {
 }
 
 /**
- * Runs a search that must find a violation. The suite's own replay checks the schedule: every action is possible, and
- * the last one causes the violation. It uses the suite's properties, since the student's could report anything as a
- * violation.
+ * Runs the fuzzer, `search`, which must find a violation. The suite's own replay checks the schedule: every action is
+ * possible, and the last one causes the violation. It uses the suite's properties, since the student's could report
+ * anything as a violation.
  */
 function expectFinds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
@@ -231,7 +232,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     ]
     const protocols = [
       { what: "a correct Raft", raft: correct },
-      { what: "servers that count their timeouts and send nothing", raft: clocks },
+      { what: "servers that count their timeouts and send nothing", raft: timeoutCounters },
     ]
 
     for (const { what, raft } of protocols) {
@@ -269,8 +270,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
 
-    // Stopping the search at a schedule's last transition gives a lower bound on the number of actions, including dropped
-    // messages.
+    // Stopping the search at a schedule's last transition gives a lower bound on the number of actions, including
+    // dropped messages.
     for (let seed = 1; seed <= 9; seed++) {
       let transitions = 0
       const one = { ...options, seed, schedules: 1 }
@@ -311,7 +312,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   test("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
-    const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
+    // This is the cheapest protocol.
+    const { searched, lengths } = searchWithProgress({ raft: timeoutCounters, servers: 1, seed: 1 })
     const scenario = "a server that counts its timeouts; a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
 
@@ -360,7 +362,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: \`never\``)
     }
 
-    const { never } = project.search({ raft: clocks, servers: 2, seed: 1, schedules: 3 })
+    const { never } = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 3 })
     const missing = sometimesNames.filter((name) => never.includes(name))
     same(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
   })
@@ -400,7 +402,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
   // interrupted and restarted.
   test("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
-    const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
+    const what = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
     const { searched } = expectFinds(what, {
       ...watchedFigure8(),
       servers: 3,

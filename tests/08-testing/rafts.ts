@@ -1,6 +1,6 @@
 /**
- * Our own Raft, and versions of it with a planted bug or a different design that the spec allows. They contain none of
- * the student's code. Every step tells the watchdog that the test is still running, so that a test that takes
+ * The reference Raft, and versions of it with a planted bug or a different design that the spec allows. They contain
+ * none of the student's code. Every step tells the watchdog that the test is still running, so that a test that takes
  * millions of steps is not mistaken for one that has hung.
  */
 import { referenceSource } from "../../workshop/run/code-source.ts"
@@ -8,7 +8,7 @@ import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { loadRaft, loadMutantRaft } from "../../workshop/raft/loader/loader.ts"
 import { raftMutants } from "../../workshop/run/load-mutants.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
-import { watched } from "../raft/toy.ts"
+import { watched } from "../raft/toy-protocol.ts"
 
 const mutants = raftMutants()
 

@@ -1,4 +1,4 @@
-/** Runs the student's tests on correct Rafts, and on Rafts with planted bugs. */
+/** Mutation testing: runs the student's tests on correct Rafts, and on Rafts with planted bugs. */
 import { referenceSource } from "../../workshop/run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -12,7 +12,7 @@ import { root } from "../../workshop/lib/root.ts"
 import { runWithin } from "../../workshop/suite/time-limit.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { keepAlive, cpuTime } from "../../workshop/suite/watchdog.ts"
-import { watched } from "../raft/toy.ts"
+import { watched } from "../raft/toy-protocol.ts"
 import { revocable, project } from "./project.ts"
 
 export interface MutantRaft {
@@ -27,7 +27,7 @@ export interface MutantRaft {
 export const referenceRaft = loadOnce(() => loadRaft(referenceSource))
 const mutants = raftMutants()
 
-/** Correct Rafts that differ from ours. */
+/** Correct Rafts that differ from the reference Raft. */
 export const correctVariants: readonly (MutantRaft & { readonly why: string })[] = mutants.flatMap(
   ({ stage, variants }) =>
     variants.map((variant) => {
@@ -41,10 +41,10 @@ export const correctVariants: readonly (MutantRaft & { readonly why: string })[]
  * in it. Trying these first cuts the running time to a third.
  */
 const mixedRafts = mixtures().map((mixture) => ({ ...mixture, raft: loadOnce(() => loadMixture(mixture)) }))
-const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
+const mixtureResults = perProject(() => new Map<string, Promise<FailedTest | null>>())
 
 /** The first of the student's tests that throws on the given correct Raft. */
-export async function findFalseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
+export async function findFalsePositive(mutant: MutantRaft): Promise<FailedTest | null> {
   const mixture = mixedRafts.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
   if (mixture) {
     const known = mixtureResults()
@@ -59,7 +59,7 @@ export async function findFalseAlarm(mutant: MutantRaft): Promise<Alarm | null> 
 
 /**
  * Planted bugs in projects 4 to 7 on which a student's tests are not scored. Most show only with huge numbers, long
- * logs or odd commands. List a new bug here unless it should change everybody's marks.
+ * logs or unusual commands. List a new bug here unless it should change everybody's score.
  */
 const notScored = [
   "rep-ack-log-end-if-full",
@@ -170,7 +170,7 @@ function splitByCatalogue() {
 }
 
 /** A failure of one of the student's tests: the test's name and the error message. */
-export interface Alarm {
+export interface FailedTest {
   readonly test: string
   readonly message: string
   readonly hung: boolean
@@ -186,7 +186,7 @@ const timeLimitMs = 2_000
  * Runs the student's tests on a Raft until one throws or does not finish. No state carries over from one Raft to the
  * next.
  */
-export async function runTestsOn(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
+export async function runTestsOn(mutant: Pick<MutantRaft, "raft">): Promise<FailedTest | null> {
   const loaded = await mutant.raft()
   await reloadProject()
   const raft = revocable(loaded)

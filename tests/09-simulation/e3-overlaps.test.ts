@@ -1,4 +1,7 @@
-/** Every fault begins and ends inside a save, a message's flight, a request and every other fault (ADR 35). */
+/**
+ * Tests of overlaps: each kind of fault begins and ends during a save, while a message is in flight, during a request,
+ * and during each other kind of fault (ADR 35).
+ */
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, same } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
@@ -6,8 +9,8 @@ import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, crash, linesOf, pause, run, stepTimes } from "./runs.ts"
-import { ServerModel, talkers, timing } from "./server-model.ts"
-import { stepsOf } from "./toys.ts"
+import { ServerModel, messageExchange, timing } from "./server-model.ts"
+import { stepsOf } from "./toy-protocols.ts"
 
 type MakeFault = (from: Millis, to: Millis) => Fault
 
@@ -20,13 +23,13 @@ const kinds = {
 } satisfies Readonly<Record<string, MakeFault>>
 
 /**
- * Without faults, n1 saves from 100 to 143. A note reaches it at 119, and its own is in flight until 162. So these
+ * Without faults, n1 saves from 100 to 143. A message reaches it at 119, and its own is in flight until 162. So these
  * times are: before the save, twice during it, after it, and after the next save.
  */
-const moments = [60, 110, 131, 155, 265]
+const faultTimes = [60, 110, 131, 155, 265]
 
-/** All ways to choose `count` of the moments, in order. */
-function combinations(count: number, from = moments): readonly (readonly Millis[])[] {
+/** All ways to choose `count` of the `faultTimes`, in order. */
+function combinations(count: number, from = faultTimes): readonly (readonly Millis[])[] {
   if (count === 0) return [[]]
   return from.flatMap((first, i) => combinations(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
 }
@@ -61,7 +64,7 @@ function simulateWith(faults: readonly Fault[]) {
   }
 
   const result = run({
-    node: talkers.node,
+    node: messageExchange.node,
     servers: 2,
     duration,
     timers: { heartbeat, election: constant(election) },
@@ -78,7 +81,7 @@ function compareWithModel(faults: readonly Fault[]): void {
   const { result, crashes } = simulateWith(faults)
   const model = new ServerModel(faults)
   const scenario = [
-    talkers.what,
+    messageExchange.what,
     `heartbeat ${heartbeat}, election ${election}, disk ${disk}, latency ${latency}`,
     `n1's faults: ${faults.map(describeFault).join("; ") || "none"}`,
   ].join("\n")
@@ -97,7 +100,7 @@ function compareWithModel(faults: readonly Fault[]): void {
   same(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
 
   const arrivals = stepTimes(result, "n2", "RequestVoteResponse")
-  same(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's notes reach n2`)
+  same(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's messages reach n2`)
   same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
 }
 
@@ -116,7 +119,7 @@ function compareOverlapping(first: MakeFault, second: MakeFault): void {
 /** The request reaches n1 at 55. Its entry is applied with the heartbeat at 100, and the reply takes 5 ms. */
 function expectReply(fault: Fault, returned: Millis | null): void {
   const setup = { servers: 1, heartbeat: 100, duration: 140, workload: { clients: 1 } }
-  expectRun(protocols.late, { ...setup, faults: [fault] }, { returned: [returned] })
+  expectRun(protocols.applyingAtHeartbeat, { ...setup, faults: [fault] }, { returned: [returned] })
 }
 
 group("9e", "The run", () => {

@@ -1,7 +1,6 @@
 /**
  * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that students must reproduce). A
- * ticket's `preconditions` are the stages on the way to the failure; each `find` returns where a run reached that
- * stage.
+ * ticket lists the preconditions of its failure, in order; each `find` returns where a run met that precondition.
  */
 
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
@@ -103,7 +102,7 @@ const refusesOldLog = ({ event, after }: Pick<Seen, "event" | "after">): boolean
   event.type === "RequestVote" && event.term === after.currentTerm && after.votedFor === null
 
 /** The steps from the crash of a leader that never comes back, if the other two are up in the end. */
-function afterLeadersDeath(run: readonly Happening[]): readonly Happening[] {
+function afterLeaderCrash(run: readonly Happening[]): readonly Happening[] {
   const [dead, ...alsoDown] = run.find(({ type }) => type === "attacksEnd")?.down ?? []
   if (alsoDown.length > 0) return []
 
@@ -121,19 +120,19 @@ const ticketB: Ticket = {
     {
       what: "a leader crashed for good, and the other two were up in the end",
       hint: "The ticket says that the machine died. How long must the crash last? And the other two must not meet the same fate.",
-      find: (run) => afterLeadersDeath(run)[0],
+      find: (run) => afterLeaderCrash(run)[0],
     },
     {
-      what: "one of the two stood, although it could not win",
+      what: "one of the two campaigned, although it could not win",
       hint: "One of them had just been repaired. What does a server lack that has been away, and why does that matter in an election? It must still lack that when the leader dies.",
-      find: (run) => findStep(afterLeadersDeath(run), refusesOldLog),
+      find: (run) => findStep(afterLeaderCrash(run), refusesOldLog),
     },
     {
-      what: "it stood ten times in a row, and the other not once",
+      what: "it campaigned ten times in a row, and the other not once",
       hint: "As soon as the other server campaigns, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
       find: (run) => {
         let inARow = 0
-        return findStep(afterLeadersDeath(run), (seen) => {
+        return findStep(afterLeaderCrash(run), (seen) => {
           if (seen.after.role === "leader") inARow = 0
           else if (refusesOldLog(seen)) inARow++
           return inARow === 10
@@ -155,7 +154,7 @@ const ticketB: Ticket = {
     },
   },
   cause:
-    "This Raft restarts its election timer when it refuses a vote. A server that cannot win, but always times out first, keeps the one that could win from ever standing. Nothing is lost, so no safety property notices. Figure 2 restarts the timer only for a vote that is granted.",
+    "This Raft restarts its election timer when it refuses a vote. A server that cannot win, but always times out first, keeps the one that could win from ever campaigning. Nothing is lost, so no safety property notices. Figure 2 restarts the timer only for a vote that is granted.",
 }
 
 // ---- C. ----
@@ -188,7 +187,7 @@ const ticketC: Ticket = {
     },
     {
       what: "a follower received an entry from an earlier term, and none from the leader's own",
-      hint: "A leader that has come back needs a moment to pass on what it has. Is it struck too early? If a new command arrives first, is it struck too late?",
+      hint: "A leader that has come back needs a moment to pass on what it has. Do you crash it too early? If a new command arrives first, do you crash it too late?",
       find: firstStep(takesOldEntry),
     },
     {

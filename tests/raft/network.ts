@@ -15,7 +15,8 @@ const eventsShown = { usually: 16, inFull: 10_000 }
  * lost or duplicated unless the test says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
-  readonly history = new SafetyMonitor()
+  /** Checks Raft's safety properties after every step. */
+  readonly monitor = new SafetyMonitor()
   /** Messages in flight, oldest first. */
   inFlight: readonly Message[] = []
   readonly #nodes = new Map<ServerId, Node>()
@@ -32,7 +33,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /** Adds a server in its initial state. */
   protected begin(node: Node): void {
     this.#nodes.set(node.id, node)
-    this.history.begin(node)
+    this.monitor.begin(node)
     this.#trace.push(() => this.describe(node))
   }
 
@@ -44,10 +45,10 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   protected restartAs(node: Node): void {
     this.note(() => `${node.id} crashes and restarts`)
     this.set(node)
-    this.history.begin(node)
+    this.monitor.begin(node)
   }
 
-  /** Adds a line to the trace that `trace` returns. */
+  /** Adds a line to the trace, which a failure message shows. */
   protected note(what: () => string): void {
     this.#trace.push(what)
   }
@@ -144,7 +145,9 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
    * Partitions the network so that the given servers can reach only each other. With no arguments, heals the network.
    */
   partition(...servers: readonly ServerId[]): void {
-    this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
+    this.note(() =>
+      servers.length === 0 ? "the partition heals" : `a network partition cuts off ${servers.join(", ")}`,
+    )
     this.#cutOff = servers
   }
 

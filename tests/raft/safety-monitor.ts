@@ -22,7 +22,9 @@ export class SafetyMonitor {
     this.step({ before: this.#nodes.get(node.id) ?? node, after: node, effects: [] })
   }
 
-  /** Records one step of a server. Throws if the step breaks an invariant, or if the cluster now breaks a property. */
+  /**
+   * Records one step of a server. Throws if the step violates an invariant, or if the cluster now violates a property.
+   */
   step(step: Stepped): void {
     checkInvariants(step)
     this.record(step)

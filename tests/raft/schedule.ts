@@ -18,8 +18,8 @@ export interface Schedule {
   readonly servers: number
   readonly steps: number
   readonly elections: Elections
-  /** Whether to check every few steps that running the features' `rules` again changes nothing. */
-  readonly checkRules?: boolean
+  /** Whether to check every few steps that running the features' triggers again changes nothing. */
+  readonly checkTriggers?: boolean
 }
 
 interface Schedules extends Pick<Schedule, "steps" | "elections"> {
@@ -27,7 +27,7 @@ interface Schedules extends Pick<Schedule, "steps" | "elections"> {
   readonly seeds: number
 }
 
-const stepsBetweenRuleChecks = 5
+const stepsBetweenTriggerChecks = 5
 
 /** The heartbeats that a leader is allowed for bringing short logs up to date. */
 const maxHeartbeats = 60
@@ -39,13 +39,13 @@ const timeoutsPerServer = 4
 
 /**
  * Drives a cluster through a random schedule: messages are delivered late, in any order, twice or not at all; servers
- * time out, crash and are cut off. Then all faults end, and the cluster must recover.
+ * time out and crash, and the network is partitioned. Then all faults end, and the cluster must recover.
  */
 export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const random = new Random(schedule.seed)
   const names = servers(schedule.servers)
-  const history = random.chance(0.1) ? longHistory() : {}
-  const nodes = names.map((id) => server(id, { voters: names, ...history }))
+  const oldState = random.chance(0.1) ? longRunningState() : {}
+  const nodes = names.map((id) => server(id, { voters: names, ...oldState }))
   const cluster = new Cluster(project, nodes, schedule.elections)
 
   const elect = (id?: ServerId) =>
@@ -65,7 +65,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
 
   for (let step = 0; step < schedule.steps; step++) {
     runEvent(step)
-    if (schedule.checkRules && step % stepsBetweenRuleChecks === 0) cluster.requireNoWorkLeft()
+    if (schedule.checkTriggers && step % stepsBetweenTriggerChecks === 0) cluster.requireTriggersSettled()
   }
 
   const hasRecovered = ({ id, currentTerm }: RaftNode): boolean => {
@@ -94,7 +94,7 @@ export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFo
  * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A run
  * with less random testing than usual (`thoroughness` below 1) gets a shorter log, to save time.
  */
-export function longHistory(fullLength = 1_100) {
+export function longRunningState(fullLength = 1_100) {
   const length = settings().thoroughness < 1 ? 98 : fullLength
   // Each term has two entries, and the last term is `fullLength - 1`.
   const terms = Array.from({ length }, (_, i) => fullLength - Math.ceil((length - i) / 2))
@@ -103,13 +103,13 @@ export function longHistory(fullLength = 1_100) {
 }
 
 /**
- * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 take turns leading, with a new term for
- * each command. When n3 reconnects, it must receive all the commands.
+ * A network partition cuts off n3 for thousands of terms and commands. In the meantime, n1 and n2 take turns leading,
+ * with a new term for each command. When n3 reconnects, it must receive all the commands.
  */
 export function runLongPartition(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
-  const history = longHistory(2_000)
-  const nodes = [server("n1", { voters, ...history }), server("n2", { voters, ...history }), server("n3", { voters })]
+  const oldState = longRunningState(2_000)
+  const nodes = [server("n1", { voters, ...oldState }), server("n2", { voters, ...oldState }), server("n3", { voters })]
   const cluster = new Cluster(project, nodes, elections)
 
   cluster.partition("n3")
@@ -149,10 +149,22 @@ export function makeLogsEqual(cluster: Cluster): void {
 }
 
 /** Commands that schedules use repeatedly, including values that are easily confused with one another. */
-export const oddCommands: readonly Json[] = ["x", "5", 5, "", 0, false, [], {}, { type: "x" }, "10", "é\n".repeat(200)]
+export const edgeCaseCommands: readonly Json[] = [
+  "x",
+  "5",
+  5,
+  "",
+  0,
+  false,
+  [],
+  {},
+  { type: "x" },
+  "10",
+  "é\n".repeat(200),
+]
 
 export const someCommand = (random: Random, step: number): Json =>
-  random.chance(0.5) ? `command ${step}` : random.pick(oddCommands)
+  random.chance(0.5) ? `command ${step}` : random.pick(edgeCaseCommands)
 
 /** A kind of event. `chance` is the percentage of events that are of this kind. */
 export interface EventKind {
@@ -161,9 +173,9 @@ export interface EventKind {
 }
 
 /**
- * Returns a function that runs one random event per call: messages are delayed, lost and duplicated, servers crash and
- * are cut off, and events of the given kinds happen. Each schedule has its own probabilities, since different mixes
- * reveal different bugs.
+ * Returns a function that runs one random event per call: messages are delayed, lost and duplicated, servers crash, the
+ * network is partitioned, and events of the given kinds happen. Each schedule has its own probabilities, since
+ * different mixes reveal different bugs.
  */
 export function randomEventRunner(
   cluster: AnyCluster,

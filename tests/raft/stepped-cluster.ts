@@ -5,13 +5,13 @@ import { accepted, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
 import { differing, formatActed, formatEvent, formatNode, formatStateAtThrow, formatStep } from "./format.ts"
-import { findFault } from "./faults.ts"
+import { findSpecViolation } from "./spec-violations.ts"
 
 export type { Stepper }
 
 /**
- * A cluster for projects 5 to 7. After every step, `History` checks Raft's safety properties, and the step is compared
- * with Figure 2. (Project 11 departs from Figure 2, and has its own clusters.)
+ * A cluster for projects 5 to 7. After every step, a `SafetyMonitor` checks Raft's safety properties, and the step is
+ * compared with Figure 2. (Project 11 departs from Figure 2, and has its own clusters.)
  */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
@@ -41,11 +41,11 @@ export class Cluster extends Network<RaftNode, Message> {
       acted = because
       this.set(state)
 
-      const fault = findFault({ before, event, after: state, effects })
-      if (fault) throw new TestFailure(fault)
+      const violation = findSpecViolation({ before, event, after: state, effects })
+      if (violation) throw new TestFailure(violation)
 
       isStepAtFault = false
-      this.history.record({ before, after: state, effects })
+      this.monitor.record({ before, after: state, effects })
 
       const messages = sent(effects)
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
@@ -64,7 +64,7 @@ export class Cluster extends Network<RaftNode, Message> {
     this.set(node)
 
     try {
-      this.history.step({ before, after: node, effects })
+      this.monitor.step({ before, after: node, effects })
     } catch (failure) {
       rethrow(failure, this.trace())
     }
@@ -94,24 +94,24 @@ export class Cluster extends Network<RaftNode, Message> {
   protected override handleMessage(message: Message): void {
     const node = this.node(message.to)
     if (this.#terms === "suite" && message.term !== node.currentTerm) {
-      if (message.term < node.currentTerm) return // project 7 handles older terms
+      if (message.term < node.currentTerm) return // project 7 handles stale terms
       this.replaceState(node.id, `learns of term ${message.term}`, inTerm(node, message.term))
     }
     this.handle(message.to, message)
   }
 
   /**
-   * Fails if a server's rules have not settled, that is, if an event that the server should ignore causes changes or
+   * Fails if a server's triggers have not settled, that is, if an event that the server should ignore causes changes or
    * effects.
    */
-  requireNoWorkLeft(): void {
+  requireTriggersSettled(): void {
     for (const node of this.nodes) {
       const ignorable = accepted("elsewhere", node.id, node.currentTerm, 0)
       const { state, effects } = this.#project.step(node, ignorable)
       const { got } = differing(state, node)
       if (effects.length === 0 && Object.keys(got).length === 0) continue
 
-      fail("broken", "after a step, the rules still had work to do", {
+      fail("broken", "after a step, the triggers still had work to do", {
         scenario: `${this.trace()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
         expected: "no change and no effects: the previous step should have left no work",
         got: show({ changed: got, effects }),

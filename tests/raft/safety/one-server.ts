@@ -1,6 +1,7 @@
 /**
- * A run of one server. The suite plays the rest of the cluster, and sends whatever correct servers could send after
- * what has happened so far. It need not simulate them, so every step is the project's, and a number may be of any size.
+ * Generates a random run of one server, for the safety tests. The suite plays the rest of the cluster, and sends
+ * whatever correct servers could send after what has happened so far. It need not simulate those servers, so all the
+ * time goes into steps of the project under test, and indexes and terms may be of any size.
  */
 import { isEqual } from "#suite"
 import type { Message, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
@@ -8,12 +9,12 @@ import * as build from "../build.ts"
 import { lastIndex, termAt } from "../reference.ts"
 import type { Trace } from "./safety-test.ts"
 import type { Choices } from "./choices.ts"
-import { Leaders } from "./leaders.ts"
+import { LeaderLogs } from "./leader-logs.ts"
 import { everyVoter, hasQuorum, chooseNames, chooseSubset } from "./members.ts"
-import { chooseServer } from "./starts.ts"
+import { chooseServer } from "./initial-states.ts"
 import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
-/** Each move, and how often it is made to a follower, a candidate and a leader. */
+/** What can happen next (a move), and its relative weight if the server is a follower, a candidate or a leader. */
 const moves = [
   { name: "heartbeat", follower: 1, candidate: 0.7, leader: 2 },
   { name: "propose", follower: 1, candidate: 1, leader: 5 },
@@ -21,7 +22,7 @@ const moves = [
   { name: "successes", follower: 1, candidate: 1, leader: 8 },
   { name: "refusal", follower: 2, candidate: 2, leader: 3 },
   { name: "timeout", follower: 2.5, candidate: 2, leader: 0.5 },
-  { name: "takeOffice", follower: 1.5, candidate: 1, leader: 1.5 },
+  { name: "becomeLeader", follower: 1.5, candidate: 1, leader: 1.5 },
   { name: "outage", follower: 0.25, candidate: 0.25, leader: 0.25 },
   { name: "again", follower: 2, candidate: 2, leader: 2 },
   { name: "restart", follower: 0.5, candidate: 0.5, leader: 0.2 },
@@ -38,7 +39,10 @@ const maxRunLength = 24
 /** The usual sizes are repeated, so that they are picked more often. */
 const clusterSizes = [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11]
 
-/** An outage takes many steps, so it ends once the run has this many entries. */
+/**
+ * An outage (a long series of timeouts or vote requests) takes many steps, so it ends once the run has this many
+ * entries.
+ */
 const maxLoadForOutage = 300
 
 function movesFor(role: RaftNode["role"]) {
@@ -61,17 +65,17 @@ export function* oneServer(choose: Choices, trace: Trace): Generator<WatchedStep
 class RestOfCluster {
   readonly server: WatchedServer
   readonly #choose: Choices
-  readonly #leaders: Leaders
+  readonly #leaders: LeaderLogs
   readonly #names: readonly ServerId[]
   readonly #firstTerm: Term
-  /** The terms in which the server has stood for election, and those that it has led. */
+  /** The terms in which the server has been a candidate, and those that it has led. */
   readonly #termsAsCandidate = new Set<Term>()
   readonly #termsAsLeader = new Set<Term>()
   readonly #sent: Message[] = []
 
   constructor(choose: Choices, trace: Trace) {
     this.#choose = choose
-    this.#leaders = new Leaders(choose)
+    this.#leaders = new LeaderLogs(choose)
     this.#names = chooseNames(choose, clusterSizes)
     this.server = new WatchedServer(chooseServer(choose, this.#leaders, this.#names), this.#leaders, trace)
     this.#firstTerm = this.server.node.currentTerm
@@ -97,8 +101,8 @@ class RestOfCluster {
         return yield* this.#send(this.#refusal(this.#chooseTerm(), this.#chooseSender()))
       case "timeout":
         return yield* hasElections() ? server.receive({ type: "electionTimeout" }) : this.#election()
-      case "takeOffice":
-        return yield* this.#takeOffice()
+      case "becomeLeader":
+        return yield* this.#becomeLeader()
       case "again": {
         const age = choose.upTo(this.#sent.length - 1)
         return yield* this.#send(this.#sent.at(-1 - age))
@@ -146,7 +150,7 @@ class RestOfCluster {
   }
 
   /** An election and a first command, so that a run has time for several terms as the leader. */
-  *#takeOffice(): Generator<WatchedStep> {
+  *#becomeLeader(): Generator<WatchedStep> {
     const { server } = this
     const earlier = [...this.#termsAsLeader].at(-1)
     const next = server.node.currentTerm + 1
@@ -181,7 +185,7 @@ class RestOfCluster {
     messageFrom: (from: ServerId) => Message | undefined,
     senders = chooseSubset(this.#choose, this.#peers()),
   ): Generator<WatchedStep> {
-    const insists = this.#choose.chance(0.15)
+    const continuesIfIgnored = this.#choose.chance(0.15)
     for (const from of senders) {
       const before = this.server.node
       const message = messageFrom(from)
@@ -190,7 +194,7 @@ class RestOfCluster {
 
       // If one message is ignored, the rest would mostly be wasted steps.
       const wasIgnored = isEqual(before, this.server.node)
-      if (wasIgnored && !insists) return
+      if (wasIgnored && !continuesIfIgnored) return
     }
   }
 
@@ -277,7 +281,7 @@ class RestOfCluster {
     return (from) => build.accepted(from, this.server.id, term, differ ? chooseIndex() : index)
   }
 
-  /** A server in any term may refuse an old request. */
+  /** A server in any term may refuse a stale request. */
   #refusal(term: Term, from: ServerId): Message {
     const { id, log } = this.server.node
     const index = Math.max(1, lastIndex(log) - this.#choose.upTo(log.entries.length))
@@ -290,7 +294,10 @@ class RestOfCluster {
     ])
   }
 
-  /** The candidate's log ends like a part of the server's, or goes on from there in any older term, for any length. */
+  /**
+   * The candidate's log shares a prefix with the server's. It may end there, or go on with any number of entries from
+   * any term before the request's.
+   */
   #requestVote(term: Term, from: ServerId): Message | undefined {
     const choose = this.#choose
     const { id, log } = this.server.node
@@ -336,7 +343,7 @@ class RestOfCluster {
     }
   }
 
-  /** Before project 7: the server stands for election, and usually wins. */
+  /** Before project 7: the server becomes a candidate, and usually wins. */
   *#election(): Generator<WatchedStep> {
     const { server } = this
     const { id, currentTerm } = server.node

@@ -13,6 +13,7 @@ import {
   type Breach,
 } from "./reference.ts"
 
+/** One call of the project's `step`, with its arguments and its result. */
 export interface PlayedStep {
   readonly before: RaftNode
   readonly event: RaftEvent
@@ -32,7 +33,7 @@ function rulesIn(stage: number) {
 }
 
 /** @returns `undefined` if the server has done what Figure 2 specifies, and nothing else */
-export function findFault(step: PlayedStep): Failure | undefined {
+export function findSpecViolation(step: PlayedStep): Failure | undefined {
   const { stage } = settings()
   const { before, event, after, effects } = step
   const breach = findBreach(rulesIn(stage), before, event, after, effects) ?? findBrokenInvariant(step)
@@ -47,7 +48,7 @@ export function findFault(step: PlayedStep): Failure | undefined {
   return { kind: "broken", summary, expected, got, rules: project === stage ? rules : [] }
 }
 
-/** The rules behind the invariants that say more than the rules of Figure 2. */
+/** Some invariants demand more than Figure 2 does. These are the spec's rules to cite when one of them is violated. */
 const rulesByInvariant: Readonly<Record<string, Citation>> = {
   "Committed entries stay in the log": { project: 6, rules: [7] },
   "Committed entries are applied in order, each once": { project: 6, rules: [8, 9] },
@@ -70,22 +71,24 @@ function findBrokenInvariant(step: PlayedStep): Breach | undefined {
   const violation = brokenInvariant(step)
   if (!violation) return undefined
 
-  const untrue = sent(step.effects).find((message) => findInconsistency(step.before, step.after, message) !== null)
-  const cited = rulesByInvariant[violation.property] ?? (untrue && rulesByMessage[untrue.type])
+  const inconsistent = sent(step.effects).find(
+    (message) => findInconsistency(step.before, step.after, message) !== null,
+  )
+  const cited = rulesByInvariant[violation.property] ?? (inconsistent && rulesByMessage[inconsistent.type])
   const citation = cited && cited.project <= settings().stage ? cited : noOtherChanges
   return { ...citation, expected: violation.property, got: violation.what }
 }
 
 /**
- * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes show as a
- * breach of another rule than the one that the student has overlooked.
+ * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes look like
+ * a violation of another rule than the one that the student has overlooked. This returns the overlooked rule.
  */
 function asElectionRules({ before, event, after }: PlayedStep, breach: Breach): Citation {
   const inProject7 = (rule: number): Citation => ({ project: 7, rules: [rule] })
 
-  const isFromOlderTerm = "term" in event && event.term < before.currentTerm
+  const hasStaleTerm = "term" in event && event.term < before.currentTerm
   const isAboutTimer = breach.project === 7 && breach.rules.includes(22)
-  if (isFromOlderTerm && !isAboutTimer) return inProject7(event.type.endsWith("Response") ? 4 : 3)
+  if (hasStaleTerm && !isAboutTimer) return inProject7(event.type.endsWith("Response") ? 4 : 3)
   if (breach.project === 7) return breach
 
   const hasWon = before.role !== "leader" && after.role === "leader"

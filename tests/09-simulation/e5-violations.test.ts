@@ -8,7 +8,7 @@ import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
 import { constant, between, crash, never, pause, run } from "./runs.ts"
-import { counter, reset, note, stepsOf, toy } from "./toys.ts"
+import { counter, reset, numberedMessage, stepsOf, toyProtocol } from "./toy-protocols.ts"
 
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
 
@@ -35,30 +35,35 @@ group("9e", "The run", () => {
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
   })
 
-  test("9e.43", [45], "a transition has the old and new states, the effects, all servers and the history", () => {
-    const transitions: Transition[] = []
-    const watch = observer((transition) => transitions.push(transition))
-    const node = toy((self, { type }) => {
-      if (type !== "heartbeatTimeout") return undefined
-      return { save: true, set: leads(self), send: [note(self.id, "n1", 1)], effects: [reset] }
-    })
+  test(
+    "9e.43",
+    [45],
+    "a transition has the old and new states, the effects, all servers and the history variables",
+    () => {
+      const transitions: Transition[] = []
+      const watch = observer((transition) => transitions.push(transition))
+      const node = toyProtocol((self, { type }) => {
+        if (type !== "heartbeatTimeout") return undefined
+        return { save: true, set: leads(self), send: [numberedMessage(self.id, "n1", 1)], effects: [reset] }
+      })
 
-    const faults = [crash("n1", { at: 50, for: 5_000 }), crash("n2", { at: 150, for: 1 })]
-    run({ node, servers: 2, timers: { heartbeat: 100 }, properties: [watch], faults, duration: 190 })
+      const faults = [crash("n1", { at: 50, for: 5_000 }), crash("n2", { at: 150, for: 1 })]
+      run({ node, servers: 2, timers: { heartbeat: 100 }, properties: [watch], faults, duration: 190 })
 
-    const effects = [reset, { type: "send", message: note("n2", "n1", 1) }]
-    const n1 = { id: "n1", role: "follower", currentTerm: 0 }
-    const old = { id: "n2", role: "follower", currentTerm: 0 }
-    const leader = { id: "n2", role: "leader", currentTerm: 1 }
-    const follower = { id: "n2", role: "follower", currentTerm: 1 }
-    const expected = [
-      { before: n1, after: n1, effects: [], nodes: [n1, old] },
-      { before: old, after: leader, effects, nodes: [n1, leader], history: { leaders: { 1: "n2" } } },
-      { before: leader, after: follower, effects: [], nodes: [n1, follower] },
-    ]
-    const scenario = "n1 crashes at 50; n2 becomes leader of term 1 at its heartbeat at 100, and crashes at 150"
-    matches(transitions, expected, `${scenario}: the transitions that properties see`)
-  })
+      const effects = [reset, { type: "send", message: numberedMessage("n2", "n1", 1) }]
+      const n1 = { id: "n1", role: "follower", currentTerm: 0 }
+      const old = { id: "n2", role: "follower", currentTerm: 0 }
+      const leader = { id: "n2", role: "leader", currentTerm: 1 }
+      const follower = { id: "n2", role: "follower", currentTerm: 1 }
+      const expected = [
+        { before: n1, after: n1, effects: [], nodes: [n1, old] },
+        { before: old, after: leader, effects, nodes: [n1, leader], history: { leaders: { 1: "n2" } } },
+        { before: leader, after: follower, effects: [], nodes: [n1, follower] },
+      ]
+      const scenario = "n1 crashes at 50; n2 becomes leader of term 1 at its heartbeat at 100, and crashes at 150"
+      matches(transitions, expected, `${scenario}: the transitions that properties see`)
+    },
+  )
 
   test("9e.55", [45], "a step that has effects is checked even if the state stays the same", () => {
     const quiet = stateProperty("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))
@@ -76,13 +81,13 @@ group("9e", "The run", () => {
     const stale = stateProperty("keeps its role", ({ before, after }) =>
       before.role === "leader" && after.role !== "leader" ? "it no longer leads" : null,
     )
-    const node = toy((self) => ({ set: leads(self) }))
+    const node = toyProtocol((self) => ({ set: leads(self) }))
     const options = { node, servers: 1, timers: { heartbeat: 100 } }
     const { violation } = run({ ...options, properties: [stale], faults: [crash("n1", { at: 250, for: 100 })] })
     const expected = { property: "keeps its role", what: "it no longer leads", at: 250 }
     matches(violation, expected, "a leader crashes at 250, which violates a property: violation")
 
-    const both = toy((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
+    const both = toyProtocol((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
     const judged = project.simulate({
       seed: 1,
       servers: 3,
@@ -96,7 +101,7 @@ group("9e", "The run", () => {
   })
 
   test("9e.45", [46], "a step that throws, or whose effects make `serve` throw, ends the run", () => {
-    const throwing = toy((self, { type }) => {
+    const throwing = toyProtocol((self, { type }) => {
       if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2) {
         throw new TypeError("unexpected heartbeat")
       }
@@ -111,7 +116,7 @@ group("9e", "The run", () => {
     holds(what.includes("unexpected heartbeat"), `${scenario}: what`, "the error's message", what)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
 
-    const accepting = toy((_, { type }) =>
+    const accepting = toyProtocol((_, { type }) =>
       type === "heartbeatTimeout" ? { effects: [{ type: "accepted", index: 1, term: 1 }] } : undefined,
     )
     const accepted = run({ node: accepting, timers: { heartbeat: 100 } })
@@ -197,7 +202,7 @@ group("9e", "The run", () => {
 
   test("9e.48", [48], "a client that gives up too many times in a row ends the run (Every client is answered)", () => {
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -209,7 +214,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -222,7 +227,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -234,7 +239,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -248,7 +253,7 @@ group("9e", "The run", () => {
 
   test("9e.49", [48], "a reply resets the count of abandoned requests, and each client has its own count", () => {
     expectRun(
-      protocols.answering5th,
+      protocols.applyingEvery5th,
       {
         servers: 1,
         heartbeat: 500,
@@ -260,7 +265,7 @@ group("9e", "The run", () => {
     )
 
     expectRun(
-      protocols.silent,
+      protocols.neverApplying,
       {
         servers: 1,
         heartbeat: 500,
@@ -298,7 +303,7 @@ group("9e", "The run", () => {
 
   test("9e.50", [13, 49], "a message storm ends the run (Messages die down)", () => {
     expectRun(
-      protocols.doubling,
+      protocols.doublingMessages,
       { servers: 2, heartbeat: 100, duration: 195 },
       { violation: { at: 170, property: "Messages die down" } },
     )
@@ -310,7 +315,7 @@ group("9e", "The run", () => {
     "an endless exchange with zero latency also ends the run; traffic below the limit does not",
     () => {
       expectRun(
-        protocols.endless,
+        protocols.endlessExchange,
         { servers: 2, heartbeat: 100, latency: 0, duration: 195 },
         { violation: { at: 100, property: "Messages die down" } },
       )
