@@ -31,23 +31,23 @@ function requireRefusal(machine: Machine, request: Json | Request, word: string,
 }
 
 /** Values that no field of a request may have. */
-const neverRight: readonly Json[] = [null, true, 0, -1, 1.5, [7], {}]
+const invalidValues: readonly Json[] = [null, true, 0, -1, 1.5, [7], {}]
 
-/** Copies of `whole` in which `field` is missing, or has one of the values in `neverRight` and `alsoWrong`. */
+/** Copies of `whole` in which `field` is missing, or has one of the values in `invalidValues` and `alsoWrong`. */
 function withBadField(
   whole: Readonly<Record<string, Json>>,
   field: string,
   ...alsoWrong: readonly Json[]
 ): readonly Json[] {
   const withoutField = Object.fromEntries(Object.entries(whole).filter(([name]) => name !== field))
-  const withWrongValue = [...neverRight, ...alsoWrong].map((value) => ({ ...whole, [field]: value }))
+  const withWrongValue = [...invalidValues, ...alsoWrong].map((value) => ({ ...whole, [field]: value }))
   return [withoutField, ...withWrongValue]
 }
 
 /** Requests in which one field is missing or has the wrong type. */
 function brokenRequests(): readonly Json[] {
   const set = { name: "SET", args: ["k", "1"] }
-  const words = neverRight.flatMap((word) => [
+  const words = invalidValues.flatMap((word) => [
     ["k", word],
     [word, "1"],
   ])

@@ -40,7 +40,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
 
         const together = batch.handleTogether()
         replicas.set(before.node.id, together.replica)
-        run.carryOut(together.outputs)
+        run.execute(together.outputs)
       }
     })
   })
@@ -108,7 +108,7 @@ function compareWithModel({
       if (!model) continue
 
       const outputs = model.handle(run.inputFor(model.replica))
-      run.carryOut(outputs)
+      run.execute(outputs)
     }
   })
 }
@@ -141,9 +141,9 @@ class RandomRun {
   }
 
   /** @param eagerness  the additional probability of a request */
-  inputFor({ node, service }: Replica<string>, eagerness = 0): Input<string> {
+  inputFor({ node, service }: Replica<string>, extraRequestChance = 0): Input<string> {
     const { random } = this
-    if (random.chance(eagerness)) return this.#request()
+    if (random.chance(extraRequestChance)) return this.#request()
 
     // Clients from two terms rarely wait at the same index, so make use of it when they do.
     const sharingIndex = service.waiting.filter((one, _, all) =>
@@ -169,7 +169,7 @@ class RandomRun {
     return { type: "giveUp", client: random.pick(["c1", ...service.waiting.map(({ proposal }) => proposal)]) }
   }
 
-  carryOut(outputs: readonly Output<string>[]): void {
+  execute(outputs: readonly Output<string>[]): void {
     for (const message of sent(outputs)) {
       const isPartitioned = message.from === this.#cutOff || message.to === this.#cutOff
       if (!isPartitioned && this.random.chance(0.95)) this.#inFlight.push(message)

@@ -12,7 +12,7 @@ import {
   isRestored,
   newTerm,
   openIn,
-  partsOf,
+  comparedFieldsOf,
   replace,
   states,
   folderName,
@@ -77,8 +77,9 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
 }
 
 /** Fails unless the journal was refused, or the damage made no difference. */
-function requireHarmless(node: RaftNode | null, right: RaftNode, scenario: string): void {
-  if (node && !isRestored(node, right)) holds(false, scenario, "an error", `a different node: ${show(partsOf(node))}`)
+function requireRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scenario: string): void {
+  if (node && !isRestored(node, right))
+    holds(false, scenario, "an error", `a different node: ${show(comparedFieldsOf(node))}`)
 }
 
 /** Opens the journal with `other` in place of one line. `node` is null if the journal is refused. */
@@ -109,7 +110,7 @@ function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
 }
 
 /** Copies of `value` in which one part has the wrong type, or the field named `missing` is missing. */
-function* spoiled(value: unknown): Generator<{ readonly value: unknown; readonly missing?: string }> {
+function* corruptedCopies(value: unknown): Generator<{ readonly value: unknown; readonly missing?: string }> {
   if (value === command) return // any JSON is a valid command
   yield { value: typeof value === "boolean" ? "text" : true }
   if (typeof value !== "object" || value === null) return
@@ -119,7 +120,7 @@ function* spoiled(value: unknown): Generator<{ readonly value: unknown; readonly
   const build = (all: typeof parts) => (Array.isArray(value) ? all.map(([, part]) => part) : Object.fromEntries(all))
   for (const [i, [key, part]] of parts.entries()) {
     if (!Array.isArray(value)) yield { value: build(parts.toSpliced(i, 1)), missing: key }
-    for (const inner of spoiled(part)) yield { ...inner, value: build(parts.with(i, [key, inner.value])) }
+    for (const inner of corruptedCopies(part)) yield { ...inner, value: build(parts.with(i, [key, inner.value])) }
   }
 }
 
@@ -169,23 +170,23 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     }
 
     const scenario = "the file is not a journal, and has no line ending"
-    requireHarmless(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
+    requireRefusedOrUnchanged(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
   })
 
   test("10c.21", [25], "a line with a missing field or an impossible value is an error", () => {
     forEachLine((line, open) => {
       const json = tryParseJson(line)
-      const variants = json === undefined ? [] : spoiled(json)
+      const variants = json === undefined ? [] : corruptedCopies(json)
       for (const { value, missing } of variants) {
         const { node, scenario } = open(JSON.stringify(value))
         const isOptionalField = node && missing !== undefined && omits(missing, node)
-        if (!isOptionalField) requireHarmless(node, after, scenario)
+        if (!isOptionalField) requireRefusedOrUnchanged(node, after, scenario)
       }
 
       for (const { number, replacedBy } of numbersIn(line)) {
         for (const other of [`"${number}"`, "-2", "1.5", "null"]) {
           const { node, scenario } = open(replacedBy(other))
-          requireHarmless(node, after, scenario)
+          requireRefusedOrUnchanged(node, after, scenario)
         }
       }
     })

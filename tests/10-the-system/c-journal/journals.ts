@@ -5,7 +5,7 @@ import type { Folder, Input, Journal } from "../../../projects/10-the-system/con
 import type { Random } from "../../../workshop/lib/random.ts"
 import { restarted, server, servers } from "../../raft/build.ts"
 import { Crashes } from "../disk/crashes.ts"
-import type { Disk, Hazards } from "../disk/disk.ts"
+import type { Disk, CrashEffects } from "../disk/disk.ts"
 import { addresses, project } from "../project.ts"
 import type { OpenStore } from "../disk/stores.ts"
 
@@ -17,7 +17,7 @@ export function openIn(folder: Folder, id: ServerId = "n1", voters: readonly Ser
 }
 
 /** The fields in the contract, the persistent ones first. A follower's nextIndex and matchIndex may have any value. */
-export function partsOf(node: RaftNode): readonly object[] {
+export function comparedFieldsOf(node: RaftNode): readonly object[] {
   const { currentTerm, votedFor, log, id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted } =
     node
   return [
@@ -29,21 +29,21 @@ export function partsOf(node: RaftNode): readonly object[] {
 }
 
 export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
-  isDeepStrictEqual(partsOf(got), partsOf(restarted(saved)))
+  isDeepStrictEqual(comparedFieldsOf(got), comparedFieldsOf(restarted(saved)))
 
 /**
  * A crash that only loses the end of a file, which is all that rules 22 to 25 cover. Zeros in the file would need a
  * checksum, and a lost file name is rule 48.
  */
-const lostEnd: Hazards = { zeros: false, names: false }
+const onlyLosesEndOfFile: CrashEffects = { zeros: false, names: false }
 
 /** @param states  successive states of one server, starting with that of a new one */
-export function crashesOf(states: readonly RaftNode[], hazards = lostEnd): Crashes<RaftNode> {
+export function crashesOf(states: readonly RaftNode[], crashEffects = onlyLosesEndOfFile): Crashes<RaftNode> {
   const open = (disk: Disk): OpenStore<RaftNode> => {
     const journal = openIn(disk.open(), states[0]?.id, states[0]?.voters)
     return { saved: journal.node, save: (before, after) => journal.save(before, after) }
   }
-  return new Crashes({ open, isSame: isRestored, restarted, partsOf, states, hazards })
+  return new Crashes({ open, isSame: isRestored, restarted, comparedFieldsOf, states, crashEffects })
 }
 
 /** Changes a node as `step` does: what is unchanged is the same object as before. */

@@ -20,8 +20,8 @@ const showsLeaderChange = (reply: string): boolean => /^-(UNKNOWN|TRYAGAIN|MOVED
 
 group("10d", "The server", { timeFactor: 4 }, () => {
   test("10d.1", [26], "three servers elect a leader, and a client gets replies", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const wire = await test.connect(await test.leader())
+    const testCluster = await TestCluster.start(after)
+    const wire = await testCluster.connect(await testCluster.leader())
     same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
     same(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
     requirePrefix(await wire.command("NOPE"), "-ERR unknown command", "NOPE at the leader: project 1's reply")
@@ -36,7 +36,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.2", [26], "replies are in command order, however many commands are sent at once", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 10_000 })
+    const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 10_000 })
     const counts = Array.from({ length: 40 }, (_, i) => i + 1)
     const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
 
@@ -47,7 +47,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const increment = request("INCR", `n${tries}`)
       const commands = counts.map((i) => (i % 10 === 0 ? increment + request("PING") : increment))
 
-      const wire = await test.connect(await test.leader())
+      const wire = await testCluster.connect(await testCluster.leader())
       wire.send(commands.join(""))
       const replies = await wire.replies(expected.length)
       return replies.some(showsLeaderChange) ? undefined : replies
@@ -56,16 +56,16 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.3", [14, 27], "a follower redirects clients to the leader and replies to PING", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const leader = await test.leader()
-    const wire = await test.connect(await test.follower())
+    const testCluster = await TestCluster.start(after)
+    const leader = await testCluster.leader()
+    const wire = await testCluster.connect(await testCluster.follower())
 
     const moved = await pollFor("a follower that knows the leader", async () => {
       const reply = await wire.command("SET", "k", "v")
       return reply.startsWith("-MOVED") ? reply : undefined
     })
     const [, slot, ...where] = moved.split(" ")
-    same(where, [`127.0.0.1:${test.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
+    same(where, [`127.0.0.1:${testCluster.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
     holds(/^\d+$/.test(slot ?? ""), "SET k v at a follower", "-MOVED <slot> host:port", show(moved))
 
     same(await wire.command("PING"), "+PONG\r\n", "PING at a follower")
@@ -83,61 +83,61 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.5", [28], "when the leader stops, a new one is elected and no write is lost", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const first = await test.leader()
-    const wire = await test.connect(first)
+    const testCluster = await TestCluster.start(after)
+    const first = await testCluster.leader()
+    const wire = await testCluster.connect(first)
     same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
 
-    await test.stop(first)
-    const second = await test.leader()
-    const again = await test.connect(second)
+    await testCluster.stop(first)
+    const second = await testCluster.leader()
+    const again = await testCluster.connect(second)
     same(await again.command("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
     same(await again.command("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
 
-    await test.start(first)
-    const { commitIndex } = await fetchStatus(test, second)
+    await testCluster.start(first)
+    const { commitIndex } = await fetchStatus(testCluster, second)
     await pollUntil("the restarted former leader to apply the committed entries", async () => {
-      const { lastApplied } = await fetchStatus(test, first)
+      const { lastApplied } = await fetchStatus(testCluster, first)
       return lastApplied >= commitIndex
     })
   })
 
   test("10d.6", [22, 28], "after all servers restart, acknowledged writes are still there", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const wire = await test.connect(await test.leader())
+    const testCluster = await TestCluster.start(after)
+    const wire = await testCluster.connect(await testCluster.leader())
     for (let i = 1; i <= 20; i++) same(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
 
-    const ids = test.ids
-    await test.stopAll()
-    for (const id of ids) await test.start(id)
+    const ids = testCluster.ids
+    await testCluster.stopAll()
+    for (const id of ids) await testCluster.start(id)
 
-    const later = await test.connect(await test.leader())
+    const later = await testCluster.connect(await testCluster.leader())
     same(await later.command("INCR", "n"), ":21\r\n", "the next INCR after 20 INCRs and a restart of all servers")
   })
 
   test("10d.8", [30], "a paused leader is replaced, and becomes a follower when resumed", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const first = await test.leader()
-    const before = (await fetchStatus(test, first)).currentTerm
-    same(await test.console(first, "pause"), "paused", "RAFT pause, at the leader")
+    const testCluster = await TestCluster.start(after)
+    const first = await testCluster.leader()
+    const before = (await fetchStatus(testCluster, first)).currentTerm
+    same(await testCluster.console(first, "pause"), "paused", "RAFT pause, at the leader")
 
-    const waiting = await test.connect(first)
+    const waiting = await testCluster.connect(first)
     waiting.send(request("INCR", "n"))
 
     const second = await pollFor("another leader", async () => {
-      for (const id of test.ids.filter((other) => other !== first)) {
-        if ((await fetchStatus(test, id)).role === "leader") return id
+      for (const id of testCluster.ids.filter((other) => other !== first)) {
+        if ((await fetchStatus(testCluster, id)).role === "leader") return id
       }
       return undefined
     })
-    same((await fetchStatus(test, first)).role, "leader", "the paused server still believes it is the leader")
+    same((await fetchStatus(testCluster, first)).role, "leader", "the paused server still believes it is the leader")
 
-    const wire = await test.connect(second)
+    const wire = await testCluster.connect(second)
     same(await wire.command("INCR", "n"), ":1\r\n", "INCR n at the new leader")
 
-    await test.console(first, "resume")
+    await testCluster.console(first, "resume")
     await pollUntil("the resumed server to become a follower in a later term", async () => {
-      const { role, currentTerm } = await fetchStatus(test, first)
+      const { role, currentTerm } = await fetchStatus(testCluster, first)
       return role !== "leader" && currentTerm > before
     })
     const late = await waiting.reply()
@@ -145,29 +145,29 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.9", [30], "after a stepdown, a new term starts and the service continues", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const first = await test.leader()
-    const before = (await fetchStatus(test, first)).currentTerm
+    const testCluster = await TestCluster.start(after)
+    const first = await testCluster.leader()
+    const before = (await fetchStatus(testCluster, first)).currentTerm
 
-    await test.console(first, "stepdown")
-    const next = await test.leader()
+    await testCluster.console(first, "stepdown")
+    const next = await testCluster.leader()
     holds(
-      (await fetchStatus(test, next)).currentTerm > before,
+      (await fetchStatus(testCluster, next)).currentTerm > before,
       "RAFT stepdown, at the leader",
       "a later term",
       "the same",
     )
 
-    const follower = test.ids.find((id) => id !== next) ?? ""
-    const answer = await test.console(follower, "stepdown")
+    const follower = testCluster.ids.find((id) => id !== next) ?? ""
+    const answer = await testCluster.console(follower, "stepdown")
     holds(answer.includes(follower), "RAFT stepdown, at a follower", "a reply that names the follower", show(answer))
   })
 
   test("10d.10", [31], "without a majority, a client gets UNKNOWN when `timeoutMs` runs out", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 150 })
-    const leader = await test.leader()
-    const wire = await test.connect(leader)
-    for (const id of test.ids.filter((other) => other !== leader)) await test.stop(id)
+    const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 150 })
+    const leader = await testCluster.leader()
+    const wire = await testCluster.connect(leader)
+    for (const id of testCluster.ids.filter((other) => other !== leader)) await testCluster.stop(id)
 
     wire.send(request("SET", "k", "v"))
     let reply: string | undefined
@@ -182,19 +182,19 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.11", [26], "a client that does not speak RESP gets an error; others are unaffected", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const leader = await test.leader()
+    const testCluster = await TestCluster.start(after)
+    const leader = await testCluster.leader()
 
-    const invalid = await test.connect(leader)
+    const invalid = await testCluster.connect(leader)
     invalid.send("*x\r\n")
     const reply = await invalid.reply()
     requirePrefix(reply, "-ERR ", "`*x` instead of a command")
     same(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
 
-    const vanishing = await test.connect(leader)
+    const vanishing = await testCluster.connect(leader)
     vanishing.send(request("INCR", "n").repeat(20))
     vanishing.socket.destroy()
-    const wire = await test.connect(leader)
+    const wire = await testCluster.connect(leader)
     same(await wire.command("PING"), "+PONG\r\n", "a client disconnected after 20 commands; PING from another client")
     same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET from the other client")
 
@@ -204,16 +204,16 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.12", [32], "close ends pending requests, frees both ports, and can be called twice", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const leader = await test.leader()
-    const others = test.ids.filter((id) => id !== leader)
-    for (const id of others) await test.stop(id)
+    const testCluster = await TestCluster.start(after)
+    const leader = await testCluster.leader()
+    const others = testCluster.ids.filter((id) => id !== leader)
+    for (const id of others) await testCluster.stop(id)
 
-    const wire = await test.connect(leader)
+    const wire = await testCluster.connect(leader)
     wire.send(request("SET", "k", "v"))
-    await test.stop(leader)
+    await testCluster.stop(leader)
     await wire.untilEnd()
-    for (const id of Object.keys(test.cluster)) await test.start(id)
+    for (const id of Object.keys(testCluster.cluster)) await testCluster.start(id)
 
     const cluster = await freeAddresses(1)
     const disk = new Disk()
@@ -291,37 +291,37 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   test("10d.18", [43], "writes that could not be saved are not acknowledged", async ({ after }) => {
     const writeWithFullFollowers = async () => {
-      const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 1_500 })
-      const leader = await test.leader()
-      const wire = await test.connect(leader)
+      const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 1_500 })
+      const leader = await testCluster.leader()
+      const wire = await testCluster.connect(leader)
       same(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
 
-      for (const id of test.ids) diskOf(id).isFull = id !== leader
-      return { test, diskOf, leader, reply: await wire.command("SET", "k", "2") }
+      for (const id of testCluster.ids) diskOf(id).isFull = id !== leader
+      return { testCluster, diskOf, leader, reply: await wire.command("SET", "k", "2") }
     }
 
     let attempt = await writeWithFullFollowers()
     // On a busy machine, another server may be the leader by now. If so, no save was attempted, so the test retries.
     for (let i = 0; i < 3 && /^-(MOVED|CLUSTERDOWN)/.test(attempt.reply); i++) attempt = await writeWithFullFollowers()
 
-    const { test, diskOf, leader, reply } = attempt
+    const { testCluster, diskOf, leader, reply } = attempt
     const scenario = "the disks of both followers are full; SET k 2 at the leader"
     holds(!reply.startsWith("+"), scenario, "UNKNOWN, or any other error", show(reply))
 
     diskOf(leader).isFull = true
-    const alone = await test.connect(leader)
+    const alone = await testCluster.connect(leader)
     const last = await alone.command("SET", "k", "3") // there may be no reply, because the server may stop
     holds(!last.startsWith("+"), `${scenario}; then the leader's disk also fills up`, "an error", show(last))
   })
 
   test("10d.19", [26, 44], "a leader with hundreds of pending writes answers them all", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 30_000 })
+    const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 30_000 })
     const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
 
     let tries = 0
     // On a busy machine, the leader may change. If so, the test retries.
     const got = await pollFor("replies from one leader", async () => {
-      const wire = await test.connect(await test.leader())
+      const wire = await testCluster.connect(await testCluster.leader())
       tries++
       wire.send(request("INCR", `n${tries}`).repeat(expected.length))
       const replies = await wire.replies(expected.length)
@@ -335,11 +335,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
     if (!(await passesInputsTogether(after))) return
 
-    const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 30_000 })
-    const wire = await test.connect(await test.leader())
+    const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 30_000 })
+    const wire = await testCluster.connect(await testCluster.leader())
     await wire.command("SET", "n", "0")
 
-    const fsyncs = (): number => test.ids.reduce((sum, id) => sum + diskOf(id).fsyncs, 0)
+    const fsyncs = (): number => testCluster.ids.reduce((sum, id) => sum + diskOf(id).fsyncs, 0)
     const before = fsyncs()
     wire.send(request("INCR", "n").repeat(300))
     for (let i = 0; i < 300; i++) await wire.reply()
@@ -349,8 +349,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.15", [26], "a client that half-closes its connection gets all its replies", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const wire = await test.connect(await test.leader())
+    const testCluster = await TestCluster.start(after)
+    const wire = await testCluster.connect(await testCluster.leader())
     wire.send(request("SET", "k", "v") + request("INCR", "n") + request("GET", "k"))
     wire.socket.end()
     const got = [await wire.reply(), await wire.reply(), await wire.reply()]

@@ -3,7 +3,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, isEqual, matches, same } from "#suite"
 import { plain } from "../project.ts"
 import { performAction, sequences, trySequences, inputTypes } from "./action-sequences.ts"
-import { settle, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
+import { settle, WatchedEngine, type FakeOutput } from "./watched-engine.ts"
 
 /** Calls `body` from the engine's callback, whenever the engine executes `trigger`. */
 function reactTo(watched: WatchedEngine, trigger: string, body: () => void): void {
@@ -73,7 +73,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
   })
 
   test("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
-    const more: readonly CounterOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
+    const more: readonly FakeOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
     const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
     // Each order lists positions in `events`. A leader may send entries before it saves them, so the save is not always
     // first.

@@ -10,8 +10,8 @@ export function requirePrefix(reply: string, beginning: string, scenario: string
   holds(reply.startsWith(beginning), scenario, `a reply starting with ${beginning}`, show(reply.slice(0, 200)))
 }
 
-export async function fetchStatus(test: TestCluster, id: string): Promise<Status> {
-  return JSON.parse(await test.console(id, "status")) as Status
+export async function fetchStatus(testCluster: TestCluster, id: string): Promise<Status> {
+  return JSON.parse(await testCluster.console(id, "status")) as Status
 }
 
 /** Starts the first server of a cluster (a single-server one by default). The server is closed when the test ends. */

@@ -52,8 +52,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   )
 
   test("10d.17", [27], "an oversized command is rejected, even if its arguments are empty", async ({ after }) => {
-    const test = await TestCluster.start(after, 1, { ...relaxedTiming, election: [10, 20] })
-    const wire = await test.connect(await test.leader())
+    const testCluster = await TestCluster.start(after, 1, { ...relaxedTiming, election: [10, 20] })
+    const wire = await testCluster.connect(await testCluster.leader())
     const longValue = ["SET", "k", "v".repeat(20_000)]
     const manyEmptyKeys = ["DEL", ...Array<string>(20_000).fill("")]
 
@@ -66,29 +66,29 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.7", [29], "RAFT commands are handled by the console", async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const leader = await test.leader()
-    same(await test.console(leader, "leader"), leader, "RAFT leader, at the leader")
+    const testCluster = await TestCluster.start(after)
+    const leader = await testCluster.leader()
+    same(await testCluster.console(leader, "leader"), leader, "RAFT leader, at the leader")
 
-    const state = await test.console(leader, "state")
+    const state = await testCluster.console(leader, "state")
     const isNamed = state.includes(leader) && state.includes("leader")
     holds(isNamed, "RAFT state, at the leader", "its name and its role", show(state))
 
-    const wire = await test.connect(leader)
+    const wire = await testCluster.connect(leader)
     await wire.command("SET", "some-key", "v")
-    const log = await test.console(leader, "log")
+    const log = await testCluster.console(leader, "log")
     holds(log.includes("some-key"), "SET some-key v; RAFT log", "a list that includes the new entry", show(log))
 
-    const { role, lastIndex, commitIndex } = await fetchStatus(test, leader)
+    const { role, lastIndex, commitIndex } = await fetchStatus(testCluster, leader)
     const got = [role, lastIndex >= 2, commitIndex >= 2]
     same(got, ["leader", true, true], "RAFT status: the role, and whether lastIndex and commitIndex are at least 2")
 
-    const unknown = await test.console(leader, "dance")
+    const unknown = await testCluster.console(leader, "dance")
     holds(unknown.includes("dance"), "RAFT dance", "a reply that mentions the unknown command", show(unknown))
 
-    const other = test.ids.find((id) => id !== leader) ?? ""
+    const other = testCluster.ids.find((id) => id !== leader) ?? ""
     await pollUntil(`RAFT ping ${other} to say that ${other} is alive`, async () => {
-      const reply = await test.console(leader, "ping", other)
+      const reply = await testCluster.console(leader, "ping", other)
       return reply.includes("is alive")
     })
 
@@ -141,23 +141,23 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.37", [42], "`isNew` does not erase a journal that is there", async ({ after }) => {
-    const test = await TestCluster.start(after, 1, { election: [10, 20] })
+    const testCluster = await TestCluster.start(after, 1, { election: [10, 20] })
     for (const expected of [":1\r\n", ":2\r\n"]) {
-      const wire = await test.connect(await test.leader())
+      const wire = await testCluster.connect(await testCluster.leader())
       same(await wire.command("INCR", "n"), expected, "INCR n, before and after a restart with `isNew`")
 
-      const before = await fetchStatus(test, "n1")
-      await test.stop("n1")
-      await test.start("n1", { isNew: true, timing: noElections })
-      const { currentTerm, lastIndex } = await fetchStatus(test, "n1")
+      const before = await fetchStatus(testCluster, "n1")
+      await testCluster.stop("n1")
+      await testCluster.start("n1", { isNew: true, timing: noElections })
+      const { currentTerm, lastIndex } = await fetchStatus(testCluster, "n1")
       same(
         [currentTerm, lastIndex],
         [before.currentTerm, before.lastIndex],
         "a restart with `isNew`: the term and the last index",
       )
 
-      await test.stop("n1")
-      await test.start("n1")
+      await testCluster.stop("n1")
+      await testCluster.start("n1")
     }
   })
 

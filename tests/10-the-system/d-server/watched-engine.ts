@@ -10,16 +10,16 @@ import type {
 import { ok, plain, project } from "../project.ts"
 
 /** A fallback for the replica. It only counts the calls of `handleAll`. */
-interface Counter {
+interface FakeReplica {
   readonly node: { readonly calls: number }
 }
 
-interface Put {
+interface RaftInput {
   readonly type: "message" | "heartbeatTimeout" | "electionTimeout"
   readonly name: string
 }
 
-export type CounterOutput = Output<WaitingClient, Counter["node"], string>
+export type FakeOutput = Output<WaitingClient, FakeReplica["node"], string>
 
 /**
  * The engine under test, with fallbacks for everything around it. The fallback replica saves each batch, sends a
@@ -36,11 +36,11 @@ export class WatchedEngine {
   readonly executed: string[] = []
   /** The arguments of `onBroken`. */
   readonly errors: unknown[] = []
-  readonly engine: RunningEngine<Counter, Put>
+  readonly engine: RunningEngine<FakeReplica, RaftInput>
   /** Called with each addition to `executed`, and with `handle <name>` for each input. */
-  onEvent: (event: string, input?: Put | ClientInput) => void = () => undefined
+  onEvent: (event: string, input?: RaftInput | ClientInput) => void = () => undefined
   /** Changes the outputs of a batch. */
-  arrange: (outputs: readonly CounterOutput[]) => readonly CounterOutput[] = (outputs) => outputs
+  arrange: (outputs: readonly FakeOutput[]) => readonly FakeOutput[] = (outputs) => outputs
   isBusy = false
 
   #state: "running" | "paused" | "closed" = "running"
@@ -50,10 +50,10 @@ export class WatchedEngine {
   /** The first thing that the engine did wrong. */
   #problem: { readonly expected: string; readonly got: string } | undefined
   /**
-   * The inputs that have not reached `handleAll` yet. `isEarly`: it did not arrive while the engine was executing
+   * The inputs that have not reached `handleAll` yet. `arrivedOutsideCallback`: it did not arrive while the engine was executing
    * outputs.
    */
-  readonly #queuedPuts: { readonly name: string; readonly isEarly: boolean }[] = []
+  readonly #queuedRaftInputs: { readonly name: string; readonly arrivedOutsideCallback: boolean }[] = []
   readonly #queuedRequests: string[] = []
   /** How many of the engine's callbacks are running. */
   #callbackDepth = 0
@@ -64,10 +64,10 @@ export class WatchedEngine {
 
   /** Only an engine that `canBeBusy` gets the option `isBusy`. */
   constructor(after: After, { timeoutMs = 60_000, canBeBusy = false } = {}) {
-    this.engine = new project.ServerEngine<Counter, Put, string>({
+    this.engine = new project.ServerEngine<FakeReplica, RaftInput, string>({
       replica: { node: { calls: 0 } },
       handleAll: (replica, inputs) => this.#handleAll(replica, inputs),
-      ...(canBeBusy && { isBusy: (replica: Counter) => this.#isBusy(replica) }),
+      ...(canBeBusy && { isBusy: (replica: FakeReplica) => this.#isBusy(replica) }),
       save: (before, next) => this.#recordExecuted(`save ${before.calls} to ${next.calls}`),
       send: (message) => this.#recordExecuted(`send ${message}`),
       timers: {
@@ -94,8 +94,9 @@ export class WatchedEngine {
     return shown.join("; ")
   }
 
-  put(name: string, type: Put["type"] = "message"): void {
-    if (this.#state !== "closed") this.#queuedPuts.push({ name, isEarly: this.#callbackDepth === 0 })
+  put(name: string, type: RaftInput["type"] = "message"): void {
+    if (this.#state !== "closed")
+      this.#queuedRaftInputs.push({ name, arrivedOutsideCallback: this.#callbackDepth === 0 })
     this.#call(`put ${type} ${name}`, () => this.engine.put({ type, name }))
   }
 
@@ -129,14 +130,14 @@ export class WatchedEngine {
   }
 
   close(): void {
-    this.#expectOnlyBookServed()
+    this.#expectClosed()
     this.#call("close", () => this.engine.close())
   }
 
   /** To be called in `onEvent`. The engine must close itself. */
   breakWith(error: Error, action: string): never {
     this.actions.push(action)
-    this.#expectOnlyBookServed()
+    this.#expectClosed()
     throw error
   }
 
@@ -152,7 +153,7 @@ export class WatchedEngine {
     if (this.#problem) holds(false, scenario, this.#problem.expected, this.#problem.got)
 
     const isRunning = this.#state === "running"
-    const overdue = this.#queuedPuts.map(({ name }) => name)
+    const overdue = this.#queuedRaftInputs.map(({ name }) => name)
     if (!this.isBusy) overdue.push(...this.#queuedRequests)
     if (isRunning) same(overdue, [], `${scenario}\nthe inputs that have not reached handleAll`)
 
@@ -168,12 +169,12 @@ export class WatchedEngine {
     this.#problem ??= { expected, got }
   }
 
-  #isBusy({ node }: Counter): boolean {
+  #isBusy({ node }: FakeReplica): boolean {
     if (node.calls < this.#calls - 1) this.#noteProblem("isBusy to get the current replica", "an older one")
     return this.isBusy
   }
 
-  #expectOnlyBookServed(): void {
+  #expectClosed(): void {
     this.#state = "closed"
     for (const replies of this.#replies.values()) replies.due ??= "UNKNOWN"
   }
@@ -208,7 +209,7 @@ export class WatchedEngine {
     }
   }
 
-  #handleAll(replica: Counter, inputs: readonly (Put | ClientInput)[]) {
+  #handleAll(replica: FakeReplica, inputs: readonly (RaftInput | ClientInput)[]) {
     if (inputs.length === 0) return { replica, outputs: [] }
 
     if (this.#state !== "running") this.#noteProblem(`no input for a ${this.#state} replica`, "a call of handleAll")
@@ -227,16 +228,16 @@ export class WatchedEngine {
     }
   }
 
-  #handle(input: Put | ClientInput): readonly CounterOutput[] {
+  #handle(input: RaftInput | ClientInput): readonly FakeOutput[] {
     if (input.type === "giveUp") return this.#giveUp(input)
 
     const name = nameOf(input)
-    const [first] = this.#queuedPuts
-    if (input.type === "request" && first?.isEarly) {
+    const [first] = this.#queuedRaftInputs
+    if (input.type === "request" && first?.arrivedOutsideCallback) {
       this.#noteProblem(`${first.name}, which was put, before the waiting requests`, `request ${name} first`)
     }
 
-    const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedPuts.shift()?.name
+    const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedRaftInputs.shift()?.name
     if (next === undefined || name !== next) {
       this.#noteProblem(`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`)
     }
@@ -250,7 +251,7 @@ export class WatchedEngine {
     return []
   }
 
-  #giveUp(input: ClientInput): readonly CounterOutput[] {
+  #giveUp(input: ClientInput): readonly FakeOutput[] {
     const { client } = input
     const name = this.#slowRequests.get(client)
     const replies = this.#replies.get(name ?? "")
@@ -264,7 +265,7 @@ export class WatchedEngine {
   }
 }
 
-function nameOf(input: Exclude<Put | ClientInput, { readonly type: "giveUp" }>): string {
+function nameOf(input: Exclude<RaftInput | ClientInput, { readonly type: "giveUp" }>): string {
   if (input.type !== "request") return input.name
   return "command" in input.request ? input.request.command.name : ""
 }

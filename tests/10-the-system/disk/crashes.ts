@@ -3,7 +3,7 @@ import type { Random } from "../../../workshop/lib/random.ts"
 import { Disk, type Files, type CrashOutcome } from "./disk.ts"
 import {
   formatSaves,
-  unlessFailed,
+  tryIfDiskFails,
   runUntilPowerFails,
   type OpenStore,
   type Save,
@@ -30,7 +30,7 @@ export class Crashes<S extends TermAndVote> {
   // ---- Building blocks. ----
 
   disk(files: Files = new Map()): Disk {
-    return new Disk(files, this.#store.hazards)
+    return new Disk(files, this.#store.crashEffects)
   }
 
   /** Returns the state that the next process would read from `files`. */
@@ -40,12 +40,14 @@ export class Crashes<S extends TermAndVote> {
 
   /** Fails unless the restored state is in `allowed`. */
   checkRestored(got: S, allowed: readonly S[], scenario: string): void {
-    const { isSame, partsOf, restarted = (saved) => saved } = this.#store
+    const { isSame, comparedFieldsOf, restarted = (saved) => saved } = this.#store
     if (allowed.some((state) => isSame(got, state))) return
 
-    const differences = allowed.map((state) => describeDifference(partsOf(got), partsOf(restarted(state)), false))
+    const differences = allowed.map((state) =>
+      describeDifference(comparedFieldsOf(got), comparedFieldsOf(restarted(state)), false),
+    )
     const expected = differences.map(([expectedText]) => expectedText).join("\nor ")
-    const [, gotText = show(partsOf(got))] = differences[0] ?? []
+    const [, gotText = show(comparedFieldsOf(got))] = differences[0] ?? []
     holds(false, scenario, expected, gotText)
   }
 
@@ -165,8 +167,8 @@ export class Crashes<S extends TermAndVote> {
   }
 
   /** Each of the given saves is cut off at every byte. */
-  cutAtEveryByte(saveNumbers: readonly number[]): void {
-    const endings = this.#store.hazards.zeros ? ["nothing", "zeros"] : ["nothing"]
+  truncateAtEveryByte(saveNumbers: readonly number[]): void {
+    const endings = this.#store.crashEffects.zeros ? ["nothing", "zeros"] : ["nothing"]
     for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {
       for (let size = length; size < bytes.length; size++) {
         for (const rest of endings) {
@@ -226,7 +228,7 @@ export class Crashes<S extends TermAndVote> {
    * failure.
    */
   killThenCrash(): void {
-    const test = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
+    const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
       for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
         disk.keepPowerOn()
         const scenario = `${what}; the process is killed ${when}; the next process reads a state`
@@ -236,9 +238,9 @@ export class Crashes<S extends TermAndVote> {
       }
     }
 
-    test(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
+    check(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
     for (const { before, after, count } of this.saves) {
-      test(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
+      check(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
     }
   }
 
@@ -254,7 +256,7 @@ export class Crashes<S extends TermAndVote> {
         const disk = this.disk(files)
         const opened = this.#store.open(disk)
         disk.failAt = disk.changes + fails
-        const isSaved = unlessFailed(disk, () => {
+        const isSaved = tryIfDiskFails(disk, () => {
           opened.save(before, after)
           return true
         })
@@ -283,7 +285,7 @@ export class Crashes<S extends TermAndVote> {
         for (let fails = 0; ; fails++) {
           const disk = this.disk(files)
           disk[field] = fails
-          const opened = unlessFailed(disk, () => this.#store.open(disk))
+          const opened = tryIfDiskFails(disk, () => this.#store.open(disk))
           if (!disk.hasFailed) break
 
           const scenario = `${what}; while reopening, ${call} number ${fails + 1} fails; opening ${opened ? "returns anyway" : "throws"}`

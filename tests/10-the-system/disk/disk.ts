@@ -11,7 +11,7 @@ export interface CrashOutcome {
 }
 
 /** What a crash can do, besides losing unsynced data from the end of a file. */
-export interface Hazards {
+export interface CrashEffects {
   /** It can turn any part of the unsynced data into zeros. */
   readonly zeros: boolean
   /** It can undo the changes to file names since the folder was last fsynced. */
@@ -65,10 +65,10 @@ export class Disk {
   /** Every version of the folder's file names since the folder was last fsynced. */
   #nameVersions: readonly Names[]
 
-  readonly #hazards: Hazards
+  readonly #crashEffects: CrashEffects
 
-  constructor(files: Files = new Map(), hazards: Hazards = { zeros: true, names: true }) {
-    this.#hazards = hazards
+  constructor(files: Files = new Map(), crashEffects: CrashEffects = { zeros: true, names: true }) {
+    this.#crashEffects = crashEffects
     this.#nameVersions = [new Map([...files].map(([name, bytes]) => [name, { states: [bytes] }]))]
   }
 
@@ -145,7 +145,7 @@ export class Disk {
   *outcomes(): Generator<CrashOutcome> {
     for (const [at, names] of this.#nameVersions.entries()) {
       const lost = this.#nameVersions.length - 1 - at
-      for (const outcome of combinations([...names], this.#hazards)) {
+      for (const outcome of combinations([...names], this.#crashEffects)) {
         const losses = [...formatLostNames(lost), ...outcome.what]
         yield { files: outcome.files, what: losses.join(", ") || "all writes survive" }
       }
@@ -233,7 +233,7 @@ export class Disk {
 
   /** Keeps the earlier versions of the names only if a crash can bring them back. */
   #setNames(names: Names): void {
-    this.#nameVersions = this.#hazards.names ? [...this.#nameVersions, names] : [names]
+    this.#nameVersions = this.#crashEffects.names ? [...this.#nameVersions, names] : [names]
   }
 
   #append(name: string, bytes: Uint8Array): void {
@@ -274,7 +274,7 @@ function formatLostNames(lost: number): readonly string[] {
 /** Every combination of the files' possible contents after a crash. */
 function* combinations(
   names: readonly (readonly [string, Inode])[],
-  hazards: Hazards,
+  crashEffects: CrashEffects,
 ): Generator<{ readonly files: Files; readonly what: readonly string[] }> {
   const [first, ...rest] = names
   if (!first) {
@@ -283,8 +283,8 @@ function* combinations(
   }
 
   const [name, inode] = first
-  for (const others of combinations(rest, hazards)) {
-    for (const { bytes, what } of crashStates(inode, hazards)) {
+  for (const others of combinations(rest, crashEffects)) {
+    for (const { bytes, what } of crashStates(inode, crashEffects)) {
       yield {
         files: new Map([[name, bytes], ...others.files]),
         what: what === "" ? others.what : [`${name}: ${what}`, ...others.what],
@@ -295,13 +295,13 @@ function* combinations(
 
 function* crashStates(
   { states }: Inode,
-  hazards: Hazards,
+  crashEffects: CrashEffects,
 ): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
     yield { bytes, what: lost === 0 ? "" : `recent changes lost: ${lost}` }
     const next = states[i + 1]
-    if (next && next.length > bytes.length) yield* tornWrites(bytes, next, hazards)
+    if (next && next.length > bytes.length) yield* tornWrites(bytes, next, crashEffects)
   }
 }
 
@@ -309,20 +309,22 @@ function* crashStates(
 function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,
-  { zeros }: Hazards,
+  { zeros }: CrashEffects,
 ): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
   const length = after.length - before.length
-  const cuts = new Set([1, 7, Math.floor(length / 2), length - 1].filter((cut) => cut > 0 && cut < length))
-  for (const cut of cuts) {
+  const tearPoints = new Set(
+    [1, 7, Math.floor(length / 2), length - 1].filter((tearAt) => tearAt > 0 && tearAt < length),
+  )
+  for (const tearAt of tearPoints) {
     const prefix = `of ${length} bytes appended, `
-    const start = after.subarray(0, before.length + cut)
-    yield { bytes: start, what: `${prefix}the first ${cut} are on disk` }
+    const start = after.subarray(0, before.length + tearAt)
+    yield { bytes: start, what: `${prefix}the first ${tearAt} are on disk` }
     if (!zeros) continue
 
-    yield { bytes: resized(start, after.length), what: `${prefix}all but the first ${cut} are zeros` }
+    yield { bytes: resized(start, after.length), what: `${prefix}all but the first ${tearAt} are zeros` }
     const hole = Uint8Array.from(after)
-    hole.fill(0, before.length, before.length + cut)
-    yield { bytes: hole, what: `${prefix}the first ${cut} are zeros` }
+    hole.fill(0, before.length, before.length + tearAt)
+    yield { bytes: hole, what: `${prefix}the first ${tearAt} are zeros` }
   }
 
   if (zeros) yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }

@@ -1,7 +1,7 @@
 /** What the tests of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
 import { holds } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
-import type { Disk, Hazards } from "./disk.ts"
+import type { Disk, CrashEffects } from "./disk.ts"
 
 /** An open journal or storage. */
 export interface OpenStore<S> {
@@ -24,10 +24,10 @@ export interface StoreUnderTest<S> {
   /** What a saved state is after a restart. Default: the same. */
   readonly restarted?: (saved: S) => S
   /** The parts of a state that matter, for messages. */
-  readonly partsOf: (saved: S) => unknown
+  readonly comparedFieldsOf: (saved: S) => unknown
   /** Successive states of one server, starting with that of a new one. */
   readonly states: readonly S[]
-  readonly hazards: Hazards
+  readonly crashEffects: CrashEffects
 }
 
 /**
@@ -44,7 +44,7 @@ export function runUntilPowerFails(disk: Disk, body: () => void): string {
 }
 
 /** Returns undefined if `body` throws, which it may do only after the disk has failed. */
-export function unlessFailed<T>(disk: Disk, body: () => T): T | undefined {
+export function tryIfDiskFails<T>(disk: Disk, body: () => T): T | undefined {
   try {
     return body()
   } catch (failure) {

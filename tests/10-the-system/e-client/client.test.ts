@@ -9,7 +9,7 @@ import {
   failures,
   increment,
   replyInOrder,
-  mayRepeat,
+  withTimeForRepeats,
   moved,
   noLeader,
   outcomeOf,
@@ -37,7 +37,7 @@ async function sendMany(after: After): Promise<void> {
 /**
  * The options of a test that calls `sendMany`. On Windows, the shortest pause is 16 ms, so that takes five seconds.
  */
-const countsTries = { timeFactor: 4 }
+const withTimeToSendMany = { timeFactor: 4 }
 
 /** Positions in `SESSION ONCE <session> <number> …`. */
 const sessionPosition = 2
@@ -130,7 +130,7 @@ group("10e", "The client", () => {
     "10e.6",
     [34],
     "on a timeout, a command that was not executed rejects with NotDone",
-    mayRepeat,
+    withTimeForRepeats,
     async ({ after }) => {
       const server = await ScriptedServer.start(after, () => noLeader)
       await withLongEnoughTimeout("repeated CLUSTERDOWN", "NotDone", async (timeoutMs) => {
@@ -149,7 +149,7 @@ group("10e", "The client", () => {
     "10e.7",
     [34],
     "the client pauses between attempts if servers redirect to each other",
-    countsTries,
+    withTimeToSendMany,
     async ({ after }) => {
       const startCircle = async (length: number): Promise<readonly ScriptedServer[]> => {
         const circle = await Promise.all(Array.from({ length }, () => ScriptedServer.start(after, () => "silence")))
@@ -206,7 +206,7 @@ group("10e", "The client", () => {
     "10e.10",
     [34, 35],
     "on a timeout, a command that may have run rejects with OutcomeUnknown",
-    mayRepeat,
+    withTimeForRepeats,
     async ({ after }) => {
       const run = (scenario: string, ...answers: readonly string[]) =>
         withLongEnoughTimeout(scenario, "all these attempts", async (timeoutMs) => {
@@ -307,8 +307,8 @@ group("10e", "The client", () => {
   })
 
   test("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
-    const test = await TestCluster.start(after)
-    const { addresses } = test
+    const testCluster = await TestCluster.start(after)
+    const { addresses } = testCluster
     const clients = [0, 1, 2].map((i) =>
       connectClient(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)], timeoutMs: 60_000 }),
     )
@@ -324,10 +324,10 @@ group("10e", "The client", () => {
     })
 
     for (let round = 0; round < 2; round++) {
-      const leader = await test.leader()
-      await test.stop(leader)
-      await test.leader()
-      await test.start(leader)
+      const leader = await testCluster.leader()
+      await testCluster.stop(leader)
+      await testCluster.leader()
+      await testCluster.start(leader)
     }
 
     ending = true

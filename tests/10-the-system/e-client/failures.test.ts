@@ -11,7 +11,7 @@ import {
   increment,
   replyInOrder,
   isSessionOpen,
-  mayRepeat,
+  withTimeForRepeats,
   moved,
   errorNameOf,
   noLeader,
@@ -150,7 +150,7 @@ group("10e", "The client", () => {
     "10e.20",
     [34, 35, 37],
     "SESSION OPEN is retried too; if it fails, the command is NotDone",
-    mayRepeat,
+    withTimeForRepeats,
     async ({ after }) => {
       const retries = async ({ name, answer }: (typeof failures)[number]): Promise<void> => {
         const opening = replyInOrder(answer, "$1\r\n7\r\n")
@@ -181,7 +181,7 @@ group("10e", "The client", () => {
     "10e.21",
     [34],
     "when all servers are gone, the error says whether this command may have run",
-    mayRepeat,
+    withTimeForRepeats,
     async ({ after }) => {
       const run = (once: boolean, { name, answer, mayBeDone }: (typeof failures)[number]): Promise<void> => {
         const scenario = `once: ${once}; INCR n gets ${name}, then MOVED; after that, no server is listening`
@@ -217,7 +217,7 @@ group("10e", "The client", () => {
     "10e.22",
     [37],
     "after a command fails, the next has the same session and a larger number",
-    mayRepeat,
+    withTimeForRepeats,
     async ({ after }) => {
       const answers = new Map([
         ["a", "-UNKNOWN not in time\r\n"],
@@ -268,7 +268,7 @@ group("10e", "The client", () => {
     "10e.33",
     [38],
     "an evicted session is not used again, even if no new one can be opened at first",
-    mayRepeat,
+    withTimeForRepeats,
     async ({ after }) => {
       const scenario = "INCR a gets NOSESSION; SESSION OPEN gets CLUSTERDOWN until INCR b has failed; INCR c"
       await withLongEnoughTimeout(scenario, "INCR c to be sent in a new session", async (timeoutMs) => {

@@ -94,4 +94,4 @@ export async function withLongEnoughTimeout(
 }
 
 /** The options of a test that calls `withLongEnoughTimeout`. */
-export const mayRepeat = { timeFactor: 4 }
+export const withTimeForRepeats = { timeFactor: 4 }

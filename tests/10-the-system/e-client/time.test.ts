@@ -9,7 +9,7 @@ import {
   failures,
   replyInOrder,
   isSessionOpen,
-  mayRepeat,
+  withTimeForRepeats,
   moved,
   noLeader,
   outcomeOf,
@@ -128,7 +128,7 @@ async function requireRetryElsewhere(after: After, time: VirtualTime, { what, ju
 }
 
 group("10e", "The client", () => {
-  test("10e.26", [34], "`timeoutMs` starts when a command's turn comes", mayRepeat, async ({ after }) => {
+  test("10e.26", [34], "`timeoutMs` starts when a command's turn comes", withTimeForRepeats, async ({ after }) => {
     const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
     await withLongEnoughTimeout(scenario, "a result for b", async (timeoutMs) => {
       const second = replyInOrder(noLeader, ":1\r\n")

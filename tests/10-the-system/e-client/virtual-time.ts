@@ -8,7 +8,7 @@ import { Socket } from "node:net"
 import { turn, type After } from "#suite"
 
 /** The real delay of a timer that waits for its virtual time. */
-const anHour = 3_600_000
+const oneHourMs = 3_600_000
 
 /** The clocks advance by at most this many milliseconds at a time, for a client that polls them. */
 const longestStep = 10
@@ -84,7 +84,7 @@ export class VirtualTime {
     const delay = Math.ceil(Number(Reflect.get(timer, "_idleTimeout")))
     const repeats = Reflect.get(timer, "_repeat") !== null
     this.#timers.push({ timer, delay, repeats, due: this.now + delay })
-    setDelay(timer, anHour, repeats)
+    setDelay(timer, oneHourMs, repeats)
   }
 
   /** Moves the clocks forwards, and fires the first timer if it is due by then. */

@@ -11,7 +11,7 @@ const usualPause = 50
  * Clients that send commands until `stopAndCheck` is called. They do not pause while a test is waiting for their
  * replies.
  */
-export class SuiteLoad {
+export class TestLoad {
   readonly #load: LoadGenerator
 
   /**

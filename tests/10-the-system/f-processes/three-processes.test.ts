@@ -1,7 +1,7 @@
 import { test, group, holds, same, show, type After } from "#suite"
 import type { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { pollFor } from "../sockets/cluster.ts"
-import { SuiteLoad } from "./load.ts"
+import { TestLoad } from "./load.ts"
 import { awaitOrFail, leaderOf, prepare, requireWritten, start, startProcesses } from "./processes.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
@@ -35,7 +35,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
 
   test("10f.3", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
     const cluster = await startProcesses(after)
-    const load = new SuiteLoad(after, cluster.addresses)
+    const load = new TestLoad(after, cluster.addresses)
     await load.waitForReplies(50)
 
     const first = await leaderOf(cluster)
@@ -55,7 +55,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
 
   test("10f.4", [28, 40], "all servers are killed at once, under load, and recover", async ({ after }) => {
     const cluster = await startProcesses(after)
-    const load = new SuiteLoad(after, cluster.addresses)
+    const load = new TestLoad(after, cluster.addresses)
     await load.waitForReplies(60)
 
     for (const id of cluster.ids) cluster.kill(id)
@@ -66,7 +66,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
 
   test("10f.5", [40], "the leader is paused for a while and then resumed", async ({ after }) => {
     const cluster = await startProcesses(after)
-    const load = new SuiteLoad(after, cluster.addresses)
+    const load = new TestLoad(after, cluster.addresses)
     await load.waitForReplies(30)
 
     const first = await leaderOf(cluster)
@@ -80,7 +80,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
 
   test("10f.6", [13, 40], "a leader cut off from the others sends no stale replies", async ({ after }) => {
     const cluster = await startProcesses(after, { canBePartitioned: true })
-    const load = new SuiteLoad(after, cluster.addresses)
+    const load = new TestLoad(after, cluster.addresses)
     await load.waitForReplies(30)
 
     const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])

@@ -61,7 +61,7 @@ export async function startOnDisks(after: After, timing: Partial<Timing> = relax
   }
 
   const start: StartServer = (options) => project.startServer(options, diskOf(options.id).open())
-  return { test: await TestCluster.start(after, 3, timing, start), diskOf }
+  return { testCluster: await TestCluster.start(after, 3, timing, start), diskOf }
 }
 
 /**
@@ -84,9 +84,9 @@ export class TestCluster {
     timing: Partial<Timing> = relaxedTiming,
     startServer: StartServer = (options) => project.startServer(options),
   ): Promise<TestCluster> {
-    const test = new TestCluster(await freeAddresses(count), tempFolder(after), timing, after, startServer)
-    for (const id of Object.keys(test.cluster)) await test.start(id)
-    return test
+    const testCluster = new TestCluster(await freeAddresses(count), tempFolder(after), timing, after, startServer)
+    for (const id of Object.keys(testCluster.cluster)) await testCluster.start(id)
+    return testCluster
   }
 
   private constructor(cluster: Cluster, data: string, timing: Partial<Timing>, after: After, startServer: StartServer) {

@@ -25,7 +25,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   test("11a.15", [4], "the last save may be cut off at any byte, with the rest missing or zeroed", () => {
-    crashes.cutAtEveryByte([1, 3, 9])
+    crashes.truncateAtEveryByte([1, 3, 9])
   })
 
   test("11a.16", [4], "a partly written snapshot does not corrupt the next one", () => {

@@ -25,8 +25,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         for (let at = 0; at + size <= length; at += size) {
           for (const fill of [0, "#".charCodeAt(0)]) {
             const damaged = Uint8Array.from(bytes).fill(fill, at, at + size)
-            const place = `bytes ${at} to ${at + size} of ${name} (size ${length} before the last save)`
-            const scenario = `${formatSaves(count)}; ${place} are all ${fill}`
+            const where = `bytes ${at} to ${at + size} of ${name} (size ${length} before the last save)`
+            const scenario = `${formatSaves(count)}; ${where} are all ${fill}`
             checkDamaged(withFile(files, name, damaged), [after], name, scenario)
           }
         }
@@ -100,8 +100,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       const old = crashes.filesAfter(count - 1)
       for (const { files, what } of crashes.everyCrashIn(old, crashes.saveOn(before, after))) {
         for (const [name, bytes] of files) {
-          const synced = old.get(name)
-          if (!synced || synced.length <= 20 || !startsWith(bytes, synced)) continue
+          const fsynced = old.get(name)
+          if (!fsynced || fsynced.length <= 20 || !startsWith(bytes, fsynced)) continue
 
           const scenario = `save ${count} of the sequence; ${what}; byte 20 of ${name} has changed`
           checkDamaged(withFile(files, name, withFlippedBits(bytes, 20, 1)), [before, after], name, scenario)

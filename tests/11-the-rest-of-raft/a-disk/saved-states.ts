@@ -14,8 +14,8 @@ export function openOn(disk: Disk, voters: readonly ServerId[] = servers(3)): St
   return openFrom(disk.open(), voters)
 }
 
-export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3), place = folderName): Storage {
-  return project.openStorage({ folder, where: place, voters })
+export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3), where = folderName): Storage {
+  return project.openStorage({ folder, where, voters })
 }
 
 const entryCache = new Map<string, Entry>()
@@ -97,7 +97,7 @@ export function withSnapshot(saved: Saved, base: Log["base"], data: string, coun
 }
 
 /** Returns only the fields defined in the contract. */
-function partsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
+function comparedFieldsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
   const { base, entries } = log
   const { lastIncludedIndex, lastIncludedTerm, configuration, data } = snapshot
   const { voters, oldVoters } = configuration
@@ -113,15 +113,15 @@ function partsOf({ currentTerm, votedFor, log, snapshot }: Saved): Saved {
 }
 
 export function isSame(got: Saved, expected: Saved): boolean {
-  return isDeepStrictEqual(partsOf(got), partsOf(expected))
+  return isDeepStrictEqual(comparedFieldsOf(got), comparedFieldsOf(expected))
 }
 
 /** A power failure may turn unsynced data into zeros, and undo unsynced changes to file names. */
-const hazards = { zeros: true, names: true }
+const crashEffects = { zeros: true, names: true }
 
 function open(disk: Disk): OpenStore<Saved> {
   const storage = openOn(disk)
   return { saved: storage.saved, save: (before, after) => storage.save(before, after) }
 }
 
-export const crashes = new Crashes({ open, isSame, partsOf, states: savedStates, hazards })
+export const crashes = new Crashes({ open, isSame, comparedFieldsOf, states: savedStates, crashEffects })

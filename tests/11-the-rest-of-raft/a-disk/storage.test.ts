@@ -159,8 +159,8 @@ group("11a", "The disk", () => {
     holds(disk.closed > closed, "the storage is reopened; a save fails; `close`", "the folder is closed", "it is not")
   })
 
-  test("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {
-    const path = newRealPath(undo)
+  test("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: cleanUp }) => {
+    const path = newRealPath(cleanUp)
     const open = (): Storage => openFrom(project.openFolder(path), servers(3), path)
 
     for (const { before, after, count } of crashes.saves) {
@@ -176,7 +176,7 @@ group("11a", "The disk", () => {
       `a real folder; ${formatSaves(crashes.saves.length)}`,
     )
 
-    checkRealFolder(newRealPath(undo))
+    checkRealFolder(newRealPath(cleanUp))
   })
 })
 

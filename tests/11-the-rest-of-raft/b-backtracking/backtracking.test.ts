@@ -81,11 +81,11 @@ group("11b", "Fast backtracking", () => {
     11b.13 [9] a late refusal never makes the next attempt start at a higher index
       log 1 1 2 2 4 4 4 4, elected
         | success false, conflict 4/null                                                               | prevLogIndex n2 = 3
-        | success false, conflict 9/null or success false, conflict 6/4 or success false, conflict 7/3 | behind n2
-        | heartbeatTimeout                                                                             | behind n2
+        | success false, conflict 9/null or success false, conflict 6/4 or success false, conflict 7/3 | startsNoLater n2
+        | heartbeatTimeout                                                                             | startsNoLater n2
 
     11b.14 [8 9] a refusal without a conflict still makes the leader backtrack
-      log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | earliest n2 <= 7
+      log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | minPrevLogIndex n2 <= 7
 
     11b.21 [9] each refusal is answered immediately, unless it is from an older term
       log 1 1 2 2 4 4 4 4, elected

@@ -4,7 +4,7 @@ import type { AppendEntries, Conflict, Term } from "../../../projects/03-plannin
 import { logOf, vote } from "../../raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { stepWith } from "../project.ts"
-import { savedAs } from "../rows/starts.ts"
+import { savedAs } from "../rows/initial-states.ts"
 
 /**
  * Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks

@@ -4,10 +4,10 @@ import { test, group, holds, same } from "#suite"
 import { maxChunk } from "../clusters/machines.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
 import { project } from "../project.ts"
-import { addReplicationModels, runReplicationWalks } from "../walks/replication-walk.ts"
+import { addReplicationModels, runRandomReplicationWalks } from "../random-walks/replication-walk.ts"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
-import { clusterWithLeader } from "../rows/starts.ts"
+import { clusterWithLeader } from "../rows/initial-states.ts"
 import { measureSending } from "./sending-costs.ts"
 
 group("11c", "Sending a snapshot", () => {
@@ -28,7 +28,7 @@ group("11c", "Sending a snapshot", () => {
   test("11c.27", [12], "the chunks have at most maxChunk characters and together make up the snapshot", () => {
     same(project.maxChunk, maxChunk, "maxChunk")
     for (const length of [0, 1, maxChunk - 1, maxChunk, maxChunk + 1, 2 * maxChunk, 2.5 * maxChunk]) {
-      rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 collects | `)
+      rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 acksChunks | `)
     }
   })
 
@@ -105,7 +105,7 @@ group("11c", "Sending a snapshot", () => {
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000 then propose then success 8, from n3 then compact 7 | snapshot 7/4
         | received 0, lastIncludedIndex 5 then heartbeatTimeout                           | offset n2 0
-        | n2 collects                                                                     |
+        | n2 acksChunks                                                                     |
 
     11c.37 [17] a reply about the old snapshot does not apply to the new one
       log (5/3) 4 4, snapshotLength 200000, elected
@@ -137,9 +137,9 @@ group("11c", "Sending a snapshot", () => {
 group("11c", "Catching up from a snapshot", () => {
   rowsWith(["snapshots"])(`
     11c.40 [12 13 15] a server that was cut off catches up from the snapshot
-      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal | n3 end 1
+      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal | n3 lastIndex 1
               | 8x heartbeat                                                                    | all commitIndex 4, n3 snapshot 4/1
-              | propose then 3x heartbeat                                                       | all commitIndex 5, all end 5
+              | propose then 3x heartbeat                                                       | all commitIndex 5, all lastIndex 5
 
     11c.53 [12 13 17] a server that falls behind again is sent the next snapshot
       leads 3, snapshotLength 70000
@@ -213,8 +213,8 @@ group("11c", "Catching up from a snapshot", () => {
 
   test("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
     // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
-    runReplicationWalks(["snapshots"], 50)
-    runReplicationWalks(["snapshots", "membership"], 10)
+    runRandomReplicationWalks(["snapshots"], 50)
+    runRandomReplicationWalks(["snapshots", "membership"], 10)
   })
 
   test("11c.61", [10, 11, 12, 17], "anything else may begin or end while a snapshot is sent", { timeFactor: 3 }, () => {

@@ -4,7 +4,7 @@ import { unreliableReplies, SlowLinks } from "../clusters/slow-links.ts"
 const data = "x".repeat(600_000)
 
 /** Checks the time and cost of sending n3 a snapshot. Chapter 7 is included because project 5 may backtrack slowly. */
-function checkTransfer(trace: string, speed: number, copies: SlowLinks["copies"] = () => [0]): void {
+function checkTransfer(variation: string, speed: number, copies: SlowLinks["copies"] = () => [0]): void {
   const cluster = new SlowLinks(["snapshots", "flow"])
   cluster.write("n1", ["a"], ["n3"])
   cluster.write("n1", ["b"], ["n3"])
@@ -16,7 +16,7 @@ function checkTransfer(trace: string, speed: number, copies: SlowLinks["copies"]
 
   cluster.speed = speed
   cluster.copies = copies
-  const scenario = `the first chunk of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${trace}`
+  const scenario = `the first chunk of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${variation}`
   cluster.requireCatchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
 }
 

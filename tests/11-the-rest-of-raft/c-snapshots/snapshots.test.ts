@@ -1,7 +1,7 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 import { test, group, same } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
-import { clusterWithLeader } from "../rows/starts.ts"
+import { clusterWithLeader } from "../rows/initial-states.ts"
 
 group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`
@@ -112,7 +112,7 @@ group("11c", "Installing a snapshot", () => {
     11c.11 [13 17] a chunk that arrives twice is used only once
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200 |
          | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200   | snapshot 0/0
-         | rest 7/4                                                   | snapshot 7/4, restore 7
+         | remainingChunks 7/4                                                   | snapshot 7/4, restore 7
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-150 then InstallSnapshot 7/4 150-200 |
          | InstallSnapshot 7/4 100-150 or InstallSnapshot 7/4 150-200 or InstallSnapshot 7/4 150-250   | received 200 of 7
 
@@ -194,12 +194,12 @@ group("11c", "Installing a snapshot", () => {
     11c.23 [17] chunks of two snapshots from the same leader are never mixed
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 8/4 100-200 | received 0 of 8
          | InstallSnapshot 8/4 0-100 then InstallSnapshot 7/4 100-200 | snapshot 0/0
-         | InstallSnapshot 8/4 100-200 then rest 8/4                  | snapshot 8/4
+         | InstallSnapshot 8/4 100-200 then remainingChunks 8/4                  | snapshot 8/4
   `)
 
   test("11c.57", [10, 14], "thousands of entries after a snapshot are kept", () => {
     rowWith(["snapshots"])(`log ${"1 ".repeat(2_500)}2, commitIndex 1, voters n1 n2 n3
-      | compact 1 | end 2501 | InstallSnapshot 3/1 | snapshot 3/1, end 2501`)
+      | compact 1 | lastIndex 2501 | InstallSnapshot 3/1 | snapshot 3/1, lastIndex 2501`)
   })
 
   rowsWith(["snapshots", "membership"])(`

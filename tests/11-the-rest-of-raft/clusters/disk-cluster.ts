@@ -16,7 +16,7 @@ import { entriesFirst } from "../../../projects/10-the-system/given/entries-firs
 import { addresses } from "../../10-the-system/project.ts"
 import type { Stepped } from "../../raft/reference.ts"
 import { Network } from "../../raft/network.ts"
-import { toHistoryEffects } from "./full-cluster.ts"
+import { toMonitorEffects } from "./full-cluster.ts"
 import { runUntilPowerFails } from "../../10-the-system/disk/stores.ts"
 import { Disk, type Files } from "../../10-the-system/disk/disk.ts"
 import { openOn } from "../a-disk/saved-states.ts"
@@ -74,7 +74,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     const inner = stepWith(chapters)
     const step: FullStep = (node, event) => {
       const stepped = inner(node, event)
-      this.#steps.push({ before: node, after: stepped.state, effects: stepped.effects.flatMap(toHistoryEffects) })
+      this.#steps.push({ before: node, after: stepped.state, effects: stepped.effects.flatMap(toMonitorEffects) })
       return stepped
     }
 
@@ -165,7 +165,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       server.replica = replica
       this.set(replica.node)
 
-      const hasSurvived = this.#carryOut(id, outputs, this.#steps)
+      const hasSurvived = this.#execute(id, outputs, this.#steps)
       if (hasSurvived) this.#compareMachines(replica)
       else this.crash(id)
     } catch (failure) {
@@ -174,7 +174,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   }
 
   /** @returns whether the server is still up afterwards */
-  #carryOut(id: ServerId, outputs: readonly FullOutput<string>[], steps: readonly Stepped[]): boolean {
+  #execute(id: ServerId, outputs: readonly FullOutput<string>[], steps: readonly Stepped[]): boolean {
     let areStepsChecked = false
     const checkStepsOnce = (): void => {
       if (areStepsChecked) return
@@ -190,14 +190,14 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       if (this.#shouldCrash()) return false
       if (output.type === "send") checkStepsOnce()
 
-      const hasSurvived = this.#carryOutOne(id, output)
+      const hasSurvived = this.#executeOne(id, output)
       if (!hasSurvived) return false
       if (output.type === "save") checkStepsOnce()
     }
     return true
   }
 
-  #carryOutOne(id: ServerId, output: FullOutput<string>): boolean {
+  #executeOne(id: ServerId, output: FullOutput<string>): boolean {
     const { storage, disk } = this.process(id)
     if (output.type === "send") this.inFlight = [...this.inFlight, output.message]
     if (output.type === "reply") this.onReply(output.client, output.reply)

@@ -74,7 +74,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.set(state)
 
       if (isBasicEvent(event)) requireAnswers(event, state, effects)
-      this.history.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
+      this.history.step({ before, after: state, effects: effects.flatMap(toMonitorEffects) })
       this.machines.step(before, state, effects)
 
       const messages = sent(effects)
@@ -153,7 +153,7 @@ export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): 
   cluster.handle(id, { type: "electionTimeout" })
 }
 
-type HistoryEffect = Stepped["effects"][number]
+type MonitorEffect = Stepped["effects"][number]
 
 /**
  * Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log
@@ -171,7 +171,7 @@ function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly F
 }
 
 /** Converts an effect for `History`, which checks projects 5 to 7. Drops effects that those projects do not have. */
-export function toHistoryEffects(effect: FullEffect): readonly HistoryEffect[] {
+export function toMonitorEffects(effect: FullEffect): readonly MonitorEffect[] {
   switch (effect.type) {
     case "send":
       return isBasicEvent(effect.message) ? [{ type: "send", message: effect.message }] : []

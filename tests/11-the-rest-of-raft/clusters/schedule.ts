@@ -11,8 +11,8 @@ import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
 import { configurationFor } from "../rows/every-configuration.ts"
 import { project } from "../project.ts"
-import { savedAs } from "../rows/starts.ts"
-import { checkedStepWith } from "../walks/step-rules.ts"
+import { savedAs } from "../rows/initial-states.ts"
+import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 export interface FullSchedule {
   readonly seed: number

@@ -103,12 +103,12 @@ export class SlowLinks {
   /**
    * Fails unless `isDone` holds in about the time that the link needs, and the server is sent at most twice what it
    * lacks, plus one batch.
-   * @param lacks  how many characters the server lacks
+   * @param missingLength  how many characters the server lacks
    */
-  requireCatchUp(id: ServerId, lacks: number, scenario: string, isDone: () => boolean): void {
+  requireCatchUp(id: ServerId, missingLength: number, scenario: string, isDone: () => boolean): void {
     const link = this.#linkTo(id)
-    const budget = 2 * lacks + batchLength
-    const seconds = Math.ceil((2 * lacks) / this.speed + 2)
+    const budget = 2 * missingLength + batchLength
+    const seconds = Math.ceil((2 * missingLength) / this.speed + 2)
     const isWithinBudget = () => link.sent <= budget
 
     link.isHeld = false
@@ -120,7 +120,7 @@ export class SlowLinks {
     // Late replies may still make the leader send more.
     for (let i = 0; i < 10 && isWithinBudget(); i++) this.run(heartbeatMs)
 
-    const trace = `${scenario}\n${id} lacks ${formatSize(lacks)}, and its link carries ${formatSize(this.speed)} a second`
+    const trace = `${scenario}\n${id} lacks ${formatSize(missingLength)}, and its link carries ${formatSize(this.speed)} a second`
     holds(isWithinBudget(), trace, `it is sent at most ${formatSize(budget)}`, `${formatSize(link.sent)} so far`)
     holds(
       isInTime,

@@ -139,12 +139,12 @@ export class TimedCluster {
       if (crossesPartition) return
 
       this.#handle(message.to, message)
-      this.#cutAtWorstMoment(message)
+      this.#isolateAtWorstTime(message)
     })
   }
 
   /** Cuts a leader off just after its lease starts, or just after it tells another server to take over. */
-  #cutAtWorstMoment({ type, from, to }: FullMessage): void {
+  #isolateAtWorstTime({ type, from, to }: FullMessage): void {
     if (this.#haveFaultsEnded || this.#isolated.length > 0 || !this.#random.chance(0.4)) return
     if (type === "ConfirmResponse") this.#cutOff(to)
     if (type === "TimeoutNow") this.#cutOff(from)

@@ -5,10 +5,10 @@ import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, leader, logOf, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
-import { addReplicationModels, runReplicationWalks } from "../walks/replication-walk.ts"
+import { addReplicationModels, runRandomReplicationWalks } from "../random-walks/replication-walk.ts"
 import { rowsWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
-import { clusterWithLeader, clusterFromCell } from "../rows/starts.ts"
+import { clusterWithLeader, clusterFromCell } from "../rows/initial-states.ts"
 
 // Besides what these tests say, `rules.ts` examines every step.
 
@@ -63,7 +63,7 @@ group("11d", "Every kind of change", () => {
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 2x timeout | follower, declined
 
     11d.57 [27] a server that is not a voter still answers a PreVote
-      voters none, undisturbed or voters n2 n3, undisturbed | PreVote, from n4 | would vote
+      voters none, leaderSilent or voters n2 n3, leaderSilent | PreVote, from n4 | would vote
   `)
 
   rowsWith(["membership"])(`
@@ -141,12 +141,12 @@ group("11d", "Every kind of change", () => {
 
   test("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
     // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
-    runReplicationWalks(["membership", "transfer"], 30)
-    runReplicationWalks(["membership", "snapshots"], 30)
+    runRandomReplicationWalks(["membership", "transfer"], 30)
+    runRandomReplicationWalks(["membership", "snapshots"], 30)
   })
 
   test("11d.60", [21, 23, 24, 27], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
-    runReplicationWalks(["membership"], 12, ["reads"])
+    runRandomReplicationWalks(["membership"], 12, ["reads"])
   })
 
   test(

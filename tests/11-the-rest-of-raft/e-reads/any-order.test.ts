@@ -4,9 +4,9 @@ import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./model.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
 import { rowWith } from "../rows/rows.ts"
-import { clusterWithLeader } from "../rows/starts.ts"
+import { clusterWithLeader } from "../rows/initial-states.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { runWalks, type Bystander } from "../walks/walk.ts"
+import { runRandomWalks, type BackgroundChapter } from "../random-walks/walk.ts"
 
 /** In milliseconds. It has a fraction because a real lease, the result of a division, may have one. */
 const fractionalLease = 62.5
@@ -16,13 +16,13 @@ interface ModelOptions {
   readonly count: number
   readonly lease?: number | null
   /** Other chapters, whose events are mixed in and must make no difference. */
-  readonly meanwhile?: readonly Bystander[]
+  readonly background?: readonly BackgroundChapter[]
 }
 
-function compareWithModel(chapters: readonly Chapter[], { count, lease = null, meanwhile = [] }: ModelOptions): void {
-  runWalks({
+function compareWithModel(chapters: readonly Chapter[], { count, lease = null, background = [] }: ModelOptions): void {
+  runRandomWalks({
     chapters,
-    meanwhile,
+    background,
     lease,
     count,
     begin: (walk) => {
@@ -56,12 +56,12 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
 
   test("11e.46", [31, 33], "a round may take many heartbeats, and a leader may need many rounds", () => {
     const row = rowWith(["reads"])
-    row(`leads 3, voters n1 n2 n3 | read then 120x heartbeatTimeout then lose | waiting 1
-      | heartbeatTimeout | Confirm to n2 n3 round #1 | ConfirmResponse | answered 1`)
+    row(`leads 3, voters n1 n2 n3 | read then 120x heartbeatTimeout then lose | readsWaiting 1
+      | heartbeatTimeout | Confirm to n2 n3 round #1 | ConfirmResponse | readsServed 1`)
 
     // Late replies to rounds 45 and 1 must not confirm round 301. In a counter of one byte, 301 would equal 45.
-    row(`leads 3, voters n1 n2 n3 | 300x: lose then read then ConfirmResponse | answered 1 300
-      | lose then read then ConfirmResponse, round #45 then ConfirmResponse, round #1 | waiting 301`)
+    row(`leads 3, voters n1 n2 n3 | 300x: lose then read then ConfirmResponse | readsServed 1 300
+      | lose then read then ConfirmResponse, round #45 then ConfirmResponse, round #1 | readsWaiting 301`)
   })
 
   test("11e.47", [29, 30, 31, 32, 33, 34], "random events: every read is answered at the right step", () => {
@@ -75,7 +75,7 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   test("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
-    compareWithModel(["reads"], { count: 10, meanwhile: ["snapshots"] })
+    compareWithModel(["reads"], { count: 10, background: ["snapshots"] })
   })
 
   test("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {

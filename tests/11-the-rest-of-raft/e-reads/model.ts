@@ -4,7 +4,7 @@ import type { Confirm, FullNode, Read } from "../../../projects/11-the-rest-of-r
 import type { Random } from "../../../workshop/lib/random.ts"
 import { sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
-import { isMajority, makeWeightedMove, peersOf, randomVoters, type Walk } from "../walks/walk.ts"
+import { isMajority, makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"
 import type { FullStepped } from "../rows/configurations.ts"
 
 interface WaitingRead extends Read {
@@ -18,13 +18,14 @@ interface Round {
 }
 
 /** Whether an entry from the server's current term is committed. */
-const hasOwnCommit = ({ log, commitIndex, currentTerm }: FullNode): boolean => termAt(log, commitIndex) === currentTerm
+const hasCommittedInItsTerm = ({ log, commitIndex, currentTerm }: FullNode): boolean =>
+  termAt(log, commitIndex) === currentTerm
 
 const isAlone = (node: FullNode): boolean => isMajority(node, new Set([node.id]))
 
-/** Gives n1 random events (a *walk*: see `../walks/walk.ts`), and judges each of its steps. */
+/** Gives n1 random events (a *walk*: see `../random-walks/walk.ts`), and judges each of its steps. */
 export class ReadsModel {
-  readonly #walk: Walk
+  readonly #walk: RandomWalk
   readonly #lease: number | null
   #waiting: WaitingRead[] = []
   #round: Round | null = null
@@ -38,7 +39,7 @@ export class ReadsModel {
   /** How far a transfer of leadership has come in this term. It is "told" once TimeoutNow has been sent. */
   #transfer: "none" | "requested" | "told" = "none"
 
-  constructor(walk: Walk, lease: number | null) {
+  constructor(walk: RandomWalk, lease: number | null) {
     this.#walk = walk
     this.#lease = lease
     walk.models.push(this)
@@ -109,7 +110,7 @@ export class ReadsModel {
     this.#now = Math.max(this.#now, now)
 
     // If such a read waited, the model could not tell whether it waits for a round or for a commit.
-    const isUnclear = this.#isLeased(this.#now) && this.#isLeaseOptional() && !hasOwnCommit(this.#walk.node)
+    const isUnclear = this.#isLeased(this.#now) && this.#isLeaseOptional() && !hasCommittedInItsTerm(this.#walk.node)
     const hasTime = !isUnclear && random.chance(0.85)
     this.#walk.handle(hasTime ? { type: "read", read, now: this.#now } : { type: "read", read })
   }
@@ -206,7 +207,7 @@ export class ReadsModel {
     const walk = this.#walk
     const reasonToWait = ({ needs }: WaitingRead): string | null => {
       if (needs !== "no round") return `it has no lease, and needs a majority for ${needs} (rules 31 and 35)`
-      return hasOwnCommit(after) ? null : "no entry from this term is committed (rule 30)"
+      return hasCommittedInItsTerm(after) ? null : "no entry from this term is committed (rule 30)"
     }
 
     for (const effect of effects) {

@@ -15,50 +15,50 @@ group("11e", "Reads", () => {
 
     11e.3 [31] a leader sends Confirm to all other voters and serves the read once a majority has confirmed
       leads 5 | read                     | Confirm to n2 n3 n4 n5
-              | ConfirmResponse          | waiting 1
-              | ConfirmResponse, from n4 | answered 1
+              | ConfirmResponse          | readsWaiting 1
+              | ConfirmResponse, from n4 | readsServed 1
 
     11e.4 [31] a server that confirms twice is counted only once
-      leads 5 | read then 3x ConfirmResponse | waiting 1
+      leads 5 | read then 3x ConfirmResponse | readsWaiting 1
 
     11e.5 [31] two of four servers are not a majority, but a sole voter is
-      leads 4 | read then ConfirmResponse | waiting 1
-              | ConfirmResponse, from n3  | answered 1
-      leads 1 | read                      | answered 1
+      leads 4 | read then ConfirmResponse | readsWaiting 1
+              | ConfirmResponse, from n3  | readsServed 1
+      leads 1 | read                      | readsServed 1
 
     11e.6 [31] a confirmation from a non-voter does not count
-      leads 5, voters n1 n2 n3 | read then ConfirmResponse, from n4 n5 n9 | waiting 1
-                               | ConfirmResponse, from n3                 | answered 1
+      leads 5, voters n1 n2 n3 | read then ConfirmResponse, from n4 n5 n9 | readsWaiting 1
+                               | ConfirmResponse, from n3                 | readsServed 1
 
     11e.7 [31] in a joint configuration, both majorities must confirm
       leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | read                                  | Confirm to n2 n3 n4 n5
-      leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | read then ConfirmResponse, from n2 n3 | waiting 1
-                                                   | ConfirmResponse, from n4              | answered 1
-      leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | read then ConfirmResponse, from n4 n5 | waiting 1
-                                                   | ConfirmResponse, from n3              | answered 1
+      leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | read then ConfirmResponse, from n2 n3 | readsWaiting 1
+                                                   | ConfirmResponse, from n4              | readsServed 1
+      leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | read then ConfirmResponse, from n4 n5 | readsWaiting 1
+                                                   | ConfirmResponse, from n3              | readsServed 1
 
     11e.9 [31] replies to an earlier round do not count
-      leads 3 | read then ConfirmResponse                                 | answered 1
-              | lose then read then ConfirmResponse, from n2 n3, round #1 | waiting 2
-              | ConfirmResponse, from n3                                  | answered 2
+      leads 3 | read then ConfirmResponse                                 | readsServed 1
+              | lose then read then ConfirmResponse, from n2 n3, round #1 | readsWaiting 2
+              | ConfirmResponse, from n3                                  | readsServed 2
 
     11e.10 [31 32] a read that arrives during a round is not confirmed by that round
-      leads 3 | 2x read then ConfirmResponse, from n3, round #1 | answered 1, waiting 2
-              | ConfirmResponse, round #1                       | waiting 2
+      leads 3 | 2x read then ConfirmResponse, from n3, round #1 | readsServed 1, readsWaiting 2
+              | ConfirmResponse, round #1                       | readsWaiting 2
 
     11e.11 [32] only one round runs at a time, and reads that arrive during it share the next round
       leads 3 | 4x read then heartbeatTimeout                  | one round
-              | lose then ConfirmResponse, round #1            | answered 1
-              | heartbeatTimeout then ConfirmResponse, from n3 | answered 2 3 4
+              | lose then ConfirmResponse, round #1            | readsServed 1
+              | heartbeatTimeout then ConfirmResponse, from n3 | readsServed 2 3 4
 
     11e.12 [31] replies from an earlier term do not count, regardless of their round
       leads 3 | read then restart then lose then elect or read then deposed then lose then elect |
-              | heartbeat then read then ConfirmResponse, from n2 n3, term 1                          | waiting 2
-              | ConfirmResponse                                                                  | answered 2
+              | heartbeat then read then ConfirmResponse, from n2 n3, term 1                          | readsWaiting 2
+              | ConfirmResponse                                                                  | readsServed 2
 
     11e.13 [31] replies from before a leader was deposed do not count when it leads again
       leads 5 | read then ConfirmResponse then deposed then lose then elect |
-              | heartbeat then read then ConfirmResponse, from n3                | waiting 2
+              | heartbeat then read then ConfirmResponse, from n3                | readsWaiting 2
 
     11e.14 [31] a server that receives a Confirm follows the sender, restarts its timer and replies
       n1 | Confirm, round 8 | follower, leader n2, currentTerm 5, resetElectionTimer, ConfirmResponse to n2 term 5 round 8
@@ -67,47 +67,47 @@ group("11e", "Reads", () => {
           | follower, leader n2, currentTerm 5, resetElectionTimer, ConfirmResponse to n2 term 5 round 8
 
     11e.15 [31] a Confirm from an older term changes nothing; a newer term is adopted
-      n1 | Confirm, term 4          | leader null, resetElectionTimer false, own term
+      n1 | Confirm, term 4          | leader null, resetElectionTimer false, no stale messages
          | Confirm, from n3, term 6 | leader n3, currentTerm 6, ConfirmResponse to n3 term 6
   `)
 
   rowsWith(["reads", "membership"])(`
     11e.8 [31] if the configuration changes during a round, the new configuration's majorities are needed
-      leads 5, voters n1 n2 n3 | changeMembership n1 n4 n5 then read then ConfirmResponse, from n4 n5 | waiting 1
+      leads 5, voters n1 n2 n3 | changeMembership n1 n4 n5 then read then ConfirmResponse, from n4 n5 | readsWaiting 1
                                | lose then partition n2 n3 then heartbeatTimeout                            |
                                | 4x: heartbeatTimeout then lose Confirm then settle                   | oldVoters n1 n2 n3
-                               | ConfirmResponse, from n4 n5, round #1                                | waiting 1
-                               | ConfirmResponse, round #1                                            | answered 1
+                               | ConfirmResponse, from n4 n5, round #1                                | readsWaiting 1
+                               | ConfirmResponse, round #1                                            | readsServed 1
   `)
 })
 
 group("11e", "Reads that wait", () => {
   rowsWith(["snapshots", "reads"])(`
     11e.44 [30 34] a read is served even if the whole log was compacted
-      leads 3 | compact then read then ConfirmResponse | answered 1
+      leads 3 | compact then read then ConfirmResponse | readsServed 1
   `)
 
   rowsWith(["reads"])(`
     11e.16 [30] a leader does not serve reads until an entry from its own term is committed
-      log 1 4, elected | read then ConfirmResponse                            | waiting 1
-                       | success 2                                            | waiting 1
-                       | success 3 then heartbeatTimeout then ConfirmResponse | answered 1
+      log 1 4, elected | read then ConfirmResponse                            | readsWaiting 1
+                       | success 2                                            | readsWaiting 1
+                       | success 3 then heartbeatTimeout then ConfirmResponse | readsServed 1
 
     11e.17 [30] if a step both applies entries and serves a read, the entries are applied first
-      log 1 4, elected | read then ConfirmResponse | waiting 1
-                       | success 3, from n3        | answered 1, readable last
+      log 1 4, elected | read then ConfirmResponse | readsWaiting 1
+                       | success 3, from n3        | readsServed 1, readable last
 
     11e.18 [30] a read does not wait for entries that were not committed when it arrived
-      leads 3 | read then propose then ConfirmResponse | answered 1
-      leads 3 | propose then read then ConfirmResponse | answered 1
-      log 1 4, elected | propose then read then ConfirmResponse then success 3 | answered 1
+      leads 3 | read then propose then ConfirmResponse | readsServed 1
+      leads 3 | propose then read then ConfirmResponse | readsServed 1
+      log 1 4, elected | propose then read then ConfirmResponse then success 3 | readsServed 1
 
     11e.19 [33] the current round's Confirms are resent with every heartbeat
-      leads 3 | read then all-but Confirm then lose |
+      leads 3 | read then deliverExcept Confirm then lose |
               | heartbeatTimeout                    | Confirm to n2 n3 round #1
-              | all-but ConfirmResponse then lose   |
+              | deliverExcept ConfirmResponse then lose   |
               | heartbeatTimeout                    | Confirm to n2 n3 round #1
-              | settle                              | answered 1
+              | settle                              | readsServed 1
 
     11e.42 [31] only a leader sends Confirms
       leads 3 | n2 heartbeatTimeout | no Confirm
@@ -115,33 +115,33 @@ group("11e", "Reads that wait", () => {
               | heartbeatTimeout    | no Confirm
 
     11e.20 [29 34] a leader that steps down replies to all pending reads
-      leads 3 | 3x read then deposed | unreadable 1 2 3
+      leads 3 | 3x read then deposed | readsRefused 1 2 3
 
     11e.21 [29 34] a deposed leader replies to all pending reads, even if its first entry is not committed
-      log 1 4, elected | read then ConfirmResponse then AppendEntries, term 7, prevLog 2/4 | unreadable 1, redirects to n2
+      log 1 4, elected | read then ConfirmResponse then AppendEntries, term 7, prevLog 2/4 | readsRefused 1, redirects to n2
 
     11e.22 [34] each read gets one reply, even if every message arrives twice or late
       leads 3 | 2x read                                            |
-              | 4x: heartbeatTimeout then copies                   | answered 1 2
-              | settle then deposed then lose then elect then heartbeat | answered 1 2
+              | 4x: heartbeatTimeout then duplicate                   | readsServed 1 2
+              | settle then deposed then lose then elect then heartbeat | readsServed 1 2
   `)
 
   rowsWith(["reads", "prevote"])(`
     11e.49 [29 34] a leader that steps down without a new term also replies to all pending reads
-      leads 3 | electionTimeout then 2x read then timeout | follower, unreadable 1 2
+      leads 3 | electionTimeout then 2x read then timeout | follower, readsRefused 1 2
   `)
 
   rowsWith(["reads", "membership"])(`
     11e.50 [29 31] a leader that is being removed does not count itself, and replies to all reads when it steps down
       leads 3 | changeMembership n2 n3 then until 2 configurations then lose |
-              | read then ConfirmResponse                                    | waiting 1
-              | ConfirmResponse, from n3                                     | answered 1
+              | read then ConfirmResponse                                    | readsWaiting 1
+              | ConfirmResponse, from n3                                     | readsServed 1
               | lose then read then success all, from n2 n3                  |
-              | heartbeatTimeout                                             | follower, unreadable 2
+              | heartbeatTimeout                                             | follower, readsRefused 2
 
     11e.51 [31] a round ends when a new configuration makes the replies so far a majority
-      leads 3 | changeMembership n1 then read | waiting 1
-              | success all                   | oldVoters none, answered 1
+      leads 3 | changeMembership n1 then read | readsWaiting 1
+              | success all                   | oldVoters none, readsServed 1
   `)
 
   schedules(`

@@ -5,7 +5,7 @@ import { PreVoteModel, TransferModel } from "./model.ts"
 import { moveInElections } from "./moves.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
 import { rowWith } from "../rows/rows.ts"
-import { runWalks, type Bystander } from "../walks/walk.ts"
+import { runRandomWalks, type BackgroundChapter } from "../random-walks/walk.ts"
 
 /**
  * Gives one server sequences of random events ("walks"), while models compare each step with the spec.
@@ -13,11 +13,11 @@ import { runWalks, type Bystander } from "../walks/walk.ts"
  */
 function compareWithModel(
   chapters: readonly Chapter[],
-  { walks, meanwhile = [] }: { walks: number; meanwhile?: readonly Bystander[] },
+  { walks, background = [] }: { walks: number; background?: readonly BackgroundChapter[] },
 ): void {
-  runWalks({
+  runRandomWalks({
     chapters,
-    meanwhile,
+    background,
     count: walks,
     begin: (walk) => {
       if (chapters.includes("prevote")) walk.models.push(new PreVoteModel(walk))
@@ -40,7 +40,7 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   })
 
   test("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
-    compareWithModel(["prevote", "transfer", "flow"], { walks: 13, meanwhile: ["snapshots", "reads"] })
+    compareWithModel(["prevote", "transfer", "flow"], { walks: 13, background: ["snapshots", "reads"] })
 
     // One case is not left to chance: a leader that has served a read still steps down once the replies stop.
     const row = "leads 3 | read then 2x heartbeat then electionTimeout | leader | electionTimeout | follower"

@@ -1,12 +1,12 @@
 /**
- * Models of pre-vote and transfer. While n1 gets random events (a *walk*: see `../walks/walk.ts`), a model works out
+ * Models of pre-vote and transfer. While n1 gets random events (a *walk*: see `../random-walks/walk.ts`), a model works out
  * what the spec requires of each step. It sees only n1's events, states and effects.
  */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullNode, PreVote } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { sent, sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
-import { isMajority, mayStartElection, peersOf, type Walk } from "../walks/walk.ts"
+import { isMajority, mayStartElection, peersOf, type RandomWalk } from "../random-walks/walk.ts"
 import type { FullStepped } from "../rows/configurations.ts"
 
 export const lastTermOf = ({ log }: FullNode): number => termAt(log, lastIndex(log)) ?? 0
@@ -14,7 +14,7 @@ export const lastTermOf = ({ log }: FullNode): number => termAt(log, lastIndex(l
 const resetsTimer = ({ effects }: FullStepped): boolean => effects.some(({ type }) => type === "resetElectionTimer")
 
 /** Requires that n1 has started an election in the term after `term`. */
-function requireElection(walk: Walk, step: FullStepped, term: number, cause: "pre-vote" | "transfer"): void {
+function requireElection(walk: RandomWalk, step: FullStepped, term: number, cause: "pre-vote" | "transfer"): void {
   const isTransfer = cause === "transfer"
   const rule = isTransfer ? 45 : 38
 
@@ -46,7 +46,7 @@ const tallyOf = (...ids: readonly ServerId[]): Tally => ({ certain: new Set(ids)
 
 /** Rules 36 to 41. */
 export class PreVoteModel {
-  readonly #walk: Walk
+  readonly #walk: RandomWalk
   /** Whether n1 has recently heard from a leader. The rules leave that "open" if it has since become a candidate. */
   #hearsLeader: boolean | "open" = true
   /** The servers that would vote for n1. Both sets are empty while there is no pre-vote. */
@@ -56,7 +56,7 @@ export class PreVoteModel {
   /** Whether n1 has had no `electionTimeout` since it became the leader. At the first, it need not step down. */
   #isFirstPeriod = true
 
-  constructor(walk: Walk) {
+  constructor(walk: RandomWalk) {
     this.#walk = walk
   }
 
@@ -220,10 +220,10 @@ const canTakeOver = ({ id, voters, oldVoters }: FullNode, to: ServerId): boolean
 
 /** Rules 42 to 46. */
 export class TransferModel {
-  readonly #walk: Walk
+  readonly #walk: RandomWalk
   #transfer: { readonly to: ServerId; hasSentTimeoutNow: boolean } | null = null
 
-  constructor(walk: Walk) {
+  constructor(walk: RandomWalk) {
     this.#walk = walk
   }
 

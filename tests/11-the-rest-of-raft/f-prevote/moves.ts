@@ -1,14 +1,14 @@
 /** The random moves of chapter 6's walks. `../rows/rows.ts` explains the notation of the events. */
 import type { Random } from "../../../workshop/lib/random.ts"
 import { lastIndex } from "../../raft/reference.ts"
-import { makeWeightedMove, peersOf, randomVoters, type Walk } from "../walks/walk.ts"
+import { makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"
 import { lastTermOf } from "./model.ts"
 
 /**
  * Makes a random move.
  * @param transfers  1 to include the events of leadership transfers, and 0 to leave them out
  */
-export function moveInElections(walk: Walk, random: Random, transfers: number): void {
+export function moveInElections(walk: RandomWalk, random: Random, transfers: number): void {
   const { role, currentTerm: term, log } = walk.node
   const isLeader = role === "leader"
   const deliver = (text: string) => () => walk.handle(text)

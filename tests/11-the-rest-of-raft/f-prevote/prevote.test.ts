@@ -17,7 +17,7 @@ import { schedules } from "../clusters/schedule.ts"
 group("11f", "Ignoring candidates", () => {
   rowsWith(["prevote"])(`
     11f.1 [36] a server that has recently heard from a leader ignores RequestVote and PreVote from any term
-      log 1 3, undisturbed | AppendEntries, prevLog 2/3 | ignores candidates
+      log 1 3, leaderSilent | AppendEntries, prevLog 2/3 | ignores candidates
                            | RequestVote, term 90000, lastLog 9/9 then PreVote, term 90000, lastLog 9/9 | effects none, currentTerm 5
 
     11f.2 [36] a leader also ignores RequestVote and PreVote
@@ -25,7 +25,7 @@ group("11f", "Ignoring candidates", () => {
               | minimumElectionTimeout | ignores candidates
 
     11f.3 [36] a follower does not ignore a RequestVote with \`leadershipTransfer\`
-      undisturbed
+      leaderSilent
         | AppendEntries then RequestVote, from n3, term 6, leadershipTransfer
           | RequestVoteResponse to n3 term 6 voteGranted true
 
@@ -33,15 +33,15 @@ group("11f", "Ignoring candidates", () => {
       leads 3 | RequestVote, term 2, lastLog 9/1, leadershipTransfer | follower, currentTerm 2, votedFor n2
 
     11f.5 [37] a server responds to candidates again after \`minimumElectionTimeout\`
-      undisturbed | AppendEntries or Confirm or InstallSnapshot |
-                  | minimumElectionTimeout                      | listens
-      undisturbed | AppendEntries or Confirm or InstallSnapshot |
+      leaderSilent | AppendEntries or Confirm or InstallSnapshot |
+                  | minimumElectionTimeout                      | grants votes
+      leaderSilent | AppendEntries or Confirm or InstallSnapshot |
                   | minimumElectionTimeout                      |
                   | PreVote, from n3                            | would vote
 
     11f.6 [37] a server that has just started ignores candidates until \`minimumElectionTimeout\`
       n1 |                        | ignores candidates
-         | minimumElectionTimeout | listens
+         | minimumElectionTimeout | grants votes
 
     11f.7 [37] a server that restarts after a crash also ignores candidates
       leads 3 | minimumElectionTimeout then restart       |
@@ -51,94 +51,94 @@ group("11f", "Ignoring candidates", () => {
           | effects none, n2 currentTerm 1
 
     11f.8 [37] AppendEntries, InstallSnapshot and Confirm all count as hearing from a leader
-      undisturbed | AppendEntries or Confirm or InstallSnapshot | ignores candidates
-      log (5/2), voters n1 n2 n3, undisturbed
+      leaderSilent | AppendEntries or Confirm or InstallSnapshot | ignores candidates
+      log (5/2), voters n1 n2 n3, leaderSilent
         | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200 or InstallSnapshot 3/1 or AppendEntries, from n9 | ignores candidates
 
     11f.9 [37] messages from a newer term and refused AppendEntries also count as hearing from a leader
-      undisturbed | AppendEntries, term 7 or Confirm, term 7 or InstallSnapshot, term 7 | currentTerm 7, ignores candidates
-      undisturbed | AppendEntries, prevLog 2/5, entries 5                               | ignores candidates
-      asking      | PreVoteResponse, from n3 then AppendEntries                         | currentTerm 6, ignores candidates
+      leaderSilent | AppendEntries, term 7 or Confirm, term 7 or InstallSnapshot, term 7 | currentTerm 7, ignores candidates
+      leaderSilent | AppendEntries, prevLog 2/5, entries 5                               | ignores candidates
+      inPreVote      | PreVoteResponse, from n3 then AppendEntries                         | currentTerm 6, ignores candidates
 
     11f.10 [37] messages from an older term do not count as hearing from a leader
-      undisturbed | AppendEntries, term 4 or Confirm, term 4 or InstallSnapshot, term 4 | listens
+      leaderSilent | AppendEntries, term 4 or Confirm, term 4 or InstallSnapshot, term 4 | grants votes
   `)
 })
 
 group("11f", "Pre-vote", () => {
   rowsWith(["prevote"])(`
     11f.11 [38] at \`electionTimeout\`, a server sends PreVote to all other voters
-      log 1 3 3, votedFor n3, servers 5, undisturbed
+      log 1 3 3, votedFor n3, servers 5, leaderSilent
         | electionTimeout | PreVote to n2 n3 n4 n5 term 5 proposedTerm 6 lastLog 3/3, resetElectionTimer
-      log (3/2), undisturbed | electionTimeout | PreVote to n2 n3 proposedTerm 6 lastLog 3/2
+      log (3/2), leaderSilent | electionTimeout | PreVote to n2 n3 proposedTerm 6 lastLog 3/2
 
     11f.12 [38] a server's term and vote do not change, no matter how often it sends PreVotes
-      votedFor n3, undisturbed | 4x electionTimeout | no RequestVote, currentTerm 5, votedFor n3
+      votedFor n3, leaderSilent | 4x electionTimeout | no RequestVote, currentTerm 5, votedFor n3
 
     11f.60 [38] a server that sends PreVotes still remembers the current term's leader and redirects clients to it
-      undisturbed | AppendEntries then timeout | leader n2
+      leaderSilent | AppendEntries then timeout | leader n2
                   | 2x timeout                 | leader n2
 
     11f.13 [38] a candidate that has not been elected also sends PreVotes, for the next term
-      asking | PreVoteResponse, from n3 then electionTimeout | PreVote to n2 n3 term 6 proposedTerm 7, currentTerm 6
+      inPreVote | PreVoteResponse, from n3 then electionTimeout | PreVote to n2 n3 term 6 proposedTerm 7, currentTerm 6
 
     11f.14 [38] a server starts an election once a majority would vote for it
-      log 1 3, votedFor n3, asking
+      log 1 3, votedFor n3, inPreVote
         | PreVoteResponse, from n3
           | campaigns, currentTerm 6, votedFor n1, resetElectionTimer, RequestVote to n2 n3 term 6 lastLog 2/3 leadershipTransfer none
 
     11f.15 [38] two votes out of five are not a majority; duplicate replies and replies from non-voters do not count
-      servers 5, asking | PreVoteResponse, from n3 n3 n8 n9 | waits
-                        | PreVoteResponse false, from n4    | waits
+      servers 5, inPreVote | PreVoteResponse, from n3 n3 n8 n9 | no election
+                        | PreVoteResponse false, from n4    | no election
                         | PreVoteResponse, from n5          | campaigns
 
     11f.16 [38] exactly half the votes is not enough; a sole voter sends no PreVotes
-      servers 4, asking | PreVoteResponse          | waits
+      servers 4, inPreVote | PreVoteResponse          | no election
                         | PreVoteResponse, from n3 | campaigns
-      voters n1, asking |                          | leader, currentTerm 6
+      voters n1, inPreVote |                          | leader, currentTerm 6
 
     11f.17 [38] in a joint configuration, both majorities are needed
-      voters n1 n4 n5, oldVoters n1 n2 n3, asking | PreVoteResponse, from n2 n3 | waits
+      voters n1 n4 n5, oldVoters n1 n2 n3, inPreVote | PreVoteResponse, from n2 n3 | no election
                                                   | PreVoteResponse, from n5    | campaigns
-      voters n1 n4 n5, oldVoters n1 n2 n3, asking | PreVoteResponse, from n4 n5 | waits
+      voters n1 n4 n5, oldVoters n1 n2 n3, inPreVote | PreVoteResponse, from n4 n5 | no election
                                                   | PreVoteResponse, from n2    | campaigns
 
     11f.18 [39] replying to a PreVote does not change the server's state
-      log 1 3, undisturbed | PreVote, lastLog 2/3          | would vote
+      log 1 3, leaderSilent | PreVote, lastLog 2/3          | would vote
                            | PreVote, from n3, lastLog 3/3 | would vote
                            | PreVote, lastLog 1/1          | would refuse
                            | PreVote, lastLog 2/3          | would vote
-                           |                               | listens
+                           |                               | grants votes
 
     11f.19 [39] the reply to a PreVote does not depend on votedFor
-      votedFor n3, undisturbed | PreVote                  | would vote
-      asking                   | PreVoteResponse, from n3 |
+      votedFor n3, leaderSilent | PreVote                  | would vote
+      inPreVote                   | PreVoteResponse, from n3 |
                                | PreVote                  | would vote
 
     11f.20 [39] a PreVote is granted only for a newer term, and only for an up-to-date log
-      log 1 3 3, undisturbed
+      log 1 3 3, leaderSilent
         | PreVote, proposedTerm 5, lastLog 3/3 or PreVote, lastLog 2/3 or PreVote, lastLog 5/2 | would refuse
-      log 1 3 3, undisturbed | PreVote, lastLog 3/3 or PreVote, lastLog 1/4 or PreVote, lastLog 7/3 | would vote
+      log 1 3 3, leaderSilent | PreVote, lastLog 3/3 or PreVote, lastLog 1/4 or PreVote, lastLog 7/3 | would vote
 
     11f.22 [39] a server that sends a PreVote in an older term learns of the newer one and adopts it
-      undisturbed           | PreVote, term 3                               | would refuse
+      leaderSilent           | PreVote, term 3                               | would refuse
                             | PreVote, term 4, lastLog 2/4                  | would refuse
-      currentTerm 4, asking | PreVoteResponse false, term 8, proposedTerm 5 | currentTerm 8
+      currentTerm 4, inPreVote | PreVoteResponse false, term 8, proposedTerm 5 | currentTerm 8
 
     11f.23 [40] replies to an older pre-vote do not count
-      servers 5, asking
-        | PreVoteResponse then RequestVote, from n3, term 8 then PreVoteResponse, from n4 n5, proposedTerm 6   | waits
-        | electionTimeout then PreVoteResponse, from n2 n3 n4 n5, proposedTerm 6 then PreVoteResponse, from n4 | waits
+      servers 5, inPreVote
+        | PreVoteResponse then RequestVote, from n3, term 8 then PreVoteResponse, from n4 n5, proposedTerm 6   | no election
+        | electionTimeout then PreVoteResponse, from n2 n3 n4 n5, proposedTerm 6 then PreVoteResponse, from n4 | no election
         | PreVoteResponse, from n5                                                                             | campaigns
 
     11f.24 [40] hearing from a leader ends the pre-vote, even if the leader is silent afterwards
-      asking | AppendEntries or Confirm or InstallSnapshot |
-             | PreVoteResponse, from n3                    | waits
-             | minimumElectionTimeout then PreVoteResponse | waits
+      inPreVote | AppendEntries or Confirm or InstallSnapshot |
+             | PreVoteResponse, from n3                    | no election
+             | minimumElectionTimeout then PreVoteResponse | no election
 
     11f.25 [40] pre-vote replies change nothing if no pre-vote is in progress or the election has already started
-      undisturbed       | PreVoteResponse, from n2 n3                                                          | waits
-      servers 5, asking | PreVoteResponse, from n2 n3                                                          | campaigns
+      leaderSilent       | PreVoteResponse, from n2 n3                                                          | no election
+      servers 5, inPreVote | PreVoteResponse, from n2 n3                                                          | campaigns
                         | PreVoteResponse, from n4 n5, term 5 then PreVoteResponse, from n4 n5, proposedTerm 6 | currentTerm 6
                         | PreVoteResponse, from n2 n3 n4                                                       | currentTerm 6
   `)
@@ -154,7 +154,7 @@ group("11f", "Pre-vote", () => {
         const isUpToDate =
           candidateTerm > voterTerm || (candidateTerm === voterTerm && candidateLog.length >= voterLog.length)
 
-        const server = `currentTerm 99, log ${voterLog.join(" ")}, voters n1 n2 n3, undisturbed`
+        const server = `currentTerm 99, log ${voterLog.join(" ")}, voters n1 n2 n3, leaderSilent`
         rowWith(["prevote"])(
           `${server} | PreVote, lastLog ${formatLastEntry(candidateLog)} | would ${isUpToDate ? "vote" : "refuse"}`,
         )
@@ -170,7 +170,7 @@ group("11f", "Check-quorum", () => {
   rowsWith(["prevote"])(`
     11f.26 [41] a leader with no replies since its last \`electionTimeout\` steps down but keeps its term
       leads 3 | electionTimeout                           | still leads
-              | timeout                                   | steps down, names another
+              | timeout                                   | steps down, redirects elsewhere
       leads 4 | electionTimeout then success then timeout | steps down
 
     11f.27 [41] a leader counts itself towards the majority
@@ -228,7 +228,7 @@ group("11f", "Check-quorum", () => {
   rowsWith(["prevote", "snapshots"])(`
     11f.59 [41] a leader that has stepped down sends no more chunks of its snapshot
       leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then heal        |
-              | 6x: heartbeatTimeout then all-but InstallSnapshot                 |
+              | 6x: heartbeatTimeout then deliverExcept InstallSnapshot                 |
               | lose then 2x timeout                                              | steps down
               | received 1, from n3                                               | effects none
   `)
@@ -244,7 +244,7 @@ group("11f", "Check-quorum", () => {
       leads 3 | changeMembership n2 n3 then until 2 configurations then lose |
               | electionTimeout then ConfirmResponse then timeout            | steps down
               | timeout                                                      | PreVote to n2 n3
-              | PreVoteResponse                                              | waits
+              | PreVoteResponse                                              | no election
               | PreVoteResponse, from n3                                     | campaigns
   `)
 

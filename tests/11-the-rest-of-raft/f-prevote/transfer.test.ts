@@ -13,36 +13,36 @@ group("11f", "Transfer", () => {
     11f.38 [42] the successor must be another voter
       leads 4, voters n1 n2 n3
         | transferLeadership to n1 or transferLeadership to n4 or transferLeadership to n9 or transferLeadership
-          | declined, told, takes proposals
+          | declined, eventualTimeoutNow none, takes proposals
 
     11f.58 [42] during a membership change, the successor must be a voter in both lists
-      leads 4, voters n1 n2 n3, oldVoters n1 n2 n4 | transferLeadership to n3 or transferLeadership to n4 | declined, told
-                                                   | transferLeadership to n2 | not declined, told n2
+      leads 4, voters n1 n2 n3, oldVoters n1 n2 n4 | transferLeadership to n3 or transferLeadership to n4 | declined, eventualTimeoutNow none
+                                                   | transferLeadership to n2 | not declined, eventualTimeoutNow n2
       leads 2, oldVoters n1 | transferLeadership to n2 | declined
 
     11f.39 [42] a second transfer is declined, and the first continues
       leads 3 | propose then lose n2 then transferLeadership to n2   | not declined
-              | transferLeadership to n3 or transferLeadership to n2 | declined, told n2
+              | transferLeadership to n3 or transferLeadership to n2 | declined, eventualTimeoutNow n2
 
     11f.40 [43] a successor that has the whole log receives TimeoutNow
-      leads 3 | transferLeadership to n2 | not declined, told n2
-      elected | success 0 then transferLeadership to n2 | told n2
+      leads 3 | transferLeadership to n2 | not declined, eventualTimeoutNow n2
+      elected | success 0 then transferLeadership to n2 | eventualTimeoutNow n2
 
     11f.41 [43] a successor that is missing entries receives them first, even if they are committed
       leads 3 | partition n2 then 2x propose then 3x heartbeat then lose then heal                              | commitIndex 3
               | transferLeadership to n2                                                             | no TimeoutNow
               | lose then n2 AppendEntries, from n1, prevLog 1/1, entries 1 then success 3, from n3  |
-              | all-but AppendEntries                                                                | untold, told n2
+              | deliverExcept AppendEntries                                                                | no TimeoutNow in flight, eventualTimeoutNow n2
 
     11f.42 [43] a successor also needs the leader's uncommitted entries
-      leads 3 | propose then lose then transferLeadership to n2 | no TimeoutNow, told n2, level
+      leads 3 | propose then lose then transferLeadership to n2 | no TimeoutNow, eventualTimeoutNow n2, equal log lengths
 
     11f.43 [43] a successor receives TimeoutNow only once, regardless of its later replies
-      leads 3 | transferLeadership to n2 | told n2, told n2, told n2
+      leads 3 | transferLeadership to n2 | eventualTimeoutNow n2, eventualTimeoutNow n2, eventualTimeoutNow n2
 
     11f.44 [44] during a transfer, the leader refuses proposals, and the refusal does not include a leader
       leads 3 |                                                                 | takes proposals
-              | 3x heartbeat then propose then lose n2 then transferLeadership to n2 | refuses proposals, told n2, refuses proposals
+              | 3x heartbeat then propose then lose n2 then transferLeadership to n2 | refuses proposals, eventualTimeoutNow n2, refuses proposals
 
     11f.45 [44] the other servers still include the leader's name when they refuse proposals
       leads 3 | transferLeadership to n2 |
@@ -69,7 +69,7 @@ group("11f", "Taking over", () => {
       leads 3 | propose then lose n2 then transferLeadership to n2 |
               | electionTimeout                                    | declined, leader, takes proposals
               | electionTimeout                                    | not declined
-      leads 3 | transferLeadership to n2                           | told n2
+      leads 3 | transferLeadership to n2                           | eventualTimeoutNow n2
               | electionTimeout                                    | declined, leader, takes proposals
               | electionTimeout                                    | not declined
 
@@ -79,21 +79,21 @@ group("11f", "Taking over", () => {
               | transferLeadership to n3                           | resetElectionTimer false
 
     11f.54 [42 43 46] after a transfer has ended, another can start, and its successor receives TimeoutNow
-      leads 3 | transferLeadership to n2  | told n2
+      leads 3 | transferLeadership to n2  | eventualTimeoutNow n2
               | electionTimeout then lose |
-              | transferLeadership to n2  | not declined, told n2, refuses proposals
-      leads 3 | transferLeadership to n2  | told n2
+              | transferLeadership to n2  | not declined, eventualTimeoutNow n2, refuses proposals
+      leads 3 | transferLeadership to n2  | eventualTimeoutNow n2
               | electionTimeout then lose |
-              | transferLeadership to n3  | not declined, told n3, refuses proposals
+              | transferLeadership to n3  | not declined, eventualTimeoutNow n3, refuses proposals
 
     11f.55 [43 46] a successor that catches up after the transfer has ended receives no TimeoutNow
-      leads 3 | propose then lose n2 then transferLeadership to n2 then lose then electionTimeout | told
+      leads 3 | propose then lose n2 then transferLeadership to n2 then lose then electionTimeout | eventualTimeoutNow none
 
     11f.56 [44 46] stepping down ends a transfer, so a re-elected leader accepts proposals
       leads 3 | propose then lose n2 then transferLeadership to n2      |
-              | voteGranted false, from n3, term 2 then lose then elect | takes proposals, told
-      leads 3 | transferLeadership to n2                                | told n2
-              | voteGranted false, from n3, term 2 then lose then elect | takes proposals, told
+              | voteGranted false, from n3, term 2 then lose then elect | takes proposals, eventualTimeoutNow none
+      leads 3 | transferLeadership to n2                                | eventualTimeoutNow n2
+              | voteGranted false, from n3, term 2 then lose then elect | takes proposals, eventualTimeoutNow none
   `)
 
   rowsWith(["transfer", "prevote"])(`
@@ -101,39 +101,39 @@ group("11f", "Taking over", () => {
       n1 | TimeoutNow | currentTerm 6, no PreVote, RequestVote to n2 n3
 
     11f.52 [46] even with check-quorum, a leader keeps leading if a majority replies
-      leads 3 | transferLeadership to n2 | told n2
+      leads 3 | transferLeadership to n2 | eventualTimeoutNow n2
               | electionTimeout          | declined, leader, takes proposals
   `)
 
   rowsWith(["transfer", "reads"])(`
     11f.63 [43 46] a leader that has sent TimeoutNow sets \`toldIn\`, so it uses no lease even after the transfer has ended
-      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | answered 1, told n2
-                         | read 1010                                           | waiting 2
-                         | electionTimeout then read 1020                      | waiting 3
-      leads 3, lease 100 | transferLeadership to n2                            | told n2
+      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
+                         | read 1010                                           | readsWaiting 2
+                         | electionTimeout then read 1020                      | readsWaiting 3
+      leads 3, lease 100 | transferLeadership to n2                            | eventualTimeoutNow n2
                          | lose then deposed then elect then 2x heartbeat           | leader
-                         | read 1000 then settle then transferLeadership to n2 | answered 1, told n2
-                         | electionTimeout then read 1010                      | waiting 2
+                         | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
+                         | electionTimeout then read 1010                      | readsWaiting 2
 
     11f.64 [44] reads are still served during a transfer
-      leads 3 | propose then lose then transferLeadership to n3 then read then ConfirmResponse | answered 1
+      leads 3 | propose then lose then transferLeadership to n3 then read then ConfirmResponse | readsServed 1
   `)
 
   rowsWith(["transfer", "snapshots"])(`
     11f.67 [43 44] during a transfer, the leader still compacts, and a successor may catch up from the snapshot
       leads 3 | partition n2 then propose then 2x heartbeat then transferLeadership to n2 then compact | snapshot 2/1
-              | heal then 4x heartbeatTimeout then all-but TimeoutNow                       | told n2, n2 end 2
+              | heal then 4x heartbeatTimeout then deliverExcept TimeoutNow                       | eventualTimeoutNow n2, n2 lastIndex 2
   `)
 
   rowsWith(["transfer", "membership"])(`
     11f.68 [43] a successor also needs the entry that ends a membership change
       leads 3 | changeMembership n1 n2 n3 then until 2 configurations         | configurations 2
-              | transferLeadership to n2 then success 3 then heartbeatTimeout | not declined, no TimeoutNow, told n2
+              | transferLeadership to n2 then success 3 then heartbeatTimeout | not declined, no TimeoutNow, eventualTimeoutNow n2
   `)
 
   test("11f.50", [36, 43, 45], "the successor wins even though all servers have just heard from a leader", () => {
     const row = `leads 5 | propose then lose n2 then transferLeadership to n2 then 2x heartbeat then n2 heartbeat
-        | all currentTerm 2, all leader n2, level | n2 propose | accepted 3/2`
+        | all currentTerm 2, all leader n2, equal log lengths | n2 propose | accepted 3/2`
     rowWith(["transfer"])(row)
     rowWith(["transfer", "prevote"])(row)
   })

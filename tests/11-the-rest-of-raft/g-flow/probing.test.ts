@@ -16,22 +16,22 @@ group("11g", "Probing", () => {
 
     11g.37 [47 73] a follower with nothing in flight is sent a new entry immediately, and only once
       log 1 2, elected         | success 2, from n2 n3 |
-                               | propose               | sent n2 = 3, loaded n2 = 1, sent n3 = 3, loaded n3 = 1
-      voters n1 n2 n3, elected | success 0 then propose | sent n2 = 1, loaded n3 = 0
+                               | propose               | lastIndexSent n2 = 3, messagesWithEntries n2 = 1, lastIndexSent n3 = 3, messagesWithEntries n3 = 1
+      voters n1 n2 n3, elected | success 0 then propose | lastIndexSent n2 = 1, messagesWithEntries n3 = 0
 
     11g.38 [47] after a follower has acknowledged everything, it is sent the entries that have waited, in one message
       log 1 2, voters n1 n2 n3, replicating n2 n3 | 99x propose |
-                                              | success 3   | sent n2 = 102, loaded n2 = 1
+                                              | success 3   | lastIndexSent n2 = 102, messagesWithEntries n2 = 1
 
     11g.39 [47 72 73 74] a heartbeat starts after the entries in flight, so a follower that has missed them refuses it
       log 1 2, replicating n2 | heartbeatTimeout | prevLogIndex n2 = 3, prevLogIndex n3 = 2
                           | success 2        |
                           | heartbeatTimeout | prevLogIndex n2 = 3
-                          | success false    | AppendEntries to n2 prevLogIndex 2, loaded n2 = 0
-                          | success 2        | sent n2 = 3
+                          | success false    | AppendEntries to n2 prevLogIndex 2, messagesWithEntries n2 = 0
+                          | success 2        | lastIndexSent n2 = 3
 
     11g.40 [74] after each refusal, the leader goes back by one entry and probes immediately
-      log 1 2 2 3, elected | success false    | AppendEntries to n2 prevLogIndex 3 prevLogTerm 2, messages n2 = 1, loaded n2 = 0
+      log 1 2 2 3, elected | success false    | AppendEntries to n2 prevLogIndex 3 prevLogTerm 2, messages n2 = 1, messagesWithEntries n2 = 0
                            | success false    | AppendEntries to n2 prevLogIndex 2 prevLogTerm 2
                            | heartbeatTimeout | prevLogIndex n2 = 2, prevLogIndex n3 = 4
 
@@ -48,15 +48,15 @@ group("11g", "Probing", () => {
 
     11g.49 [47 48] a refusal of what has been acknowledged since does not stop the flow
       log 1 2, replicating n2 n3 | success false, refusedIndex 2 or success false, refusedIndex 1 | effects none
-                             | propose 70000                                                  | sent n2 = 4
+                             | propose 70000                                                  | lastIndexSent n2 = 4
 
     11g.50 [47 73] only a success for the current probe makes a follower flow
-      log 1 2 2, elected | propose 70000 then success 2                | loaded n2 = 0
-                         | success 3                                   | sent n2 = 4
+      log 1 2 2, elected | propose 70000 then success 2                | messagesWithEntries n2 = 0
+                         | success 3                                   | lastIndexSent n2 = 4
                          | 3x propose 70000 then 3x success false      | nextIndex n2=5 n3=4
-                         | success 5 then success 6 then propose 70000 | loaded n2 = 0
-                         | success 7 then heartbeatTimeout             | loaded n2 = 0
-                         | success 7                                   | sent n2 = 8
+                         | success 5 then success 6 then propose 70000 | messagesWithEntries n2 = 0
+                         | success 7 then heartbeatTimeout             | messagesWithEntries n2 = 0
+                         | success 7                                   | lastIndexSent n2 = 8
 
     11g.42 [74] only a leader reacts to a reply, and only if it is from a follower
       log 1 2, elected   | success false, from n9 or success 2, from n9 | effects none, peers n2 n3
@@ -78,7 +78,7 @@ group("11g", "Probing", () => {
     11g.45 [47 72 73 74] a follower that was cut off catches up
       leads 3 | partition n3                  |
               | 3x: propose then settle | commitIndex 4
-              | heal then 3x heartbeat       | all end 4, all commitIndex 4
+              | heal then 3x heartbeat       | all lastIndex 4, all commitIndex 4
   `)
 
   rowsWith(["flow", "backtracking"])(`

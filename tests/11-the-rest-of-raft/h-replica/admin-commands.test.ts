@@ -245,7 +245,7 @@ group("11h", "Admin commands", () => {
   )
 
   test("11h.80", [52, 53, 56, 61, 67], "whatever deposes a leader, each waiting request gets one reply", () => {
-    const snapshot = snapshotOf(compactedAfter(sessionRequests).donor, 2)
+    const snapshot = snapshotOf(compactedAfter(sessionRequests).snapshotSource, 2)
     const end = snapshot.lastIncludedIndex
     const first = ["a: INCR n (on 1)", "b: GET n (on 1)", "c: GET n (on 2)", "d: GET n", "e: GET n", "f: GET n"]
     const second = ["g: INCR n (on 2)", "o: RAFT transfer n3", "p: RAFT members n1 n3"]
@@ -344,9 +344,9 @@ function predictOutcome({ voters, missing, state, responding }: Situation, { isT
   const counted = named.filter((id) => id === "n1" || responding.includes(id) || !voters.includes(id))
   const canChange = state !== "joint" && counted.length * 2 > named.length
   const canStart = state !== "transfer" && (isTransfer || canChange)
-  const namesStranger = named.some((id) => id === missing)
+  const namesUnknownServer = named.some((id) => id === missing)
 
-  return { isAccepted: canStart && !namesStranger && !lacksSuccessor, handsOver, successors }
+  return { isAccepted: canStart && !namesUnknownServer && !lacksSuccessor, handsOver, successors }
 }
 
 /** Gives a random admin command to a leader in a random situation, and checks the outcome. */

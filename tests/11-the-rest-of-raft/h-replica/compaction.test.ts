@@ -9,7 +9,7 @@ import { lastIndex } from "../../raft/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { soleLeader, requestInput, Server } from "./replicas.ts"
 import { leaderOfThree } from "./rows.ts"
-import { savedAs } from "../rows/starts.ts"
+import { savedAs } from "../rows/initial-states.ts"
 
 /** The number of applied entries that are still in a server's log. */
 const appliedInLog = ({ node }: Server): number => node.lastApplied - node.log.base.index
@@ -137,9 +137,9 @@ function runFollower(random: Random, compactAt: number): void {
   const options = { chapters: ["snapshots" as const], voters: configuration.voters, compactAt, limits: smallStore() }
 
   const snapshotUpTo = (lastIncludedIndex: number): InstallSnapshot => {
-    const place = { lastIncludedIndex, lastIncludedTerm: 1, configuration, offset: 0, done: true }
+    const header = { lastIncludedIndex, lastIncludedTerm: 1, configuration, offset: 0, done: true }
     const data = JSON.stringify(checker.machines[lastIncludedIndex])
-    return { type: "InstallSnapshot", from: "n2", to: "n1", term: 1, data, ...place }
+    return { type: "InstallSnapshot", from: "n2", to: "n1", term: 1, data, ...header }
   }
 
   let n1 = new Server("n1", options)
@@ -190,21 +190,21 @@ class Leader {
   readonly #n1: Server
   readonly #trace: string[]
 
-  constructor(length = maxChunk + 1, place: keyof typeof rolesOfN3 = "a voter", more: readonly Chapter[] = []) {
-    const donor = soleLeader()
-    donor.handleText(["a: SET long x"])
-    const padding = "x".repeat(length - JSON.stringify(donor.machine).length)
-    donor.handleText([`a: SET long x${padding}`])
-    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[place] })
-    const snapshot = { ...saved.snapshot, data: JSON.stringify(donor.machine) }
+  constructor(length = maxChunk + 1, roleOfN3: keyof typeof rolesOfN3 = "a voter", more: readonly Chapter[] = []) {
+    const snapshotSource = soleLeader()
+    snapshotSource.handleText(["a: SET long x"])
+    const padding = "x".repeat(length - JSON.stringify(snapshotSource.machine).length)
+    snapshotSource.handleText([`a: SET long x${padding}`])
+    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[roleOfN3] })
+    const snapshot = { ...saved.snapshot, data: JSON.stringify(snapshotSource.machine) }
 
     // Without chapter 4, a joint configuration stays.
-    const chapters: readonly Chapter[] = place === "being added" ? ["snapshots", "membership"] : ["snapshots"]
+    const chapters: readonly Chapter[] = roleOfN3 === "being added" ? ["snapshots", "membership"] : ["snapshots"]
     this.#n1 = leaderOfThree({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
     this.#trace = [
-      `compactAt 8; n1 leads; its snapshot ends at 10 and has ${snapshot.data.length} characters; n3 is ${place}`,
+      `compactAt 8; n1 leads; its snapshot ends at 10 and has ${snapshot.data.length} characters; n3 is ${roleOfN3}`,
     ]
-    if (place === "being added") this.receives("success all").receives("changeMembership n1 n2 n3")
+    if (roleOfN3 === "being added") this.receives("success all").receives("changeMembership n1 n2 n3")
   }
 
   /** Gives n1 a batch of inputs. */
@@ -244,7 +244,7 @@ class Leader {
     return this
   }
 
-  hasForgottenN3(): this {
+  hasResetMatchIndexOfN3(): this {
     same(this.#n1.node.matchIndex["n3"], 0, `${this.#trace.join("\n")}\nn3's matchIndex`)
     return this
   }
@@ -281,13 +281,13 @@ group("11h", "Followers that are behind", () => {
   })
 
   test("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
-    for (const place of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
-      const n1 = new Leader(maxChunk + 1, place, ["flow"]).receives("success 10, from n3")
+    for (const roleOfN3 of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
+      const n1 = new Leader(maxChunk + 1, roleOfN3, ["flow"]).receives("success 10, from n3")
       n1.receives(...Array.from({ length: 12 }, () => "a: INCR n"))
         .applies(1)
         .hasCompacted(false)
-      n1.n3NeedsSnapshot().hasForgottenN3().hasCompacted(false).n3Lacks(2).hasCompacted(true)
-      n1.receives("a: INCR n", "success all, from n3").receives("success false, from n3").hasForgottenN3()
+      n1.n3NeedsSnapshot().hasResetMatchIndexOfN3().hasCompacted(false).n3Lacks(2).hasCompacted(true)
+      n1.receives("a: INCR n", "success all, from n3").receives("success false, from n3").hasResetMatchIndexOfN3()
     }
   })
 

@@ -102,10 +102,10 @@ group("11h", "Limits", () => {
   })
 
   test("11h.38", [66], "a store that is too large already can still shrink", () => {
-    const donor = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
-    for (let i = 0; i < 12; i++) donor.handleText([`a: SET k${i} ${long}`])
+    const snapshotSource = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
+    for (let i = 0; i < 12; i++) snapshotSource.handleText([`a: SET k${i} ${long}`])
 
-    const { saved } = donor
+    const { saved } = snapshotSource
     const n1 = soleLeader({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
     n1.handleText(["a: DEL k0", "b: SET k1 x", "c: SET k1 y", "d: INCR n"])
     const scenario = "a server starts with more than `maxState`; DEL k0, SET k1 x, SET k1 y, INCR n"
@@ -115,17 +115,17 @@ group("11h", "Limits", () => {
   test("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
     const earlier = ["o: open", "p: SET n 9", `q: 1.1 SET long ${long}`]
     for (const line of ["SET k Zoë☃", 'SET k "', "INCR n", "incr m", "1.2 INCR n", `SET long ${long}x`]) {
-      const roomy = soleLeader()
-      roomy.handleText([...earlier, `a: ${line}`])
-      const size = JSON.stringify(roomy.machine.store).length
+      const unlimited = soleLeader()
+      unlimited.handleText([...earlier, `a: ${line}`])
+      const size = JSON.stringify(unlimited.machine.store).length
 
       for (const maxState of [size, size - 1]) {
         const n1 = soleLeader({ limits: { maxState } })
         n1.handleText([...earlier, `a: ${line}`])
 
         const scenario = `maxState ${maxState}; ${line.slice(0, 20)} would make the store ${size} characters long`
-        same(n1.answers.at(-1), maxState === size ? roomy.answers.at(-1) : "a ERR", `${scenario}: the reply`)
-        const [got, expected] = [n1, roomy].map(({ machine }) => ({ ...machine.sessions["1"], reply: null }))
+        same(n1.answers.at(-1), maxState === size ? unlimited.answers.at(-1) : "a ERR", `${scenario}: the reply`)
+        const [got, expected] = [n1, unlimited].map(({ machine }) => ({ ...machine.sessions["1"], reply: null }))
         same(got, expected, `${scenario}: session 1, apart from its reply`)
       }
     }

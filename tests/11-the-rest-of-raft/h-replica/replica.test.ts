@@ -26,8 +26,8 @@ group("11h", "The replica", () => {
   })
 
   test("11h.2", [50, 55], "a replica restores its machine from the snapshot at startup", () => {
-    const { donor, machine } = compactedAfter(sessionRequests)
-    const replica = project.startFullReplica<string>(project.startNode("n1", donor.saved))
+    const { snapshotSource, machine } = compactedAfter(sessionRequests)
+    const replica = project.startFullReplica<string>(project.startNode("n1", snapshotSource.saved))
     same(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
     same(machine.sessions["1"]?.sequence, 1, "the last command number in the snapshot, for a session with one command")
   })

@@ -17,7 +17,7 @@ import { servers } from "../../raft/build.ts"
 import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
 import { stepWith } from "../project.ts"
 import { soleLeader, Server, type ServerOptions } from "./replicas.ts"
-import { savedAs } from "../rows/starts.ts"
+import { savedAs } from "../rows/initial-states.ts"
 
 /** Returns a function that starts the server in a row's first cell. */
 export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
@@ -39,9 +39,9 @@ export function leaderOfThree(options: ServerOptions = {}): Server {
   return new Server("n1", options).lead()
 }
 
-/** The snapshot of `donor`, a server that only serves to make one, as n2 would send it as the leader of term 2. */
-export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnapshot {
-  const { lastIncludedIndex, data } = donor.node.snapshot
+/** The snapshot of `snapshotSource`, a server that only serves to make one, as n2 would send it as the leader of term 2. */
+export function snapshotOf(snapshotSource: Server, lastIncludedTerm: number): InstallSnapshot {
+  const { lastIncludedIndex, data } = snapshotSource.node.snapshot
   const configuration = { voters: servers(3), oldVoters: [] }
   const header = { lastIncludedIndex, lastIncludedTerm, configuration }
   return { type: "InstallSnapshot", from: "n2", to: "n1", term: 2, ...header, offset: 0, data, done: true }
@@ -52,23 +52,23 @@ export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnap
  * snapshot.
  */
 export function compactedAfter(requests: readonly Request[]): {
-  readonly donor: Server
+  readonly snapshotSource: Server
   readonly machine: Server["machine"]
 } {
-  const donor = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
-  const machines: Server["machine"][] = [donor.machine]
+  const snapshotSource = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
+  const machines: Server["machine"][] = [snapshotSource.machine]
   for (const [i, request] of requests.entries()) {
-    donor.request(String(i), request)
-    machines.push(donor.machine)
+    snapshotSource.request(String(i), request)
+    machines.push(snapshotSource.machine)
   }
 
-  const machine = machines[donor.node.snapshot.lastIncludedIndex]
-  if (donor.node.snapshot.lastIncludedIndex === 0 || !machine) {
+  const machine = machines[snapshotSource.node.snapshot.lastIncludedIndex]
+  if (snapshotSource.node.snapshot.lastIncludedIndex === 0 || !machine) {
     return fail("broken", "a log with 4 or more applied entries is not compacted (compactAt 4)", {
       scenario: `${requests.length} requests to a single server`,
     })
   }
-  return { donor, machine }
+  return { snapshotSource, machine }
 }
 
 /** A command in a session, followed by enough writes for that command to end up in a snapshot. */

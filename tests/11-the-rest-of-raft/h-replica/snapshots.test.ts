@@ -54,8 +54,8 @@ group("11h", "The replica", () => {
   })
 
   test("11h.23", [55], "a command repeated after a snapshot is not executed again", () => {
-    const { donor } = compactedAfter(sessionRequests)
-    const again = soleLeader({ chapters: ["snapshots"], saved: donor.saved })
+    const { snapshotSource } = compactedAfter(sessionRequests)
+    const again = soleLeader({ chapters: ["snapshots"], saved: snapshotSource.saved })
     again.handleText(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
     const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
     same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
@@ -83,12 +83,12 @@ group("11h", "The replica", () => {
   })
 
   test("11h.25", [56], "the machine is restored from a snapshot sent by the leader", () => {
-    const { donor, machine } = compactedAfter(sessionRequests)
+    const { snapshotSource, machine } = compactedAfter(sessionRequests)
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     n1.handleText(["n2 leads 1: SET gone 1; open; open (commit 3)"])
-    n1.handle(snapshotOf(donor, 1))
+    n1.handle(snapshotOf(snapshotSource, 1))
     same(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
-    same(n1.node.lastApplied, donor.node.snapshot.lastIncludedIndex, "lastApplied")
+    same(n1.node.lastApplied, snapshotSource.node.snapshot.lastIncludedIndex, "lastApplied")
 
     const from = n1.node.lastApplied
     for (let i = from; i < from + 30; i++) {
@@ -105,8 +105,8 @@ group("11h", "The replica", () => {
   })
 
   test("11h.26", [56], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
-    const { donor } = compactedAfter(sessionRequests)
-    const index = donor.node.snapshot.lastIncludedIndex
+    const { snapshotSource } = compactedAfter(sessionRequests)
+    const index = snapshotSource.node.snapshot.lastIncludedIndex
     const next = String(index + 1)
     const clients = Array.from({ length: index + 2 }, (_, i) => String(i + 1))
 
@@ -115,7 +115,7 @@ group("11h", "The replica", () => {
     const kept = leaderOfThree({ chapters: ["snapshots"] })
     for (const server of [gone, kept]) server.handleText(clients.map((client) => `${client}: INCR other`))
 
-    gone.handle(snapshotOf(donor, 2))
+    gone.handle(snapshotOf(snapshotSource, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
     same(
       gone.answers.toSorted(),
@@ -127,22 +127,22 @@ group("11h", "The replica", () => {
     gone.handleText([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
     same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
 
-    kept.handle(snapshotOf(donor, 1))
+    kept.handle(snapshotOf(snapshotSource, 1))
     kept.handleText([`n2 leads 2: (commit ${next}, after ${next}/1)`])
     const last = kept.replies.at(-1)
     matches(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
   })
 
   test("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
-    const { donor } = compactedAfter(sessionRequests)
-    const index = donor.node.snapshot.lastIncludedIndex
+    const { snapshotSource } = compactedAfter(sessionRequests)
+    const index = snapshotSource.node.snapshot.lastIncludedIndex
     const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
     const covered = clients.slice(0, index)
     const unknown = covered.map((client) => `${client} UNKNOWN`)
 
     const allCovered = leaderOfThree({ chapters: ["snapshots"] })
     allCovered.handleText(covered.map((client) => `${client}: INCR n`))
-    allCovered.handle(snapshotOf(donor, 1))
+    allCovered.handle(snapshotOf(snapshotSource, 1))
     same(
       allCovered.answers.toSorted(),
       unknown.toSorted(),
@@ -152,7 +152,7 @@ group("11h", "The replica", () => {
     const noneCovered = leaderOfThree({ chapters: ["snapshots"] })
     noneCovered.handleText(clients.map((client) => `${client}: INCR n`))
     noneCovered.handleText(covered.map((client) => `${client} gives up`))
-    noneCovered.handle(snapshotOf(donor, 1))
+    noneCovered.handle(snapshotOf(snapshotSource, 1))
     const end = String(index + 3)
     noneCovered.handleText([`n2 leads 2: (commit ${end}, after ${end}/1)`])
 
@@ -163,13 +163,13 @@ group("11h", "The replica", () => {
 
   test("11h.27", [51, 52, 53], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {
     forSeeds(1, 4, (seed) => {
-      runTwins(new Random(seed))
+      compareBatchedWithUnbatched(new Random(seed))
     })
   })
 })
 
 /** Runs three servers that receive inputs in batches, each with a twin that receives the same inputs one by one. */
-function runTwins(random: Random): void {
+function compareBatchedWithUnbatched(random: Random): void {
   const chapters = project.chapters
   const step = stepWith(chapters)
   const pairs = servers(3).map((id) => ({

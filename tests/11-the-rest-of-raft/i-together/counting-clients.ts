@@ -9,7 +9,7 @@ interface Pending {
   readonly kind: "open" | "count" | "read"
   readonly request: Request
   /** The largest count that any client had seen when this request started. */
-  readonly floor: number
+  readonly minCount: number
   /** The server the client is waiting for, and the client name used for this attempt. */
   attempt: { readonly at: ServerId; readonly name: string } | null
 }
@@ -65,7 +65,7 @@ export class CountingClients {
 
   #next(client: string, prefersReading: boolean): Pending {
     const session = this.#sessions.get(client)
-    const common = { floor: this.seen, attempt: null }
+    const common = { minCount: this.seen, attempt: null }
     if (prefersReading) return { ...common, kind: "read", request: plain("GET n") }
     if (!session) return { ...common, kind: "open", request: open }
 
@@ -74,7 +74,7 @@ export class CountingClients {
     return { ...common, kind: "count", request: once(session.name, session.sequence, "INCR n") }
   }
 
-  #checkReply(client: string, { kind, floor }: Pending, reply: RespValue): void {
+  #checkReply(client: string, { kind, minCount }: Pending, reply: RespValue): void {
     if (kind === "open") {
       if (reply.type !== "bulk") return failWithReply(`${client} opens a session`, "the session's name", reply)
       this.#sessions.set(client, { name: reply.value, sequence: 0 })
@@ -82,10 +82,10 @@ export class CountingClients {
     }
 
     const value = countIn(reply)
-    const isInRange = value >= floor && value <= this.begun
-    const isUnique = kind === "read" || (value > floor && !this.#incrementResults.has(value))
+    const isInRange = value >= minCount && value <= this.begun
+    const isUnique = kind === "read" || (value > minCount && !this.#incrementResults.has(value))
     if (!isInRange || !isUnique) {
-      const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
+      const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${minCount}; by now, ${this.begun} increments have started`
       return failWithReply(what, "a valid count that no other client received", reply)
     }
 

@@ -58,9 +58,9 @@ group("11i", "Everything at once", () => {
   })
 
   test("11i.24", [58], "an installed snapshot survives any crash, along with its sessions", () => {
-    const { donor } = compactedAfter(sessionRequests)
-    const { lastIncludedIndex, lastIncludedTerm } = donor.node.snapshot
-    const batch = [snapshotOf(donor, lastIncludedTerm)]
+    const { snapshotSource } = compactedAfter(sessionRequests)
+    const { lastIncludedIndex, lastIncludedTerm } = snapshotSource.node.snapshot
+    const batch = [snapshotOf(snapshotSource, lastIncludedTerm)]
     const options: DiskClusterOptions = { chapters: ["snapshots"], voters: servers(3) }
 
     for (const { sent, node, cluster, description } of everyCrash(options, [[requestVote("n3", "n1", 1)]], batch)) {

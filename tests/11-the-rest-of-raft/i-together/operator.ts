@@ -3,13 +3,13 @@ import type { After } from "#suite"
 import { loadClient } from "../../../workshop/raft/loader/loader.ts"
 import { referenceSource } from "../../../workshop/run/code-source.ts"
 import { pollFor, type TestCluster } from "../../10-the-system/sockets/cluster.ts"
-import { SuiteLoad } from "../../10-the-system/f-processes/load.ts"
+import { TestLoad } from "../../10-the-system/f-processes/load.ts"
 
 /** The reference client is used because only the servers are under test here. */
 const { connectCluster } = await loadClient(referenceSource)
 
-export function startLoad(after: After, { addresses }: Pick<TestCluster, "addresses">): SuiteLoad {
-  return new SuiteLoad(after, addresses, connectCluster)
+export function startLoad(after: After, { addresses }: Pick<TestCluster, "addresses">): TestLoad {
+  return new TestLoad(after, addresses, connectCluster)
 }
 
 /** Keeps sending a console command to the leader until the command takes effect. */

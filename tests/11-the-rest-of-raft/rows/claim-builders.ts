@@ -5,7 +5,7 @@ import type { FullMessage, FullNode } from "../../../projects/11-the-rest-of-raf
 import { sentOf } from "../../raft/build.ts"
 import type { RowClaim } from "../../raft/claims.ts"
 import { natural } from "../../raft/notation.ts"
-import type { RowState } from "./acts.ts"
+import type { RowState } from "./actions.ts"
 
 /**
  * The state of a row, and the server that a phrase refers to, with its state now and before the most recent cell's
@@ -69,8 +69,10 @@ export const leads =
 
     // If another handler has already made n1 a follower, project 7's handler may start an election in response to the
     // same event.
-    const hasStood = !expected && role === "candidate" && currentTerm === 2
-    const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event" : ""
+    const hasStartedElection = !expected && role === "candidate" && currentTerm === 2
+    const why = hasStartedElection
+      ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event"
+      : ""
     return claimInWords("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 
@@ -103,7 +105,7 @@ export const readsHaveResult =
     return { what: "the replies to reads", got, expected: numbers.map((read) => `${read}: ${result}`) }
   }
 
-/** `sent n2 >= 5`: a number computed from the AppendEntries to a server. */
+/** `lastIndexSent n2 >= 5`: a number computed from the AppendEntries to a server. */
 export const compareAppends =
   (what: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
   ({ effects }, [id = "", sign = "", limit]) => {

@@ -6,7 +6,7 @@ import { requestVote, sent, sentOf } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { natural, type Phrase } from "../../raft/notation.ts"
 import { claimOf, type RowClaim } from "../../raft/claims.ts"
-import type { RowState } from "./acts.ts"
+import type { RowState } from "./actions.ts"
 import { configurationsIn } from "./configurations.ts"
 import { parseFields } from "./notation.ts"
 import { isBasicEvent } from "./format.ts"
@@ -98,7 +98,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   effects: ({ effects }, types) => ({ what: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 
-  "own term": ({ effects, state }) => {
+  "no stale messages": ({ effects, state }) => {
     return {
       what: "messages from an older term",
       got: sent(effects).filter(({ term }) => term < state.currentTerm),
@@ -106,10 +106,14 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     }
   },
 
-  end: ({ state }, [index]) => ({ what: "the end of its log", got: lastIndex(state.log), expected: natural(index) }),
+  lastIndex: ({ state }, [index]) => ({
+    what: "the end of its log",
+    got: lastIndex(state.log),
+    expected: natural(index),
+  }),
 
   /** All servers' logs have the same length. */
-  level: ({ cluster, state }) => {
+  "equal log lengths": ({ cluster, state }) => {
     const ends = cluster.nodes.map(({ log }) => lastIndex(log))
     return { what: "the ends of all logs", got: ends, expected: ends.map(() => lastIndex(state.log)) }
   },
@@ -132,12 +136,12 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
-  behind: (subject, [id = ""]) => {
+  startsNoLater: (subject, [id = ""]) => {
     const limit = (subject.old.nextIndex[id] ?? 1) - 1
     return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
   },
 
-  earliest: compareAppends("the lowest prevLogIndex in the messages to", (appends) => [
+  minPrevLogIndex: compareAppends("the lowest prevLogIndex in the messages to", (appends) => [
     Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
   ]),
 
@@ -200,16 +204,16 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   }),
 
   /** A server that has stepped down does not redirect clients to itself. */
-  "names another": ({ cluster, id }) => {
+  "redirects elsewhere": ({ cluster, id }) => {
     const [answer] = cluster.propose(id, "x")
     const isTrue = answer?.type === "refused" && answer.leader !== id
     return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", answer)
   },
 
-  // ---- Chapter 5. `answered 1 2` is about the first and second read of the row.
-  answered: readsHaveResult("readable"),
-  unreadable: readsHaveResult("notReadable"),
-  waiting: readsHaveResult("no reply yet"),
+  // ---- Chapter 5. `readsServed 1 2` is about the first and second read of the row.
+  readsServed: readsHaveResult("readable"),
+  readsRefused: readsHaveResult("notReadable"),
+  readsWaiting: readsHaveResult("no reply yet"),
 
   notReadable: ({ cluster, effects }, values) => {
     return {
@@ -235,7 +239,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   // ---- Chapter 6.
   campaigns: campaigns(true),
-  waits: campaigns(false),
+  "no election": campaigns(false),
   "would vote": answersPreVote(true),
   "would refuse": answersPreVote(false),
 
@@ -266,7 +270,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   /** The server votes for an up-to-date candidate in the next term. */
-  listens: ({ cluster, id, state: { currentTerm } }) => {
+  "grants votes": ({ cluster, id, state: { currentTerm } }) => {
     const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
     return {
       what: "its vote",
@@ -283,7 +287,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   "refuses proposals": takesProposals(false),
 
   /** The receivers of any TimeoutNow still in flight once everything else has arrived. */
-  told: ({ cluster }, ids) => {
+  eventualTimeoutNow: ({ cluster }, ids) => {
     for (let round = 0; round < 2; round++) {
       cluster.heartbeat("n1")
       cluster.deliverWhere(({ type }) => type !== "TimeoutNow")
@@ -292,21 +296,21 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { what: "servers that receive TimeoutNow", got: receivers, expected: ids }
   },
 
-  untold: ({ cluster }) => ({
+  "no TimeoutNow in flight": ({ cluster }) => ({
     what: "TimeoutNow",
     got: cluster.inFlight.filter(({ type }) => type === "TimeoutNow"),
     expected: [],
   }),
 
   // ---- Chapter 7: what a leader sends without waiting for replies.
-  sent: compareAppends("the last entry sent to", (appends) => [
+  lastIndexSent: compareAppends("the last entry sent to", (appends) => [
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
   messages: compareAppends("the number of AppendEntries to", (appends) => [appends.length]),
-  loaded: compareAppends("the number of messages with entries to", (appends) => [
+  messagesWithEntries: compareAppends("the number of messages with entries to", (appends) => [
     appends.filter(({ entries }) => entries.length > 0).length,
   ]),
-  characters: compareAppends("the number of characters in entries sent to", (appends) => [
+  charactersSent: compareAppends("the number of characters in entries sent to", (appends) => [
     appends.reduce((sum, message) => sum + sizeOf(message), 0),
   ]),
 }

@@ -21,7 +21,7 @@ export interface ConfigurationKind {
 
 /** Whether no server counts votes or replies in this row. */
 const onlyFollows = (row: string): boolean =>
-  !/\b(leads|elect|elected|replicating|asking|timeout|electionTimeout|TimeoutNow)\b/.test(row)
+  !/\b(leads|elect|elected|replicating|inPreVote|timeout|electionTimeout|TimeoutNow)\b/.test(row)
 
 /**
  * Whether only n1 counts votes and replies. It counts itself, so a second list with only n1 always has a majority.
@@ -38,7 +38,7 @@ function n2Decides(row: string): boolean {
   if (onlyFollows(row)) return true
 
   const involvesOthers = /\b(from|to|partition) n[3-9]|\bn[3-9] has/.test(row)
-  const silencesN2 = /\b(partition|lose|all-but)( \w+)? n2/.test(row)
+  const silencesN2 = /\b(partition|lose|deliverExcept)( \w+)? n2/.test(row)
   const hasOtherSize = /\b(leads|servers) [^3]/.test(row)
   return !involvesOthers && !silencesN2 && !hasOtherSize
 }
@@ -60,7 +60,7 @@ const nonJoint = (voters: readonly ServerId[]): Configuration => ({ voters, oldV
  * Runs a row again in each kind of configuration that fits.
  * @param row  its first cell and its events, without the results
  */
-export function inOtherKinds(row: string, run: (kind: ConfigurationKind) => void): void {
+export function inOtherConfigurations(row: string, run: (kind: ConfigurationKind) => void): void {
   const namesVoters = /\b(voters|oldVoters|configured)\b/.test(row)
   if (namesVoters) return
 

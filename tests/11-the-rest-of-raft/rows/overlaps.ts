@@ -1,7 +1,7 @@
 /**
  * An *activity* is something that takes a leader several stages, such as a change of the voters. A test lets each
  * activity begin and end between any two stages of another, while a model compares every step with the spec. Random
- * events (`../walks/walk.ts`) reach most of these orders too rarely (ADR 35).
+ * events (`../random-walks/walk.ts`) reach most of these orders too rarely (ADR 35).
  */
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
@@ -10,20 +10,20 @@ import { accepted, logOf, rejected, sent, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { project, stepWith } from "../project.ts"
-import { savedAs } from "./starts.ts"
-import { Walk } from "../walks/walk.ts"
+import { savedAs } from "./initial-states.ts"
+import { RandomWalk } from "../random-walks/walk.ts"
 import type { FullStepped } from "./configurations.ts"
 
 /** The other servers. They reply only when they are told to, and only to what n1 has really sent. */
 class Followers {
-  readonly #walk: Walk
+  readonly #walk: RandomWalk
   /** How much of n1's log each server has. */
   readonly #logLengths = new Map<ServerId, Index>(["n2", "n4"].map((id) => [id, 2]))
   /** For each server, the last entries or part, and the last Confirm, that it has not answered. */
   readonly #unanswered = new Map<ServerId, FullMessage>()
   readonly #confirms = new Map<ServerId, FullMessage>()
 
-  constructor(walk: Walk) {
+  constructor(walk: RandomWalk) {
     this.#walk = walk
   }
 
@@ -89,7 +89,7 @@ class Followers {
 
 interface Activity {
   readonly chapters: readonly Chapter[]
-  readonly stages: Readonly<Record<string, (walk: Walk, followers: Followers) => void>>
+  readonly stages: Readonly<Record<string, (walk: RandomWalk, followers: Followers) => void>>
 }
 
 const changeTo = (voters: readonly ServerId[]): Activity => ({
@@ -166,14 +166,14 @@ const activities = {
 } satisfies Readonly<Record<string, Activity>>
 
 /** All ways to cut a list into two parts that are not empty. */
-const cutsOf = <T>(list: readonly T[]) =>
+const splitsOf = <T>(list: readonly T[]) =>
   list.slice(1).map((_, i) => [list.slice(0, i + 1), list.slice(i + 1)] as const)
 
 /** The orders in which `inner` begins between two stages of `outer`, and ends either there or after `outer`. */
 function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readonly T[])[] {
-  return cutsOf(outer).flatMap(([start, end]) => [
+  return splitsOf(outer).flatMap(([start, end]) => [
     [...start, ...inner, ...end],
-    ...cutsOf(inner).map(([first, rest]) => [...start, ...first, ...end, ...rest]),
+    ...splitsOf(inner).map(([first, rest]) => [...start, ...first, ...end, ...rest]),
   ])
 }
 
@@ -181,7 +181,7 @@ function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readon
  * Adds the models of those chapters to a new walk.
  * @returns a function to call after each stage, if the model needs one
  */
-type AddModels = (walk: Walk, chapters: readonly Chapter[]) => (() => void) | undefined
+type AddModels = (walk: RandomWalk, chapters: readonly Chapter[]) => (() => void) | undefined
 
 /** Plays the named activity together with each one from another chapter. */
 export function checkOverlaps(name: keyof typeof activities, addModels: AddModels): void {
@@ -196,7 +196,7 @@ export function checkOverlaps(name: keyof typeof activities, addModels: AddModel
 
     for (const stages of [...ordersOf(ownStages, otherStages), ...ordersOf(otherStages, ownStages)]) {
       const saved = savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })
-      const walk = new Walk(project.startNode("n1", saved), step)
+      const walk = new RandomWalk(project.startNode("n1", saved), step)
       const followers = new Followers(walk)
       walk.models.push(followers)
       const afterStage = addModels(walk, own.chapters)
@@ -218,7 +218,7 @@ export function checkOverlaps(name: keyof typeof activities, addModels: AddModel
 
 const stagesOf = ({ stages }: Activity) => Object.entries(stages).map(([description, play]) => ({ description, play }))
 
-function becomeLeader(walk: Walk, followers: Followers): void {
+function becomeLeader(walk: RandomWalk, followers: Followers): void {
   walk.elect()
   walk.handle({ type: "propose", command: "a" })
   followers.catchUp("n2", "n4")

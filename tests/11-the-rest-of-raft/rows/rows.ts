@@ -11,17 +11,17 @@
  * reply that n1 receives in a cell of events, and one that n1 must send in a result. An empty result checks nothing.
  * A comma binds tightest, then `then`, then `or`. `or` means "each of": the row must pass with every alternative.
  *
- * The first cell (`starts.ts`) may set fields such as `log 1 3`, `lease 100` or `snapshotLength 500`, and may say:
+ * The first cell (`initial-states.ts`) may set fields such as `log 1 3`, `lease 100` or `snapshotLength 500`, and may say:
  *
  *     leads 3        n1 leads three servers in term 1, and has committed one entry (two with chapter 4 or 5)
  *     configured 6   six servers without a leader, whose logs end with the row's `voters` and `oldVoters`
  *     n1             the default: n1 is on its own in term 5, and nothing that it sends arrives
- *     undisturbed    like `n1`, and it has not heard from a leader for a while
- *     asking         like `undisturbed`, and it has sent its PreVotes
+ *     leaderSilent    like `n1`, and it has not heard from a leader for a while
+ *     inPreVote         like `leaderSilent`, and it has sent its PreVotes
  *     elected        like `n1`, and all others have voted for it
  *     replicating n2     like `elected`, and n2 has n1's log and was sent one more entry
  *
- * Events (`notation.ts`) and actions such as `partition` and `heartbeat` (`acts.ts`) are separated by `then`:
+ * Events (`notation.ts`) and actions such as `partition` and `heartbeat` (`actions.ts`) are separated by `then`:
  *
  *     n2 electionTimeout            an event on n2 instead of n1; `all` means every server
  *     3x propose                    three times; `3x:` at the start repeats the whole cell
@@ -34,7 +34,7 @@
  *     ConfirmResponse, round #2     a reply to n1's second round; by default, to its latest
  *     heartbeat                     a heartbeatTimeout, then `settle`: messages are delivered until none is left
  *     lose                          all messages in flight are lost; `lose n2` or `lose Confirm` selects some
- *     all-but n2                    all messages are delivered, except those to n2 (or of a type)
+ *     deliverExcept n2                    all messages are delivered, except those to n2 (or of a type)
  *     copies                        a copy of each message in flight is delivered
  *     deposed                       n1 learns of a newer term
  *     n2 has 5                      n2 replies as if it had n1's log up to index 5
@@ -74,11 +74,11 @@
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { phrasesOf } from "../../raft/notation.ts"
 import { testsOf, withCells } from "../../raft/rows.ts"
-import { playCell, type RowState } from "./acts.ts"
+import { playCell, type RowState } from "./actions.ts"
 import { checkPhrase } from "./claims.ts"
-import { inOtherKinds } from "./every-configuration.ts"
+import { inOtherConfigurations } from "./every-configuration.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { clusterFromCell } from "./starts.ts"
+import { clusterFromCell } from "./initial-states.ts"
 
 /** Returns a function that defines tests from headings and rows. Their servers have the given chapters. */
 export const rowsWith = (chapters: readonly Chapter[]) => testsOf(rowWith(chapters))
@@ -92,7 +92,7 @@ export const rowWith = (chapters: readonly Chapter[]) =>
 
       const eventCells = steps.filter((_, i) => i % 2 === 0)
       const row = [start, ...eventCells].join(" | ")
-      inOtherKinds(row, (kind) => play(clusterFromCell(chapters, start, kind), steps))
+      inOtherConfigurations(row, (kind) => play(clusterFromCell(chapters, start, kind), steps))
     }
   })
 

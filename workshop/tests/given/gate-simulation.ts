@@ -20,8 +20,8 @@ const names = ["n1", "n2", "n3"]
 const address = { host: "127.0.0.1", port: 1 }
 const clusterFile = Object.fromEntries(names.map((name) => [name, { raft: address, client: address }]))
 
-/** In ticks. The faults end at `calm`, and the cluster must have recovered by `end`. */
-const time = { heartbeat: 5, hello: 20, election: 15, calm: 1_000, end: 3_000 }
+/** In ticks. The faults end at `faultsEnd`, and the cluster must have recovered by `end`. */
+const time = { heartbeat: 5, hello: 20, election: 15, faultsEnd: 1_000, end: 3_000 }
 
 /** The most ticks that the operator spends on each activity. */
 const operatorTicks = { beforeMistake: 100, withForeignFolder: 60, beforeRepair: 200, repair: 600, betweenRequests: 30 }
@@ -73,7 +73,7 @@ export type GateResult = "all is well" | "a committed entry is lost" | "the clus
 
 export class GateSimulation {
   /** How often a server was started on another folder than its last. */
-  slips = 0
+  operatorMistakes = 0
   readonly #code: Project
   readonly #step: FullStep
   readonly #random: Random
@@ -108,8 +108,8 @@ export class GateSimulation {
 
     for (; this.#now < time.end && !this.#isLost; this.#now++) {
       const isRepaired = operator.next().done === true
-      if (this.#now < time.calm) this.#injectFaults()
-      if (this.#now === time.calm) this.#heal()
+      if (this.#now < time.faultsEnd) this.#injectFaults()
+      if (this.#now === time.faultsEnd) this.#heal()
 
       this.#deliver()
       for (const server of this.#running.values()) this.#tick(server)
@@ -128,17 +128,17 @@ export class GateSimulation {
       yield* this.#wait(operatorTicks.beforeMistake)
       const name = pick(names, this.#random)
       const before = former.get(name)
-      const dice = this.#random()
+      const roll = this.#random()
       former.set(name, this.#folders.get(name))
-      this.slips++
+      this.operatorMistakes++
 
-      if (dice < chances.foreignFolder) {
+      if (roll < chances.foreignFolder) {
         this.#replace(name, this.#foreignFolder(name))
         yield* this.#repair(operatorTicks.withForeignFolder)
       }
 
       // With reused ids, a former folder would be an older copy, against which there is no defence.
-      const isFormer = dice > 1 - chances.formerFolder && before !== undefined && !this.#reusesIds
+      const isFormer = roll > 1 - chances.formerFolder && before !== undefined && !this.#reusesIds
       if (isFormer) {
         this.#replace(name, before)
       } else {
@@ -158,7 +158,7 @@ export class GateSimulation {
           this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody entered
         }
       }
-    } while (this.#now < time.calm)
+    } while (this.#now < time.faultsEnd)
   }
 
   *#wait(atMost: number): Generator<void> {
@@ -192,7 +192,7 @@ export class GateSimulation {
     for (const name of names) {
       this.#stop(name)
       this.#folders.set(name, this.#newFolder(name, names))
-      if (this.#now >= time.calm || this.#random() < chances.promptStart) this.#start(name)
+      if (this.#now >= time.faultsEnd || this.#random() < chances.promptStart) this.#start(name)
     }
   }
 
@@ -259,16 +259,16 @@ export class GateSimulation {
   #injectFaults(): void {
     const a = pick(names, this.#random)
     const b = pick(names, this.#random)
-    const dice = this.#random()
+    const roll = this.#random()
     const between = this.#links.filter(({ from, to }) => (from === a && to === b) || (from === b && to === a))
 
-    if (dice < faultLimits.stop) {
+    if (roll < faultLimits.stop) {
       this.#stop(a)
-    } else if (dice < faultLimits.start) {
+    } else if (roll < faultLimits.start) {
       this.#start(a)
-    } else if (dice < faultLimits.partition) {
+    } else if (roll < faultLimits.partition) {
       for (const link of between) link.isPartitioned = true
-    } else if (dice < faultLimits.reconnect) {
+    } else if (roll < faultLimits.reconnect) {
       for (const link of between) link.isPartitioned = false
     }
 

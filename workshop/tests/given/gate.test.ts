@@ -23,15 +23,15 @@ beforeAll(async () => {
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
 
 test("no committed entry is lost through crashes, lost folders and an operator's slips", () => {
-  let slips = 0
+  let operatorMistakes = 0
   for (const seed of seeds) {
     const simulation = new GateSimulation(code, seed)
     expect(simulation.run(), `seed ${seed}`).toBe("all is well")
 
-    slips += simulation.slips
+    operatorMistakes += simulation.operatorMistakes
   }
 
-  expect(slips).toBeGreaterThan(1.5 * seeds.length)
+  expect(operatorMistakes).toBeGreaterThan(1.5 * seeds.length)
 })
 
 test("the same runs lose an entry if a new folder keeps the old id", () => {

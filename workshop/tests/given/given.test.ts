@@ -29,7 +29,7 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   const n2 = fullCodec("a secret")
   const restartedN1 = fullCodec("a secret")
   const restartedN2 = fullCodec("a secret")
-  const stranger = fullCodec("another")
+  const outsider = fullCodec("another")
 
   const toN2 = (nonce: number): FullPacket => ({ type: "Pong", from: "n1", to: "n2", nonce })
   const toN1 = (nonce: number): FullPacket => ({ type: "Pong", from: "n2", to: "n1", nonce })
@@ -47,7 +47,7 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   for (const packet of packets) {
     expect(() => n2.decode(packet)).toThrow("arrived twice")
     expect(restartedN2.decode(packet)).toMatchObject(ping)
-    expect(() => stranger.decode(packet)).toThrow("not signed")
+    expect(() => outsider.decode(packet)).toThrow("not signed")
   }
 
   const withoutSecret = fullCodec()
@@ -186,8 +186,8 @@ test("a server stays responsive, no matter how much its clients send at once", a
 
     const listener = await listen(address, ask, () => undefined)
     after(() => listener.close())
-    const readScheduler = setInterval(() => (answered = 0), 0)
-    after(() => clearInterval(readScheduler))
+    const resetEachTurn = setInterval(() => (answered = 0), 0)
+    after(() => clearInterval(resetEachTurn))
 
     const ping = "*1\r\n$4\r\nPING\r\n"
     const sockets = Array.from({ length: 50 }, () => createConnection(address).setEncoding("utf8"))

@@ -109,5 +109,7 @@ test("three servers lose no data during five kinds of faults in quick succession
 
 test("a planted bug is found", longTimeout, async () => {
   const faults = [{ kind: "missing files", on: [1], after: 0, lasts: 0 }] as const
-  expect(await soak(faults, { seed: 0, bug: "lost-folder-votes" })).toContain("but another server with this id started")
+  expect(await soak(faults, { seed: 0, bug: "starts-without-folder" })).toContain(
+    "but another server with this id started",
+  )
 })

@@ -5,7 +5,7 @@ import { accepted, sentOf } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { commandOfLength, handleText } from "../rows/notation.ts"
 import { rowsWith } from "../rows/rows.ts"
-import { clusterFromCell } from "../rows/starts.ts"
+import { clusterFromCell } from "../rows/initial-states.ts"
 
 const lastIndexIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
 
@@ -70,6 +70,6 @@ group("11g", "Pipelining", () => {
   rowsWith(["flow", "reads"])(`
     11g.33 [47] reads and their rounds do not affect pipelining
       log 1 2, voters n1 n2 n3 n4 n5, replicating n2 | read then heartbeatTimeout then ConfirmResponse, from n3 |
-                                                 | 5x propose 70000 | sent n2 = 9, loaded n3 = 0
+                                                 | 5x propose 70000 | lastIndexSent n2 = 9, messagesWithEntries n3 = 0
   `)
 })

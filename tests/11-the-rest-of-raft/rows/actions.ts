@@ -54,7 +54,7 @@ function playEvent(row: RowState, text: string): void {
 
 function handle(row: RowState, id: ServerId, text: string): void {
   const [name = "", ...words] = text.split(" ")
-  const effects = acts[name]?.(row.cluster, id, words) ?? deliverEvents(row, id, text)
+  const effects = actions[name]?.(row.cluster, id, words) ?? deliverEvents(row, id, text)
   row.effects = [...row.effects, ...effects]
 }
 
@@ -67,17 +67,17 @@ function deliverEvents(row: RowState, id: ServerId, text: string): readonly Full
   })
 }
 
-type Act = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
+type Action = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
 
 /** Wraps a cluster-wide action so that it reports no effects. */
 const withoutEffects =
-  (act: (...args: Parameters<Act>) => void): Act =>
+  (act: (...args: Parameters<Action>) => void): Action =>
   (...args) => {
     act(...args)
     return []
   }
 
-const acts: Readonly<Record<string, Act>> = {
+const actions: Readonly<Record<string, Action>> = {
   timeout: (cluster, id) => cluster.timeout(id),
 
   /** Sends a read, optionally with a time. If the read's round has not started yet, a heartbeat starts it. */
@@ -104,10 +104,10 @@ const acts: Readonly<Record<string, Act>> = {
   has: (cluster, id, [end]) => answerAs(cluster, id, natural(end)),
 
   /** The server is sent a snapshot from the beginning and acknowledges every chunk except the last one. */
-  collects: (cluster, id) => acknowledgeChunks(cluster, id),
+  acksChunks: (cluster, id) => acknowledgeChunks(cluster, id),
 
-  /** `rest 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
-  rest: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
+  /** `remainingChunks 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
+  remainingChunks: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
 
   heartbeat: withoutEffects((cluster, id) => cluster.heartbeatRounds(id, 1)),
   elect: withoutEffects((cluster, id) => cluster.elect(id)),
@@ -122,12 +122,12 @@ const acts: Readonly<Record<string, Act>> = {
   ),
 
   /** Delivers copies of all messages in flight, newest first; the originals stay in flight. */
-  copies: withoutEffects((cluster) => {
+  duplicate: withoutEffects((cluster) => {
     for (let at = cluster.inFlight.length - 1; at >= 0; at--) cluster.deliver(at, { keep: true })
   }),
 
   /** Delivers all messages in flight, except those with the given types or receivers. */
-  "all-but": withoutEffects((cluster, _, names) =>
+  deliverExcept: withoutEffects((cluster, _, names) =>
     cluster.deliverWhere(({ type, to }) => !names.includes(type) && !names.includes(to)),
   ),
 

@@ -9,7 +9,7 @@ import { FullCluster } from "../clusters/full-cluster.ts"
 import { uniqueText } from "../clusters/machines.ts"
 import { handleText } from "./notation.ts"
 import { project } from "../project.ts"
-import { checkedStepWith } from "../walks/step-rules.ts"
+import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 export interface StartOptions {
   readonly currentTerm?: Term
@@ -80,8 +80,8 @@ const keywords = [
   "configured",
   "lease",
   "snapshotLength",
-  "undisturbed",
-  "asking",
+  "leaderSilent",
+  "inPreVote",
   "elected",
   "replicating",
 ] as const
@@ -115,8 +115,8 @@ export function clusterFromCell(chapters: readonly Chapter[], text: string, kind
   if ("commitIndex" in options) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
 
   // Each of these states builds on the steps before it.
-  if (/undisturbed|asking/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
-  if (/asking|elected|replicating/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
+  if (/leaderSilent|inPreVote/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
+  if (/inPreVote|elected|replicating/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
   if (/elected|replicating/.test(text)) grantAllVotes(cluster)
   if (given.has("replicating")) startReplicating(cluster, given.get("replicating") ?? [])
   return cluster

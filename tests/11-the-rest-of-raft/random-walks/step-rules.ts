@@ -20,7 +20,7 @@ export function checkedStepWith(chapters: readonly Chapter[], lease: number | nu
   const rules = stepRules(chapters)
   return (before, event) => {
     const result = step(before, event)
-    for (const test of rules) test({ before, event, after: result.state, effects: result.effects })
+    for (const check of rules) check({ before, event, after: result.state, effects: result.effects })
     return result
   }
 }

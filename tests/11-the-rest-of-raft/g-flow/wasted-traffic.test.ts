@@ -16,7 +16,7 @@ const commands = (count: number, length = 20_000): readonly string[] => Array<st
  * `prepare` returns a cluster in which the server `id` is behind.
  */
 function checkCatchUp(
-  trace: string,
+  variation: string,
   prepare: (chapters: readonly Chapter[]) => SlowLinks,
   { leader = "n1", id = "n3", copies = (): readonly number[] => [0] }: CatchUpOptions = {},
 ): void {
@@ -28,7 +28,7 @@ function checkCatchUp(
 
       const lacking = () =>
         cluster.node(leader).log.entries.filter(({ term }, i) => termAt(cluster.node(id).log, i + 1) !== term)
-      const scenario = `with the chapters ${chapters.join(" and ")}: ${trace}`
+      const scenario = `with the chapters ${chapters.join(" and ")}: ${variation}`
       cluster.requireCatchUp(id, estimateSize(lacking()), scenario, () => lacking().length === 0)
     }
   }

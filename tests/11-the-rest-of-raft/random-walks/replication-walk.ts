@@ -8,20 +8,20 @@ import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 import { FlowModel } from "../g-flow/model.ts"
 import { checkChunk, maxChunk } from "../clusters/machines.ts"
 import { stepRules } from "./step-rules.ts"
-import { makeWeightedMove, randomVoters, runWalks, type Bystander, type Walk } from "./walk.ts"
+import { makeWeightedMove, randomVoters, runRandomWalks, type BackgroundChapter, type RandomWalk } from "./walk.ts"
 
 /**
  * Walks for snapshots, membership and flow, in which n1 leads and follows in turn. They reach states that are rare in a
  * random run of a whole cluster.
  */
-export function runReplicationWalks(
+export function runRandomReplicationWalks(
   chapters: readonly Chapter[],
   count: number,
-  meanwhile: readonly Bystander[] = [],
+  background: readonly BackgroundChapter[] = [],
 ): void {
-  runWalks({
+  runRandomWalks({
     chapters,
-    meanwhile,
+    background,
     count,
     begin: (walk) => {
       const environment = new Environment(walk, chapters)
@@ -33,7 +33,7 @@ export function runReplicationWalks(
 }
 
 /** Adds the models of chapters 2, 3, 4 and 7, if they are included. */
-export function addReplicationModels(walk: Walk, chapters: readonly Chapter[]): undefined {
+export function addReplicationModels(walk: RandomWalk, chapters: readonly Chapter[]): undefined {
   walk.models.push(...stepRules(chapters).map((observe) => ({ observe })))
   if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
 }
@@ -79,14 +79,14 @@ const followerWeights = (chapters: readonly Chapter[]) => ({
 
 /** The other servers, an operator and some clients. */
 class Environment {
-  readonly #walk: Walk
+  readonly #walk: RandomWalk
   readonly #chapters: readonly Chapter[]
   /** The latest entries and chunks that n1 has sent. Any of them may get a reply, or several. */
   #sent: readonly FullMessage[] = []
   /** The position in n1's last reply to a chunk. */
   #received = 0
 
-  constructor(walk: Walk, chapters: readonly Chapter[]) {
+  constructor(walk: RandomWalk, chapters: readonly Chapter[]) {
     this.#walk = walk
     this.#chapters = chapters
   }
@@ -223,7 +223,7 @@ class Environment {
   }
 }
 
-function configurationAfter(walk: Walk, { voters, oldVoters }: Configuration, random: Random): Configuration {
+function configurationAfter(walk: RandomWalk, { voters, oldVoters }: Configuration, random: Random): Configuration {
   return oldVoters.length > 0 ? { voters, oldVoters: [] } : { voters: randomVoters(walk, random), oldVoters: voters }
 }
 

@@ -19,11 +19,11 @@ import { lastIndex, termAt } from "../../raft/reference.ts"
 import { checkInvariants } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
-import { toHistoryEffects } from "../clusters/full-cluster.ts"
+import { toMonitorEffects } from "../clusters/full-cluster.ts"
 import { uniqueText } from "../clusters/machines.ts"
 import { parseEvents } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
-import { savedAs } from "../rows/starts.ts"
+import { savedAs } from "../rows/initial-states.ts"
 
 /**
  * The servers' names in a walk, and the term and base index if it starts with a long log. n1 and n2 are never renamed.
@@ -49,7 +49,7 @@ const unusual: Setting = {
 const writtenElsewhere = (id: ServerId, index: Index, term: Term, length: number): string =>
   uniqueText(`${id} up to ${index}/${term}`, length)
 
-export class Walk {
+export class RandomWalk {
   node: FullNode
   readonly name: Setting["name"]
   /** The models that see every step. */
@@ -79,7 +79,7 @@ export class Walk {
     this.#history.push(step)
     for (const { round } of sentOf(effects, "Confirm")) this.#context.rounds.add(round)
 
-    checkInvariants({ before, after, effects: effects.flatMap(toHistoryEffects) })
+    checkInvariants({ before, after, effects: effects.flatMap(toMonitorEffects) })
     for (const model of this.models) model.observe(step)
   }
 
@@ -203,7 +203,7 @@ function randomStart(random: Random, chapters: readonly Chapter[], setting: Sett
   return project.startNode("n1", savedAs({ currentTerm, log, voters: earlier }))
 }
 
-export function randomVoters({ name }: Walk, random: Random): readonly ServerId[] {
+export function randomVoters({ name }: RandomWalk, random: Random): readonly ServerId[] {
   const chosen = servers(5).filter(() => random.chance(0.5))
   return chosen.length > 0 ? chosen.map(name) : ["n1"]
 }
@@ -211,8 +211,8 @@ export function randomVoters({ name }: Walk, random: Random): readonly ServerId[
 /**
  * Moves that leave another chapter's work unfinished: a snapshot that is being sent or received, or a read that waits.
  */
-const bystanders = {
-  snapshots: (walk: Walk, random: Random): void => {
+const backgroundMoves = {
+  snapshots: (walk: RandomWalk, random: Random): void => {
     const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
     const term = currentTerm + (walk.hasLed ? 1 : 0)
     if (role !== "leader") return walk.handle(`InstallSnapshot ${lastIndex(log) + 5}/${term} 0-100, term ${term}`)
@@ -221,7 +221,7 @@ const bystanders = {
     const peer = random.pick([...Object.keys(nextIndex), "n2"])
     for (let i = 0; i < 3; i++) walk.handle(`success false, from ${peer}`)
   },
-  reads: (walk: Walk, random: Random): void => {
+  reads: (walk: RandomWalk, random: Random): void => {
     walk.handle({ type: "read", read: random.below(2 ** 30) })
     const from = random.pick([...peersOf(walk.node), "n2"])
     if (walk.node.role === "leader" && random.chance(0.5)) walk.handle(`ConfirmResponse, from ${from}`)
@@ -229,24 +229,24 @@ const bystanders = {
 }
 
 /** A chapter whose events are mixed into a walk that tests another chapter. */
-export type Bystander = keyof typeof bystanders
+export type BackgroundChapter = keyof typeof backgroundMoves
 
 interface WalkOptions {
   readonly chapters: readonly Chapter[]
   /** More chapters, which no model follows. Their events arrive between the moves, and must make no difference. */
-  readonly meanwhile?: readonly Bystander[]
+  readonly background?: readonly BackgroundChapter[]
   readonly lease?: number | null
   readonly count: number
   /**
    * Adds the models to a new walk.
    * @returns a function that makes one random move
    */
-  readonly begin: (walk: Walk) => (random: Random) => void
+  readonly begin: (walk: RandomWalk) => (random: Random) => void
 }
 
 /** Runs `count` random walks, of up to 100 moves each. */
-export function runWalks({ chapters: modelled, meanwhile = [], lease = null, count, begin }: WalkOptions): void {
-  const chapters = [...modelled, ...meanwhile]
+export function runRandomWalks({ chapters: modelled, background = [], lease = null, count, begin }: WalkOptions): void {
+  const chapters = [...modelled, ...background]
   const step = stepWith(chapters, lease)
 
   // Each move has its own seed, so that shrinking can leave one out without changing the others' random numbers.
@@ -260,13 +260,13 @@ export function runWalks({ chapters: modelled, meanwhile = [], lease = null, cou
     fc.tuple(seed, moves, settings),
     ([startSeed, moveSeeds, setting]) => {
       const start = randomStart(new Random(startSeed), chapters, setting)
-      const walk = new Walk(start, step, setting)
+      const walk = new RandomWalk(start, step, setting)
       const move = begin(walk)
 
       try {
         for (const moveSeed of moveSeeds) {
           const random = new Random(moveSeed)
-          for (const chapter of meanwhile) if (random.chance(0.15)) bystanders[chapter](walk, random)
+          for (const chapter of background) if (random.chance(0.15)) backgroundMoves[chapter](walk, random)
           move(random)
           // A leader that has been removed may wait for a heartbeat before it steps down (rule 24).
           if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })

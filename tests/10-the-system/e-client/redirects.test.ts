@@ -8,7 +8,7 @@ import { integer } from "../project.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
 
 /** The leaders, one after another, and what the other two servers do meanwhile. */
-const tour = [
+const leaderSequence = [
   { leader: 1, others: "redirect to it" },
   { leader: 2, others: "redirect to it" },
   { leader: 0, others: "redirect to it" },
@@ -39,7 +39,7 @@ group("10e", "The client", () => {
 
       const list = addresses.map(({ host, port }) => `${host}:${port}`).join(", ")
       let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${given}`
-      for (const { leader, others } of tour) {
+      for (const { leader, others } of leaderSequence) {
         if (!once && others === "are down") continue // the command could be sent just as its connection breaks
 
         let misdirected = 0
