@@ -47,7 +47,7 @@ export const project = subject<Project>({
 /** Limits that a test does not reach by accident. */
 export const generousLimits: Limits = { maxState: 10_000_000, maxKeys: 10_000 }
 
-/** The step function from projects 4 to 7, with the given chapters (default: all). */
+/** The `step` function from projects 4 to 7, with the given chapters (default: all). */
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {
   const step = project.stepWith(chapters, lease)
 

@@ -24,11 +24,12 @@ const longEcho = `ECHO ${"x".repeat(1_500)}`
 const writes = ["INCR n", "INCR n", "INCRBY n -1", "SET k 5", "SET k x", "INCR k", "DEL k n", "CAS k 5 6"]
 const lines = [...writes, "GET k", "GET n", "EXISTS k", "KEYS *", "PING", "SESSION OPEN", longEcho]
 
-/** Steps from one sequence number to the next. They cross 9 and 10, and the limit of 32 bits. */
+/** Increments of a sequence number. With them, numbers gain digits and exceed 32 bits. */
 const sequenceSteps = [1, 1, 1, 1, 2, 8, 90, 2 ** 31, 10 ** 12]
 
 const abbreviate = (line: string): string => (line === longEcho ? "ECHO with 1,500 bytes" : line)
 
+/** The machine under test, together with a model of it that predicts each reply. */
 export class ComparedMachine {
   readonly #machine = new Machine()
   readonly #store = new StoreModel()
@@ -38,7 +39,7 @@ export class ComparedMachine {
   #opened = 0
   /** The session that was evicted last, or a name that no session has. */
   #evicted = "0"
-  /** Whether `used` leaves out the entry itself (1) or not (0). The contract allows both. */
+  /** 1 if the machine's `used` does not count the entry that used the session, or else 0. The contract allows both. */
   #lag: number | undefined
 
   /** Opens sessions until there is no room for another. */

@@ -381,7 +381,7 @@ group("10a", "The machine, with sessions", () => {
   test(
     "10a.22",
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 45],
-    "random entries give the replies and sessions that the rules say",
+    "random entries give the replies and sessions that the rules require",
     () => {
       forSeeds(1, 6, (seed) => applyRandomEntries(new ComparedMachine(), seed, 100))
     },

@@ -86,7 +86,7 @@ interface DueReply {
   readonly reply: RespValue
 }
 
-/** Replies are compared by `formatReply`, which ignores an error's explanation. So "why" stands for any. */
+/** Replies are compared by `formatReply`, which ignores an error's explanation. The callers write "why" for it. */
 const errorReply = (client: string, value: string): DueReply => ({ client, reply: { type: "error", value } })
 
 export const repliesIn = (outputs: readonly Output<string>[]): readonly string[] =>

@@ -17,7 +17,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     compareWithModel({ firstSeed: 1, count: 12, hasSessions: false })
   })
 
-  // This is a separate test because sessions are added only in step 3 of the spec.
+  // This is a separate test because sessions are added only in lesson step 3 of the spec.
   test("10b.30", [2, 3, 12, 13, 18], "in random runs, requests of sessions take the same path as all others", () => {
     compareWithModel({ firstSeed: 13, count: 4, hasSessions: true })
   })
@@ -59,8 +59,8 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     ]
     const pairs = kinds.flatMap((first) => kinds.filter((kind) => kind !== first).map((second) => [first, second]))
 
-    // A leader's log is cut back, and it is elected again. Its old clients wait inside the log, at its end, and beyond
-    // it.
+    // A leader's log is truncated, and it is elected again. Its old clients wait for indexes inside the log, at its
+    // end, and beyond it.
     const history = [
       "v: INCR n and x: GET n and y: open and z: INCR n",
       "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",

@@ -344,7 +344,7 @@ group("10b", "The replica", () => {
     const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
     // Project 5 may keep a new entry for the next heartbeat.
     if (lead.replica.node.nextIndex["n2"] === 2) {
-      same(receiversOfEntries(lead.outputs), ["n2", "n3"], "Raft sends a new request at once: the servers that get it")
+      same(receiversOfEntries(lead.outputs), ["n2", "n3"], "Raft sends a new entry at once: the servers that get it")
     }
   })
 })

@@ -17,7 +17,7 @@
  *     n2 leads 3: SET k v; open (commit 1)     an AppendEntries of term 3, with entries 1 and 2, and leaderCommit 1
  *     n2 leads 3: open (commit 5, after 4/2)   one whose entry follows entry 4 of term 2
  *
- * A result may say:
+ * In the result, these phrases may follow each other, separated by commas:
  *
  *     a OK, b 1, c "v", d UNKNOWN   all replies since the previous result; an error is named by its first word
  *     in order                      the order of those replies matters

@@ -27,7 +27,7 @@ const saved = statesAfter(
     ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, "left")),
     append(...Array<string>(6).fill(command)),
     both(newTerm(30, "left"), replace(2, [command])), // the log is now shorter than it once was
-    both(newTerm(40, "right"), replace(1, [command, command])), // this save changes everything
+    both(newTerm(40, "right"), replace(1, [command, command])), // this save changes every field
     newTerm(41),
   ],
   server("n1", { voters }),
@@ -36,7 +36,7 @@ const saved = statesAfter(
 const [before = server("n1"), after = before] = saved.slice(-3)
 const crashes = crashesOf(saved)
 
-/** The number of the save that changes everything. One more save follows it. */
+/** The number of the save that changes the term, the vote and the log at once. One more save follows it. */
 const fullSave = 12
 
 const diskWith = (text: string): Disk => crashes.disk(new Map([[fileName, Buffer.from(text)]]))
@@ -85,7 +85,7 @@ function requireRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scena
 /** Opens the journal with `other` in place of one line. `node` is null if the journal is refused. */
 type OpenWithLine = (other: string) => { readonly node: RaftNode | null; readonly scenario: string }
 
-/** Calls `body` for each line of the save that changes everything. */
+/** Calls `body` for each line of the save that changes every field (`fullSave`). */
 function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
   const start = linesOf(textAfter(fullSave - 1)).length
   const lines = linesOf(textAfter(fullSave))
@@ -109,7 +109,10 @@ function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
   }
 }
 
-/** Copies of `value` in which one part has the wrong type, or the field named `missing` is missing. */
+/**
+ * Yields copies of the JSON `value` in which one nested value has the wrong type, or the field named `missing` is
+ * missing.
+ */
 function* corruptedCopies(value: unknown): Generator<{ readonly value: unknown; readonly missing?: string }> {
   if (value === command) return // any JSON is a valid command
   yield { value: typeof value === "boolean" ? "text" : true }
@@ -201,9 +204,9 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
           const { node, scenario } = open(replacedBy(String(other)))
           if (!node || isRestored(node, after)) continue
 
-          const twin = seen.find((earlier) => isRestored(node, earlier.node))
-          const got = `the same node as with ${twin?.number} in place of ${other}`
-          holds(!twin, `the log has 3 entries; ${scenario}`, "an error", got)
+          const duplicate = seen.find((earlier) => isRestored(node, earlier.node))
+          const got = `the same node as with ${duplicate?.number} in place of ${other}`
+          holds(!duplicate, `the log has 3 entries; ${scenario}`, "an error", got)
           seen.push({ node, number: other })
         }
       }

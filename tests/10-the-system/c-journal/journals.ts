@@ -16,7 +16,10 @@ export function openIn(folder: Folder, id: ServerId = "n1", voters: readonly Ser
   return project.openJournal({ folder, where: folderName, id, voters })
 }
 
-/** The fields in the contract, the persistent ones first. A follower's nextIndex and matchIndex may have any value. */
+/**
+ * Returns the fields by which a restored node is compared, the persistent ones first. A follower's nextIndex and
+ * matchIndex are left out, since they may have any value.
+ */
 export function comparedFieldsOf(node: RaftNode): readonly object[] {
   const { currentTerm, votedFor, log, id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted } =
     node
@@ -32,8 +35,8 @@ export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
   isDeepStrictEqual(comparedFieldsOf(got), comparedFieldsOf(restarted(saved)))
 
 /**
- * A crash that only loses the end of a file, which is all that rules 22 to 25 cover. Zeros in the file would need a
- * checksum, and a lost file name is rule 48.
+ * The effects of a crash that only loses the end of a file, which is all that rules 22 to 25 cover. Zeros in the file
+ * would need a checksum, and a lost file name is rule 48.
  */
 const onlyLosesEndOfFile: CrashEffects = { zeros: false, names: false }
 
@@ -79,7 +82,7 @@ export function statesAfter(changes: readonly NodeChange[], first = server("n1")
   return states
 }
 
-/** Every kind of save. Most commands have characters of two, three or four bytes. */
+/** Successive states that need every kind of save. Most commands have characters of two, three or four bytes. */
 export const states = statesAfter([
   newTerm(1, "n2"),
   append("SET Zoë ☃𝄞"),

@@ -5,7 +5,8 @@ import { settle, WatchedEngine } from "./watched-engine.ts"
 export const inputTypes = ["message", "electionTimeout", "heartbeatTimeout"] as const
 
 /**
- * `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not.
+ * Most actions call the engine's method of that name. `run` lets the event loop run. `inputs` gives the engine three
+ * inputs: a message or timeout, a request that gets a reply, and one that does not.
  */
 type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
 

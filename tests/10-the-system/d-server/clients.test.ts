@@ -172,7 +172,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     wire.send(request("SET", "k", "v"))
     let reply: string | undefined
     void wire.reply().then((text) => (reply = text))
-    // Many short waits, since a busy machine delays them as much as the server. They end before the default `timeoutMs`.
+    // Many short waits, since a busy machine delays them as much as the server. They end before the default
+    // `timeoutMs`.
     for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
     requirePrefix(
       reply ?? "no reply in 3 s",

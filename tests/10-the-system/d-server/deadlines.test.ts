@@ -4,8 +4,8 @@ import { test, group, holds, same, turns } from "#suite"
 import { WatchedEngine } from "./watched-engine.ts"
 
 /**
- * Some tests must act before a deadline passes. If a busy machine makes them late, they pass without having seen
- * anything. So they are repeated with twice the `timeoutMs` until they are in time, four times in all at most.
+ * Some tests must act before a deadline passes. If a busy machine makes them late, they pass without having checked
+ * anything. So they are repeated with twice the `timeoutMs` until they are in time, but run at most four times.
  *
  * @param attempt  throws if the engine is wrong, and otherwise returns whether it was in time
  */
@@ -51,8 +51,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         holds(hasWaitedInFull, watched.scenario, `a giveUp for ${name} after ${timeoutMs} ms`, got)
       }
 
-      // The attempt is in time if it would have noticed two mistakes: a deadline of half the `timeoutMs`, and a deadline
-      // that `slow-b` restarts.
+      // The attempt is in time if it would have noticed two mistakes: a deadline of half the `timeoutMs`, and a
+      // deadline that `slow-b` restarts.
       const start = performance.now()
       const hasEndedBy = (share: number) => () => performance.now() - start < timeoutMs * share
       const [wouldSeeEarly, wouldSeeLate] = await Promise.all([

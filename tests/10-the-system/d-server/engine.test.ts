@@ -5,16 +5,16 @@ import { plain } from "../project.ts"
 import { performAction, sequences, trySequences, inputTypes } from "./action-sequences.ts"
 import { settle, WatchedEngine, type FakeOutput } from "./watched-engine.ts"
 
-/** Calls `body` from the engine's callback, whenever the engine executes `trigger`. */
-function reactTo(watched: WatchedEngine, trigger: string, body: () => void): void {
+/** Calls `body` from the engine's callback, whenever the engine executes `atEvent`. */
+function reactTo(watched: WatchedEngine, atEvent: string, body: () => void): void {
   watched.onEvent = (event) => {
-    if (event !== trigger) return
+    if (event !== atEvent) return
     watched.actions.push(event)
     body()
   }
 }
 
-// These tests need no sockets. Their weight makes them run before those that wait for whole servers.
+// These tests need no sockets. The option `weight` makes them run before those that wait for whole servers.
 group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
   test(
     "10d.23",
@@ -32,7 +32,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
       for (const [i, type] of [...inputTypes, ...inputTypes, "message" as const].entries()) {
         watched.put(`m${i + 2}`, type)
       }
-      for (const name of ["twin", "twin"]) watched.put(name)
+      for (const name of ["duplicate", "duplicate"]) watched.put(name)
       await watched.settle()
 
       const inputs: object[] = []
@@ -61,10 +61,10 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
   )
 
   test("10d.24", [26], "an input that arrives while outputs are being executed is queued too", async ({ after }) => {
-    for (const trigger of ["save 0 to 1", "send m1", "reply a OK"]) {
+    for (const atEvent of ["save 0 to 1", "send m1", "reply a OK"]) {
       for (const add of ["put", "request"] as const) {
         const watched = new WatchedEngine(after)
-        reactTo(watched, trigger, () => watched[add]("next"))
+        reactTo(watched, atEvent, () => watched[add]("next"))
         watched.put("m1")
         watched.request("a")
         await watched.settle()
@@ -192,10 +192,10 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     await trySequences(after, withClose)
 
     const engines: WatchedEngine[] = []
-    for (const trigger of ["reply a OK", "reply slow-c UNKNOWN"]) {
+    for (const atEvent of ["reply a OK", "reply slow-c UNKNOWN"]) {
       for (const action of ["close", "inputs", "pause", "resume"] as const) {
         const watched = new WatchedEngine(after)
-        reactTo(watched, trigger, () => performAction(watched, action))
+        reactTo(watched, atEvent, () => performAction(watched, action))
         for (const name of ["a", "b", "slow-c", "slow-d"]) watched.request(name)
         engines.push(watched)
       }
@@ -222,24 +222,24 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     "if handleAll or save throws, the engine closes and acknowledges nothing",
     async ({ after }) => {
       const cases = [
-        { trigger: "handle m", what: "handleAll" },
-        { trigger: "handle b", what: "handleAll" },
-        { trigger: "save", what: "save" },
+        { atEvent: "handle m", what: "handleAll" },
+        { atEvent: "handle b", what: "handleAll" },
+        { atEvent: "save", what: "save" },
       ] as const
 
-      for (const { trigger, what } of cases) {
+      for (const { atEvent, what } of cases) {
         const watched = new WatchedEngine(after)
         watched.request("slow-a")
         await watched.settle()
 
         // What is thrown need not be an instance of Error.
         const error: Error =
-          trigger === "handle b" ? { name: "Odd", message: "no luck" } : new Error("the disk is full")
+          atEvent === "handle b" ? { name: "Odd", message: "injected failure" } : new Error("the disk is full")
         let saved = watched.engine.node
         let executedBeforeError: number | undefined
         let nodeDuringError = saved
         watched.onEvent = (event) => {
-          if (event.startsWith(trigger) && executedBeforeError === undefined) {
+          if (event.startsWith(atEvent) && executedBeforeError === undefined) {
             nodeDuringError = watched.engine.node
             executedBeforeError = watched.executed.length
             watched.breakWith(error, `${what} throws`)

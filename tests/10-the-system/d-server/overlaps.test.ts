@@ -7,10 +7,10 @@ import { settle, WatchedEngine } from "./watched-engine.ts"
 /** Creates an engine, and calls `interrupt` while the engine is in the middle of something. */
 type Situation = (after: After, interrupt: (watched: WatchedEngine) => void) => Promise<WatchedEngine> | WatchedEngine
 
-/** Calls `body` at the first event that begins with `trigger`. */
-function onFirst(watched: WatchedEngine, trigger: string, body: () => void): void {
+/** Calls `body` at the first event that begins with `atEvent`. */
+function onFirst(watched: WatchedEngine, atEvent: string, body: () => void): void {
   watched.onEvent = (event) => {
-    if (!event.startsWith(trigger)) return
+    if (!event.startsWith(atEvent)) return
     watched.onEvent = () => undefined
     watched.actions.push(event)
     body()

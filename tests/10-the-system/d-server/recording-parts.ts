@@ -7,9 +7,9 @@ import { tempFolder } from "../sockets/cluster.ts"
 import { project } from "../project.ts"
 
 interface Options {
-  /** Receives the calls of the parts. */
+  /** The list to which each call of a part is added. */
   readonly calls?: string[]
-  /** The part that fails, with the message `no luck`. */
+  /** The part that fails, with the message `injected failure`. */
   readonly fails?: "open rejects" | "start rejects" | "start throws" | "commands throws" | "close throws"
   /** Whether `start` waits a while for a message to be decoded. */
   readonly isSlow?: boolean
@@ -17,7 +17,7 @@ interface Options {
   readonly breaksAtOnce?: boolean
 }
 
-/** Starts a server whose parts only record their calls. */
+/** Starts a server with `startWith`, whose argument `parts` (the disk, the engine and so on) only records its calls. */
 export async function startParts(
   after: After,
   cluster: Cluster,
@@ -32,7 +32,7 @@ export async function startParts(
     calls.push(call)
   }
   const failIf = (failure: Options["fails"]): void => {
-    if (fails === failure) throw new Error("no luck")
+    if (fails === failure) throw new Error("injected failure")
   }
   const nothing = (): void => undefined
 
@@ -62,7 +62,7 @@ export async function startParts(
         },
       },
       open: () => {
-        if (fails === "open rejects") return Promise.reject(new Error("no luck"))
+        if (fails === "open rejects") return Promise.reject(new Error("injected failure"))
         record("open")
         const unlock = () => turn().then(() => record("unlock"))
         return Promise.resolve([disk, unlock])
@@ -76,7 +76,7 @@ export async function startParts(
           record("start")
           sendCallbacks.push(send)
           onBrokenCallbacks.push(onBroken)
-          if (breaksAtOnce) process.nextTick(onBroken, new Error("no luck"))
+          if (breaksAtOnce) process.nextTick(onBroken, new Error("injected failure"))
           return engine
         })
       },

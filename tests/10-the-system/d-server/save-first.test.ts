@@ -1,4 +1,7 @@
-/** Rule 43 on a whole server. The suite plays the other server, and makes the disk fail just before a reply is due. */
+/**
+ * Tests that a whole server saves before it sends (rule 43). The test plays the other server, and makes the disk fail
+ * just before a reply is due.
+ */
 import { test, group, same, turns, until, type After } from "#suite"
 import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
 import type { Timing } from "../../../projects/10-the-system/contract.ts"

@@ -91,8 +91,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     for (const { fails, expected } of cases) {
       const calls: string[] = []
       const [part, outcome] = fails.split(" ")
-      const scenario = `startWith, when \`parts.${part}\` ${outcome} (the message is "no luck")`
-      await rejects(startParts(after, cluster, "n1", { calls, fails }), "Error", ["no luck"], scenario)
+      const scenario = `startWith, when \`parts.${part}\` ${outcome} (the message is "injected failure")`
+      await rejects(startParts(after, cluster, "n1", { calls, fails }), "Error", ["injected failure"], scenario)
       same([...new Set(calls)], expected, `${scenario}: the calls of its parts`)
       await requireFreePorts(cluster, scenario)
     }
@@ -125,7 +125,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.42", [26], "no message reaches `parts.receive` before there is an engine", async ({ after }) => {
-    await startFirst(after) // if the server is not written, say so first
+    await startFirst(after) // fails with "not written" if the student has not written the server
     const cluster = await freeAddresses(2)
     const n1 = await startParts(after, cluster, "n1")
     const sending = setInterval(() => n1.send({ type: "Note", from: "n1", to: "n2" }), 5)
@@ -141,7 +141,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [32],
     "an engine that breaks while the server is starting leaves nothing in use",
     async ({ after }) => {
-      await startFirst(after) // if the server is not written, say so first
+      await startFirst(after) // fails with "not written" if the student has not written the server
       const cluster = await freeAddresses(1)
       const calls: string[] = []
       const scenario = "startWith; onBroken is called right after `parts.start` has resolved"
@@ -152,26 +152,28 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         (error: unknown) => error,
       )
 
-      holds(String(why).includes("no luck"), scenario, "that error, from `ended` or from startWith", show(why))
+      holds(String(why).includes("injected failure"), scenario, "that error, from `ended` or from startWith", show(why))
       same([...new Set(calls)].slice(-2), ["close the disk", "unlock"], `${scenario}: the last calls of its parts`)
       await requireFreePorts(cluster, scenario)
     },
   )
 
   test("10d.46", [32], "a server ends, and releases its lock, even if closing its disk throws", async ({ after }) => {
-    await startFirst(after) // if the server is not written, say so first
+    await startFirst(after) // fails with "not written" if the student has not written the server
     const { server, calls } = await startParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
-    const scenario = 'startWith; the server is closed, and the disk\'s `close` throws (the message is "no luck")'
+    const scenario =
+      'startWith; the server is closed, and the disk\'s `close` throws (the message is "injected failure")'
 
     await server.close().catch(() => undefined) // it may report the error too
     same(calls.at(-1), "unlock", `${scenario}: the last call of its parts`)
     const ended = await awaiting("`ended`", server.ended)
-    holds(String(ended).includes("no luck"), `${scenario}: the result of \`ended\``, "that error", show(ended))
+    holds(String(ended).includes("injected failure"), `${scenario}: the result of \`ended\``, "that error", show(ended))
 
     const broken = await startParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
     broken.breakWith(new Error("disk full"))
     const cause = await awaiting("`ended`", broken.server.ended)
-    const twice = 'startWith; onBroken is called ("disk full"), and then the disk\'s `close` throws too ("no luck")'
+    const twice =
+      'startWith; onBroken is called ("disk full"), and then the disk\'s `close` throws too ("injected failure")'
     holds(String(cause).includes("disk full"), `${twice}: the result of \`ended\``, "the first error", show(cause))
   })
 
@@ -180,9 +182,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [32],
     "whatever `onBroken` is given, the server closes its parts before `ended` resolves",
     async ({ after }) => {
-      await startFirst(after) // if the server is not written, say so first
+      await startFirst(after) // fails with "not written" if the student has not written the server
       const cluster = await freeAddresses(1)
-      for (const thrown of [new Error("no luck"), "no luck"]) {
+      for (const thrown of [new Error("injected failure"), "injected failure"]) {
         const { server, calls, breakWith } = await startParts(after, cluster, "n1")
         const scenario = `startWith; onBroken is called with ${show(thrown)}, and then the server is closed`
         breakWith(thrown)

@@ -137,7 +137,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
     await startAndClose(after, options)
     writeFileSync(journal, readFileSync(journal).subarray(0, 3))
-    await requireRefusal("n1's journal is cut off after three bytes, so nothing is left of it")
+    await requireRefusal("n1's journal is truncated to three bytes, so nothing is left of it")
   })
 
   test("10d.37", [42], "`isNew` does not erase a journal that is there", async ({ after }) => {
@@ -222,7 +222,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const cluster = await freeAddresses(2)
     const n1 = await startParts(after, cluster, "n1")
     const n2 = await startParts(after, cluster, "n2")
-    await pollUntil("a message from n1 to reach n2's `receive`, through the given codec", () => {
+    await pollUntil("a message from n1 to reach n2's `receive`, through the provided codec", () => {
       n1.send({ type: "Note", from: "n1", to: "n2" })
       return n2.calls.includes("receive Note from n1")
     })

@@ -9,11 +9,12 @@ import type {
 } from "../../../projects/10-the-system/contract.ts"
 import { ok, plain, project } from "../project.ts"
 
-/** A fallback for the replica. It only counts the calls of `handleAll`. */
+/** A test double for the replica. It only counts the calls of `handleAll`. */
 interface FakeReplica {
   readonly node: { readonly calls: number }
 }
 
+/** A message or a timeout, which the engine receives through `put`. */
 interface RaftInput {
   readonly type: "message" | "heartbeatTimeout" | "electionTimeout"
   readonly name: string
@@ -22,13 +23,13 @@ interface RaftInput {
 export type FakeOutput = Output<WaitingClient, FakeReplica["node"], string>
 
 /**
- * The engine under test, with fallbacks for everything around it. The fallback replica saves each batch, sends a
+ * The engine under test, with fakes for everything around it. The fake replica saves each batch, sends a
  * message for each of Raft's inputs, and replies OK to each request, unless its name begins with `slow`. What the
  * engine must never do is noted as it happens, and reported by `verify`: throwing in a callback would only look like a
  * broken disk.
  */
 export class WatchedEngine {
-  /** What the test has done, for messages. */
+  /** What the test has done, for failure messages. */
   readonly actions: string[] = []
   /** The inputs that `handleAll` has received, by name. */
   readonly handled: string[] = []
@@ -50,8 +51,8 @@ export class WatchedEngine {
   /** The first thing that the engine did wrong. */
   #problem: { readonly expected: string; readonly got: string } | undefined
   /**
-   * The inputs that have not reached `handleAll` yet. `arrivedOutsideCallback`: it did not arrive while the engine was executing
-   * outputs.
+   * Raft's inputs that have not reached `handleAll` yet. `arrivedOutsideCallback` is false for one that arrived while
+   * the engine was executing outputs.
    */
   readonly #queuedRaftInputs: { readonly name: string; readonly arrivedOutsideCallback: boolean }[] = []
   readonly #queuedRequests: string[] = []
@@ -234,7 +235,7 @@ export class WatchedEngine {
     const name = nameOf(input)
     const [first] = this.#queuedRaftInputs
     if (input.type === "request" && first?.arrivedOutsideCallback) {
-      this.#noteProblem(`${first.name}, which was put, before the waiting requests`, `request ${name} first`)
+      this.#noteProblem(`${first.name}, which was passed to put, before the waiting requests`, `request ${name} first`)
     }
 
     const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedRaftInputs.shift()?.name
@@ -270,7 +271,7 @@ function nameOf(input: Exclude<RaftInput | ClientInput, { readonly type: "giveUp
   return "command" in input.request ? input.request.command.name : ""
 }
 
-/** `settle` stops after this many events, in case an engine never comes to rest. */
+/** `settle` stops after this many events, in case an engine never becomes idle. */
 const maxEvents = 100_000
 
 /**

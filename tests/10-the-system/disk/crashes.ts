@@ -11,7 +11,10 @@ import {
   type TermAndVote,
 } from "./stores.ts"
 
-/** Saves a sequence of states on a `Disk`, with crashes and failures at every point, and checks what is restored. */
+/**
+ * Fault injection for a journal or a storage: saves a sequence of states on a simulated `Disk`, with crashes and
+ * failures at every point, and checks what is restored.
+ */
 export class Crashes<S extends TermAndVote> {
   readonly saves: readonly Save<S>[]
   readonly #store: StoreUnderTest<S>
@@ -166,7 +169,7 @@ export class Crashes<S extends TermAndVote> {
     }
   }
 
-  /** Each of the given saves is cut off at every byte. */
+  /** Each of the given saves is truncated at every byte. */
   truncateAtEveryByte(saveNumbers: readonly number[]): void {
     const endings = this.#store.crashEffects.zeros ? ["nothing", "zeros"] : ["nothing"]
     for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {

@@ -12,9 +12,9 @@ export interface CrashOutcome {
 
 /** What a crash can do, besides losing unsynced data from the end of a file. */
 export interface CrashEffects {
-  /** It can turn any part of the unsynced data into zeros. */
+  /** Whether a crash can turn any part of the unsynced data into zeros. */
   readonly zeros: boolean
-  /** It can undo the changes to file names since the folder was last fsynced. */
+  /** Whether a crash can undo the changes to file names since the folder was last fsynced. */
   readonly names: boolean
 }
 
@@ -305,7 +305,10 @@ function* crashStates(
   }
 }
 
-/** The possible results of an interrupted append: some bytes are written, and the others are zeros or missing. */
+/**
+ * The possible results of an interrupted append (a torn write): some bytes are written, and the others are zeros or
+ * missing.
+ */
 function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,

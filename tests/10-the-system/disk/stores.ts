@@ -23,7 +23,7 @@ export interface StoreUnderTest<S> {
   readonly isSame: (got: S, saved: S) => boolean
   /** What a saved state is after a restart. Default: the same. */
   readonly restarted?: (saved: S) => S
-  /** The parts of a state that matter, for messages. */
+  /** Returns the fields of a state that are compared, for failure messages. */
   readonly comparedFieldsOf: (saved: S) => unknown
   /** Successive states of one server, starting with that of a new one. */
   readonly states: readonly S[]
@@ -32,7 +32,7 @@ export interface StoreUnderTest<S> {
 
 /**
  * Runs `body` until it ends or the disk loses power.
- * @returns when it stopped, for messages
+ * @returns when it stopped, for failure messages
  */
 export function runUntilPowerFails(disk: Disk, body: () => void): string {
   try {
@@ -120,7 +120,8 @@ function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) 
       if (isIndex) entryReads++
       return Reflect.get(target, key)
     }
-    // The suite freezes arguments deeply, which would count as looks. It skips an object that is frozen already.
+    // The suite freezes arguments deeply, which would count as reading every entry. It skips an object that is frozen
+    // already.
     return Object.freeze({ base, entries: new Proxy(entries, { get }) })
   }
 

@@ -290,7 +290,7 @@ group("10e", "The client", () => {
   test(
     "10e.24",
     [39],
-    "any other reply is the result, even if it looks like one that means more",
+    "any other reply is the result, even if it looks like a redirect or a request to retry",
     async ({ after }) => {
       const texts = ["MOVED 0 127.0.0.1:1", "CLUSTERDOWN x", "TRYAGAIN x", "UNKNOWN x", "NOSESSION x"]
       const replies: readonly { readonly wire: string; readonly reply: RespValue }[] = [

@@ -70,7 +70,7 @@ export const failures = [
 ] as const
 
 /**
- * On a busy machine, a short `timeoutMs` may run out before a scenario has reached its point. `attempt` then returns
+ * On a busy machine, a short `timeoutMs` may run out before a scenario has reached its aim. `attempt` then returns
  * what happened instead, and is repeated with twice the timeout. Otherwise it returns null. The test fails at 1.6
  * seconds, or later if this process has missed many ticks of a timer, which shows that it was held up.
  */

@@ -1,4 +1,4 @@
-/** Another command, or `close`, arrives at each stage of a command (ADR 35). */
+/** In these tests another command, or `close`, arrives in each phase of a command (ADR 35). */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, test, group, same, type After } from "#suite"
 import { connectClient, commandsSentTo, isSessionOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
@@ -6,10 +6,10 @@ import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
 
 /**
- * The server gives `answer` to SESSION OPEN (if `isOpening`) or to INCR a, which keeps the client at one stage until
- * time passes. `ifClosed` is the error that INCR a must end with if the client is closed at that stage.
+ * The server gives `answer` to SESSION OPEN (if `isOpening`) or to INCR a, which keeps the client in one phase until
+ * time passes. `ifClosed` is the error that INCR a must end with if the client is closed in that phase.
  */
-const stages = [
+const phases = [
   { what: "SESSION OPEN waits for its reply", isOpening: true, answer: "silence", ifClosed: "NotDone" },
   {
     what: "the client pauses after SESSION OPEN got CLUSTERDOWN",
@@ -27,23 +27,23 @@ const stages = [
   },
 ] as const
 
-type Stage = (typeof stages)[number]
+type Phase = (typeof phases)[number]
 
 /**
- * Sends INCR a and lets it reach the stage. Afterwards the server works again.
+ * Sends INCR a and lets it reach the phase. Afterwards the server works again.
  * @param before  commands that go first, and succeed
  */
-async function reachStage(
+async function reachPhase(
   after: After,
   time: VirtualTime,
-  { isOpening, answer }: Stage,
+  { isOpening, answer }: Phase,
   before: readonly string[] = [],
 ) {
   const working = withSessions(() => ":1\r\n")
   let isReached = false
   const server = await ScriptedServer.start(after, (words) => {
-    const isAtStage = isOpening ? isSessionOpen(words) : words.at(-1) === "a"
-    if (!isAtStage) return working(words)
+    const isAtPhase = isOpening ? isSessionOpen(words) : words.at(-1) === "a"
+    if (!isAtPhase) return working(words)
 
     isReached = true
     return answer
@@ -94,15 +94,15 @@ async function reachStage(
 group("10e", "The client", { timeFactor: 3 }, () => {
   test("10e.35", [34, 35, 37], "a command waits for its turn, whatever the one before it is doing", ({ after }) =>
     inVirtualTime(after, async (time) => {
-      for (const stage of stages) {
+      for (const phase of phases) {
         // After a command has succeeded, the session is open already.
-        const earlierKeys = stage.isOpening ? [[]] : [[], ["z"]]
+        const earlierKeys = phase.isOpening ? [[]] : [[], ["z"]]
         for (const before of earlierKeys) {
-          const { server, send, finish } = await reachStage(after, time, stage, before)
+          const { server, send, finish } = await reachPhase(after, time, phase, before)
           send("b")
 
           const keys = [...before, "a", "b"]
-          const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${stage.what}, INCR b; then the server works`
+          const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.what}, INCR b; then the server works`
           same(await finish(), Array<string>(keys.length).fill("a result"), scenario)
 
           const sent = commandsSentTo(server).map((line) => line.at(-1))
@@ -115,13 +115,13 @@ group("10e", "The client", { timeFactor: 3 }, () => {
 
   test("10e.36", [34, 35, 39], "`close` ends a command, whatever it is doing", ({ after }) =>
     inVirtualTime(after, async (time) => {
-      for (const stage of stages) {
-        const { server, close, finish } = await reachStage(after, time, stage)
+      for (const phase of phases) {
+        const { server, close, finish } = await reachPhase(after, time, phase)
         const { length } = server.received
         close()
 
-        const scenario = `INCR a; while ${stage.what}, close`
-        same(await finish(), [stage.ifClosed], scenario)
+        const scenario = `INCR a; while ${phase.what}, close`
+        same(await finish(), [phase.ifClosed], scenario)
         same(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
       }
     }),

@@ -83,7 +83,7 @@ function requireShortFirstPause(attempts: readonly number[], scenario: string): 
 interface SilentServerCase {
   /** The command that makes its receiver fall silent. */
   readonly what: "the command" | "SESSION OPEN"
-  /** If not 0, the very first attempt is redirected to the server that is this many places further on. */
+  /** If not 0, the very first attempt is redirected to the server that comes this many positions later in the list. */
   readonly jump: number
   /** How many attempts end without a result before a server falls silent. */
   readonly losses?: number

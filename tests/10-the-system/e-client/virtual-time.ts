@@ -1,6 +1,6 @@
 /**
  * Runs a client and its scripted servers on real sockets, but in virtual time. The clocks stand still, and no timer
- * fires, while a connection is being made or bytes are on their way. So every pause and deadline is measured exactly,
+ * fires, while a connection is being made or bytes are in flight. So every pause and deadline is measured exactly,
  * however busy the machine is.
  */
 import { createHook } from "node:async_hooks"

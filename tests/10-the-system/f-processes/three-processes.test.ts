@@ -78,28 +78,33 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await load.stopAndCheck("the leader is paused until another is elected, then resumed")
   })
 
-  test("10f.6", [13, 40], "a leader cut off from the others sends no stale replies", async ({ after }) => {
-    const cluster = await startProcesses(after, { canBePartitioned: true })
-    const load = new TestLoad(after, cluster.addresses)
-    await load.waitForReplies(30)
+  test(
+    "10f.6",
+    [13, 40],
+    "a leader that is cut off by a network partition serves no stale reads",
+    async ({ after }) => {
+      const cluster = await startProcesses(after, { canBePartitioned: true })
+      const load = new TestLoad(after, cluster.addresses)
+      await load.waitForReplies(30)
 
-    const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])
-    cluster.isolate([first])
-    await askLeader(after, cluster, ["SET", "own", "new"], serversExcept(cluster, first))
+      const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])
+      cluster.isolate([first])
+      await askLeader(after, cluster, ["SET", "own", "new"], serversExcept(cluster, first))
 
-    wire.send(request("GET", "own"))
-    cluster.isolate([])
-    const late = await wire.reply()
-    holds(
-      late.startsWith("-") || late === "$3\r\nnew\r\n",
-      "GET own, sent to the leader that was cut off",
-      "an error, or the new value",
-      show(late),
-    )
+      wire.send(request("GET", "own"))
+      cluster.isolate([])
+      const late = await wire.reply()
+      holds(
+        late.startsWith("-") || late === "$3\r\nnew\r\n",
+        "GET own, sent to the leader that was cut off",
+        "an error, or the new value",
+        show(late),
+      )
 
-    await load.waitForReplies(30)
-    await load.stopAndCheck("the leader is cut off from the others for a while")
-  })
+      await load.waitForReplies(30)
+      await load.stopAndCheck("the leader is cut off from the others for a while")
+    },
+  )
 })
 
 const serversExcept = (cluster: LocalCluster, id: string): readonly string[] =>

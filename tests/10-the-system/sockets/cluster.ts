@@ -65,8 +65,8 @@ export async function startOnDisks(after: After, timing: Partial<Timing> = relax
 }
 
 /**
- * A cluster of real servers in this process. It is the only cluster with real sockets and timers, so it tests the code
- * that connects a replica to them. A test cannot choose the order of events in it.
+ * A cluster of real servers in this process. Unlike the simulated clusters, it has real sockets and timers, so it tests
+ * the code that connects a replica to them. A test cannot choose the order of events in it.
  */
 export class TestCluster {
   readonly cluster: Cluster

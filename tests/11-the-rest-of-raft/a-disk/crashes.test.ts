@@ -20,11 +20,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     crashes.saveAfterCrash()
   })
 
-  test("11a.14", [4], "a second crash during recovery does no harm", () => {
+  test("11a.14", [4], "a second crash during recovery loses nothing", () => {
     crashes.crashInRecovery([1, 3, 5, 7, 9, 13])
   })
 
-  test("11a.15", [4], "the last save may be cut off at any byte, with the rest missing or zeroed", () => {
+  test("11a.15", [4], "the last save may be truncated at any byte, with the rest missing or zeroed", () => {
     crashes.truncateAtEveryByte([1, 3, 9])
   })
 

@@ -58,7 +58,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       // Lengths at which a snapshot may exactly fill its last chunk, or just spill into another.
       for (const length of [6 * mebibyte, mebibyte + 1]) {
         const { disk, storage, after, scenario } = saveSnapshot("x".repeat(length))
-        const expected = "at most about 4 MiB written between syncs"
+        const expected = "at most about 4 MiB written between fsyncs"
         holds(disk.mostUnsynced <= 4.5 * mebibyte, scenario, expected, `${disk.mostUnsynced} bytes`)
 
         const later = { ...after, currentTerm: 9 }
@@ -70,7 +70,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
 
   test("11a.33", [65], "the size of a chunk is in bytes, not in characters", () => {
     const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
-    const expected = "at most about 4 MiB written between syncs"
+    const expected = "at most about 4 MiB written between fsyncs"
     const got = `${disk.mostUnsynced} bytes`
     holds(disk.mostUnsynced <= 4.5 * mebibyte, `${scenario}, each of three bytes in UTF-8`, expected, got)
   })
@@ -87,7 +87,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   test("11a.24", [2, 65], "a long snapshot is restored, even if a chunk ends in the middle of an emoji", () => {
-    const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a part may end between them
+    const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a chunk may end between them
     for (const data of [emojis, `x${emojis}`]) {
       const { disk, storage, after, scenario } = saveSnapshot(data)
       storage.save(after, { ...after, currentTerm: 9 })

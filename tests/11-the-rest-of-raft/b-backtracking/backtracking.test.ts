@@ -12,9 +12,9 @@ group("11b", "Fast backtracking", () => {
   // `unchanged leader` means unchanged except for `leader`, and a bare `nextIndex` means that it is empty.
   rowsWith(["backtracking"])(`
     11b.1 [7] a refusal reports the term at \`prevLogIndex\` and where that term starts
-      log 1 1 2 2 2 3 | AppendEntries, prevLog 5/4 | success false, conflict 3/2
-      log 1 1 2 2 2 3 | AppendEntries, prevLog 6/4 | success false, conflict 6/3
-      log 1 1 2 2 2 3 | AppendEntries, prevLog 3/1 | success false, conflict 3/2
+      log 1 1 2 2 2 3              | AppendEntries, prevLog 5/4 | success false, conflict 3/2
+      log 1 1 2 2 2 3              | AppendEntries, prevLog 6/4 | success false, conflict 6/3
+      log 1 1 2 2 2 3              | AppendEntries, prevLog 3/1 | success false, conflict 3/2
       log 1 2 2 2 2, commitIndex 3 | AppendEntries, prevLog 5/4 | success false, conflict 2/2
 
     11b.2 [7] a refusal reports the term even if that term starts at the beginning of the log
@@ -33,9 +33,9 @@ group("11b", "Fast backtracking", () => {
 
     11b.5 [7] a refusal includes a conflict even if the leader has a newer term or the server was a candidate or a leader
       log 1 2 2, elected | AppendEntries, term 7, prevLog 3/6 | success false, conflict 2/2
-      log 1 2 2 | AppendEntries, term 7, prevLog 3/6 | success false, conflict 2/2
-      log 1 2 2 | electionTimeout                    | candidate
-                | AppendEntries, prevLog 3/6         | success false, conflict 2/2
+      log 1 2 2          | AppendEntries, term 7, prevLog 3/6 | success false, conflict 2/2
+      log 1 2 2          | electionTimeout                    | candidate
+                         | AppendEntries, prevLog 3/6         | success false, conflict 2/2
 
     11b.6 [8] apart from \`conflict\`, a refusal works as before: the reply, the log and the timer are unaffected
       log 1 1 2, votedFor n2
@@ -47,7 +47,7 @@ group("11b", "Fast backtracking", () => {
                 | AppendEntries, prevLog 4/4            | success, conflict none
                 | RequestVote, from n3                  | conflict none
 
-    11b.8 [8] a leader in an older term learns of the newer one, as before
+    11b.8 [8] a leader with a stale term learns of the newer one, as before
       log 1 1 2 | AppendEntries, term 4, prevLog 9/4 | at most a refusal, leader null
 
     11b.9 [9] if the leader has entries from the conflicting term, the next attempt starts after the last of them
@@ -70,7 +70,7 @@ group("11b", "Fast backtracking", () => {
 
     11b.12 [9] the next attempt never starts at or below \`matchIndex\`
       log 1 1 2 2 4 4 4 4, elected
-        | success 5 |
+        | success 5        |
         | success false, conflict 2/null or success false, conflict 1/1 or success false, conflict 3/3 | prevLogIndex n2 >= 5
         | heartbeatTimeout | prevLogIndex n2 >= 5, matchIndex n2=5 n3=0, nextIndex above matchIndex
 
@@ -87,7 +87,7 @@ group("11b", "Fast backtracking", () => {
     11b.14 [8 9] a refusal without a conflict still makes the leader backtrack
       log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | minPrevLogIndex n2 <= 7
 
-    11b.21 [9] each refusal is answered immediately, unless it is from an older term
+    11b.21 [9] each refusal is answered immediately, unless it has a stale term
       log 1 1 2 2 4 4 4 4, elected
         | success false, conflict 4/null or success false, conflict 1/null or success false, conflict 3/2 | messages n2 >= 1
       log 1 1 2 2 4 4 4 4, elected | success false, conflict 8/null or success false, conflict 8/3 | messages n2 >= 1
@@ -99,7 +99,8 @@ group("11b", "Fast backtracking", () => {
       log 1 1 | success false, conflict 1/null | effects none, nextIndex
   `)
 
-  // Project 5 may send a message of its own after a refusal. With "flow", it sends none, so messages can be counted.
+  // Project 5 may send a message of its own after a refusal. With flow control, it sends none, so messages can be
+  // counted.
   rowsWith(["backtracking", "flow"])(`
     11b.24 [9] this chapter adds no second message to an attempt
       log 1 1 2 2 4 4 4 4, elected

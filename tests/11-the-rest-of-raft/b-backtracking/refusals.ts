@@ -35,7 +35,7 @@ export function countRefusals(leaderTerms: readonly Term[], followerTerms: reado
     const expectedPrevLogIndex = lastOfTerm > 0 ? lastOfTerm : conflict.index - 1
     try {
       matches(answer.conflict, conflict, "the conflict in n2's last refusal")
-      const [next] = attemptsIn(cluster) // a rule of project 5 may send more
+      const [next] = attemptsIn(cluster) // a trigger of project 5 may send more
       same(next?.prevLogIndex, expectedPrevLogIndex, "prevLogIndex in n1's attempt after that refusal")
     } catch (failure) {
       rethrow(failure, cluster.trace())

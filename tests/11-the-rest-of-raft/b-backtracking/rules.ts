@@ -12,7 +12,7 @@ export function checkBacktracking(step: FullStepped): void {
   const isCurrent = event.type === "AppendEntriesResponse" && event.term === before.currentTerm
   if (!isCurrent || !event.conflict || before.role !== "leader") return
 
-  // With chapter 7 (flow), a leader may ignore a refusal as stale, unless it answers the latest attempt.
+  // With chapter 7 (flow control), a leader may ignore a refusal as stale, unless it answers the latest attempt.
   const refusesLatestAttempt =
     event.refusedIndex === undefined || event.refusedIndex + 1 === before.nextIndex[event.from]
   if (refusesLatestAttempt) checkAttempt(step, event.from, event.conflict)

@@ -1,5 +1,5 @@
 /**
- * Chapter 3's rules, as conditions on a single step. They hold in every row, schedule and walk that includes the
+ * Chapter 3's rules, as conditions on a single step. They hold in every row, schedule and random walk that includes the
  * chapter.
  */
 import { isEqual, same } from "#suite"
@@ -10,14 +10,17 @@ import { lastIndex, termAt } from "../../raft/reference.ts"
 import { failProperty } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 
-/** The start of a snapshot, which a follower has collected. */
+/** The chunks of a snapshot that a follower has collected so far. */
 interface Collected {
   readonly term: Term
   readonly lastIncludedIndex: Index
   readonly data: string
 }
 
-/** The offset of the chunk in progress. It is "unknown" if the leader may have kept its position, or forgotten it. */
+/**
+ * The offset of the chunk that a leader is sending. It is "unknown" if the leader may have kept its position, or
+ * forgotten it.
+ */
 type Position = number | "unknown"
 
 interface Progress {
@@ -27,8 +30,8 @@ interface Progress {
 }
 
 /**
- * The progress of each state's transfers, as deduced from its steps: the fields that a solution adds are never read. A
- * server that has just started has no record.
+ * For each state of a server, the progress of its snapshot transfers, as deduced from its steps: the fields that a
+ * solution adds are never read. A server that has just started has no record.
  */
 const progressOf = new WeakMap<FullNode, Progress>()
 const atStart: Progress = { collected: [null], positions: new Map() }
@@ -77,24 +80,24 @@ function checkReceiver(
     )
   }
 
-  const isFromOldTerm = term < before.currentTerm
+  const hasStaleTerm = term < before.currentTerm
   const isCommitted = lastIncludedIndex <= before.commitIndex
   const isReset = effects.some(({ type }) => type === "resetElectionTimer")
-  const expected = isFromOldTerm ? [before.role, before.leader, false] : ["follower", from, true]
+  const expected = hasStaleTerm ? [before.role, before.leader, false] : ["follower", from, true]
   same([after.role, after.leader, isReset], expected, "its role, its leader, and whether its timer restarts (rule 16)")
 
-  if (isFromOldTerm || isCommitted || !reply.installed) {
+  if (hasStaleTerm || isCommitted || !reply.installed) {
     const isRestored = effects.some(({ type }) => type === "restore")
     if (isRestored || after.commitIndex !== before.commitIndex || !isEqual(after.log, before.log)) {
-      failProperty(whyUnchanged(isFromOldTerm, isCommitted), "it changes the log, `commitIndex` or the machine")
+      failProperty(whyUnchanged(hasStaleTerm, isCommitted), "it changes the log, `commitIndex` or the machine")
     }
   }
-  if (!isFromOldTerm && !isCommitted) {
+  if (!hasStaleTerm && !isCommitted) {
     return checkCollecting(step, chunk, reply.installed ? "installed" : reply.received, previous)
   }
 
-  same(reply.installed, !isFromOldTerm, "whether the reply says `installed` (rules 15 and 16)")
-  return isFromOldTerm ? previous : [...new Set([...previous, null])]
+  same(reply.installed, !hasStaleTerm, "whether the reply says `installed` (rules 15 and 16)")
+  return hasStaleTerm ? previous : [...new Set([...previous, null])]
 }
 
 /** Checks the reply to a chunk that the server needs. Returns what it may have collected afterwards. */
@@ -257,8 +260,8 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
 const formatChunks = (offsets: readonly number[]): string =>
   offsets.length === 0 ? "no chunk" : `a chunk at ${offsets.join(" and at ")}`
 
-function whyUnchanged(isFromOldTerm: boolean, isCommitted: boolean): string {
-  if (isFromOldTerm) return "A chunk from an older term changes nothing (rule 16)"
+function whyUnchanged(hasStaleTerm: boolean, isCommitted: boolean): string {
+  if (hasStaleTerm) return "A chunk with a stale term changes nothing (rule 16)"
   if (isCommitted) return "A snapshot of entries that the server has already committed changes nothing (rule 15)"
   return "Only the last chunk changes the log or the machine (rule 13)"
 }

@@ -40,9 +40,9 @@ group("11c", "Sending a snapshot", () => {
         | received 1000, from n3 then heartbeatTimeout          | offset n2 0
 
     11c.29 [12 17] once the snapshot is installed, the leader sends the entries after it
-      log (5/3) 4 4, elected | n2 has 0                        | offset n2 0
-                             | installed then heartbeatTimeout | matchIndex n2=5 n3=0, prevLogIndex n2 >= 5
-                             | 2x heartbeatTimeout             | offset n2 none
+      log (5/3) 4 4, elected | n2 has 0                          | offset n2 0
+                             | installed then heartbeatTimeout   | matchIndex n2=5 n3=0, prevLogIndex n2 >= 5
+                             | 2x heartbeatTimeout               | offset n2 none
       log (5/3) 4 4, elected | n2 has 0                          |
                              | installed then answered heartbeat | entry 6 to n2
 
@@ -105,7 +105,7 @@ group("11c", "Sending a snapshot", () => {
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000 then propose then success 8, from n3 then compact 7 | snapshot 7/4
         | received 0, lastIncludedIndex 5 then heartbeatTimeout                           | offset n2 0
-        | n2 acksChunks                                                                     |
+        | n2 acksChunks                                                                   |
 
     11c.37 [17] a reply about the old snapshot does not apply to the new one
       log (5/3) 4 4, snapshotLength 200000, elected
@@ -125,7 +125,7 @@ group("11c", "Sending a snapshot", () => {
     11c.46 [12 17] an \`installed\` reply never lowers \`matchIndex\`
       log (5/3) 4 4, elected | n2 has 0 then success 6, from n3 then success 7 then installed | matchIndex n2=7 n3=6
 
-    11c.39 [12 17] replies from unknown servers or from an older term change nothing
+    11c.39 [12 17] replies from unknown servers or with a stale term change nothing
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                                            |
         | received 0, from n9 then installed, from n9, term 6 | matchIndex n2=0 n3=0
@@ -138,8 +138,8 @@ group("11c", "Catching up from a snapshot", () => {
   rowsWith(["snapshots"])(`
     11c.40 [12 13 15] a server that was cut off catches up from the snapshot
       leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal | n3 lastIndex 1
-              | 8x heartbeat                                                                    | all commitIndex 4, n3 snapshot 4/1
-              | propose then 3x heartbeat                                                       | all commitIndex 5, all lastIndex 5
+              | 8x heartbeat              | all commitIndex 4, n3 snapshot 4/1
+              | propose then 3x heartbeat | all commitIndex 5, all lastIndex 5
 
     11c.53 [12 13 17] a server that falls behind again is sent the next snapshot
       leads 3, snapshotLength 70000
@@ -149,34 +149,34 @@ group("11c", "Catching up from a snapshot", () => {
     11c.42 [12 15] a server that has installed a snapshot can become leader and send it to others
       leads 3
         | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal then 8x heartbeat | n3 snapshot 4/1
-        | partition n2 then propose then 3x heartbeat then n3 restart then compact then heal then n3 elect   | n3 leader
-        | n3 propose then 8x n3 heartbeat                                                              | all commitIndex 6
+        | partition n2 then propose then 3x heartbeat then n3 restart then compact then heal then n3 elect | n3 leader
+        | n3 propose then 8x n3 heartbeat                                                                  | all commitIndex 6
   `)
 
   rowsWith(["snapshots", "membership"])(`
     11c.60 [12] a leader that is no longer a voter still sends its snapshot
       leads 4 | partition n4 then changeMembership n2 n3 n4 then success all, from n2 n3 | leader, oldVoters none
-              | compact then 3x success false, from n4 then heartbeatTimeout       | InstallSnapshot to n4
+              | compact then 3x success false, from n4 then heartbeatTimeout             | InstallSnapshot to n4
 
     11c.47 [12] a snapshot is sent with its own configuration, not with the leader's current one
       leads 4 | partition n4 then propose then 3x heartbeat then compact then changeMembership n1 n2 n4 then 6x heartbeat | voters n1 n2 n4
-              | heal then 8x heartbeat                                                                         | n4 voters n1 n2 n4
+              | heal then 8x heartbeat | n4 voters n1 n2 n4
 
     11c.54 [12 17] a server that is not yet a voter is sent the snapshot, even by a single voter
       leads 2, voters n1, snapshotLength 70000
         | compact then changeMembership n1 n2 then n2 has 0 | offset n2 0
-        | lose then heartbeatTimeout                        | offset n2 0
-        | 8x heartbeat                                           | n2 snapshot 2/1 voters n1, n2 voters n1 n2, n2 oldVoters none
+        | lose then heartbeatTimeout | offset n2 0
+        | 8x heartbeat               | n2 snapshot 2/1 voters n1, n2 voters n1 n2, n2 oldVoters none
 
     11c.48 [12 17] a server that is no longer being added is not sent the snapshot
       leads 4, voters n1 n2 n3
         | 3x propose then 3x heartbeat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
-        | changeMembership n1 n2 n3                                                            |
-        | 3x heartbeatTimeout                                                                  | offset n4 none
+        | changeMembership n1 n2 n3                                                                 |
+        | 3x heartbeatTimeout                                                                       | offset n4 none
       leads 4, voters n1 n2 n3, snapshotLength 70000
         | 3x propose then 3x heartbeat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
-        | changeMembership n1 n2 n3                                                            |
-        | received 1000, from n4                                                               | offset n4 none
+        | changeMembership n1 n2 n3                                                                 |
+        | received 1000, from n4                                                                    | offset n4 none
   `)
 
   test("11c.41", [12, 13, 17], "a multi-chunk snapshot arrives, even if every other message is lost", () => {
@@ -212,7 +212,8 @@ group("11c", "Catching up from a snapshot", () => {
   })
 
   test("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
-    // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
+    // A random walk gives one server random events, and a model compares each step with the spec. The second argument
+    // is the number of walks.
     runRandomReplicationWalks(["snapshots"], 50)
     runRandomReplicationWalks(["snapshots", "membership"], 10)
   })

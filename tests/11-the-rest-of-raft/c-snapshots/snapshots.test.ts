@@ -9,10 +9,10 @@ group("11c", "Snapshots", () => {
       log 1 1 2 3 3, commitIndex 4 | compact 3 | log (3/2) 3 3, unchanged log, restore none, apply none
 
     11c.2 [10] all applied entries can be removed, in one step or several
-      log 1 1 2 3 4, commitIndex 4 | compact 2 | snapshot 2/1
-                                   | compact 3 | snapshot 3/2
-                                   | compact 4 | snapshot 4/3, log (4/3) 4
-      log 1 1, commitIndex 2       | compact 2 | log (2/1)
+      log 1 1 2 3 4, commitIndex 4             | compact 2 | snapshot 2/1
+                                               | compact 3 | snapshot 3/2
+                                               | compact 4 | snapshot 4/3, log (4/3) 4
+      log 1 1, commitIndex 2                   | compact 2 | log (2/1)
       log 1 1, commitIndex 2, snapshotLength 0 | compact 2 | log (2/1)
 
     11c.3 [10] after compaction, a leader's entry indexes continue where they left off
@@ -28,16 +28,16 @@ group("11c", "Snapshots", () => {
       leads 3
         | changeMembership n1 n2 then propose then 6x heartbeat | configurations 2
         | propose then heartbeat                                | commitIndex 6
-        | compact 2                                        | snapshot 2/1 voters n1 n2 n3
-        | compact 3                                        | snapshot 3/1 voters n1 n2 oldVoters n1 n2 n3
-        | compact 4                                        | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3
-        | compact 5                                        | snapshot 5/1 voters n1 n2
-        | compact 6                                        | snapshot 6/1 voters n1 n2, voters n1 n2
+        | compact 2                                             | snapshot 2/1 voters n1 n2 n3
+        | compact 3                                             | snapshot 3/1 voters n1 n2 oldVoters n1 n2 n3
+        | compact 4                                             | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3
+        | compact 5                                             | snapshot 5/1 voters n1 n2
+        | compact 6                                             | snapshot 6/1 voters n1 n2, voters n1 n2
       leads 3
         | changeMembership n1 n2 then propose then 6x heartbeat | configurations 2
-        | propose then heartbeat                                | commitIndex 6
-        | compact 4                                        | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3, voters n1 n2
-        | compact 6                                        | snapshot 6/1 voters n1 n2
+        | propose then heartbeat | commitIndex 6
+        | compact 4              | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3, voters n1 n2
+        | compact 6              | snapshot 6/1 voters n1 n2
   `)
 
   test("11c.64", [10], "a follower that compacts while its replies are lost still gets later entries", () => {
@@ -112,7 +112,7 @@ group("11c", "Installing a snapshot", () => {
     11c.11 [13 17] a chunk that arrives twice is used only once
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200 |
          | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200   | snapshot 0/0
-         | remainingChunks 7/4                                                   | snapshot 7/4, restore 7
+         | remainingChunks 7/4                                        | snapshot 7/4, restore 7
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-150 then InstallSnapshot 7/4 150-200 |
          | InstallSnapshot 7/4 100-150 or InstallSnapshot 7/4 150-200 or InstallSnapshot 7/4 150-250   | received 200 of 7
 
@@ -171,7 +171,7 @@ group("11c", "Installing a snapshot", () => {
       log (2/1) 2 | electionTimeout     | candidate
                   | InstallSnapshot 1/1 | follower, leader n2, installed 1
 
-    11c.20 [16] a snapshot chunk from an older term changes nothing; a newer term is adopted
+    11c.20 [16] a snapshot chunk with a stale term changes nothing; a newer term is adopted
       log 1 1
         | InstallSnapshot 7/3, from n3, term 4
           | unchanged, restore none, resetElectionTimer false, InstallSnapshotResponse to n3 term 5 installed false
@@ -194,7 +194,7 @@ group("11c", "Installing a snapshot", () => {
     11c.23 [17] chunks of two snapshots from the same leader are never mixed
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 8/4 100-200 | received 0 of 8
          | InstallSnapshot 8/4 0-100 then InstallSnapshot 7/4 100-200 | snapshot 0/0
-         | InstallSnapshot 8/4 100-200 then remainingChunks 8/4                  | snapshot 8/4
+         | InstallSnapshot 8/4 100-200 then remainingChunks 8/4       | snapshot 8/4
   `)
 
   test("11c.57", [10, 14], "thousands of entries after a snapshot are kept", () => {

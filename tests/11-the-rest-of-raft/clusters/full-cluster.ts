@@ -87,7 +87,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     }
   }
 
-  /** A server's state, and the parts of the code that acted in its last step. */
+  /** Describes a server's state, and the guards, handlers and triggers that acted in its last step. */
   describeNow(id: ServerId): string {
     const acted = formatActed(this.#acted.get(id)).replace("; ", "; in its last step, ")
     return `now ${this.describe(this.node(id))}${acted}`
@@ -170,7 +170,9 @@ function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly F
   }
 }
 
-/** Converts an effect for `History`, which checks projects 5 to 7. Drops effects that those projects do not have. */
+/**
+ * Converts an effect for `SafetyMonitor`, which checks projects 5 to 7. Drops effects that those projects do not have.
+ */
 export function toMonitorEffects(effect: FullEffect): readonly MonitorEffect[] {
   switch (effect.type) {
     case "send":

@@ -18,7 +18,7 @@ import { isConfiguration } from "../rows/configurations.ts"
  */
 export class Machines {
   readonly #applied = new Map<ServerId, readonly Json[]>()
-  /** The committed commands, in order. `History` checks that they are the same on all servers. */
+  /** The committed commands, in order. `SafetyMonitor` checks that they are the same on all servers. */
   readonly #commands: Json[] = []
   /**
    * The commands in each snapshot, keyed by `data`. Each snapshot's `data` is unique, so mixing chunks of two snapshots
@@ -156,15 +156,15 @@ export class Machines {
 }
 
 /**
- * A string of the given length that is unique to `name` and has no repeated chunks. It includes non-ASCII characters, so
- * it has more bytes than characters.
+ * A string of the given length that is unique to `name` and has no repeated passages. It includes non-ASCII characters,
+ * so it has more bytes than characters.
  */
 export function uniqueText(name: string, length: number): string {
   if (lastText.name !== name || lastText.text.length !== length) lastText = { name, text: newText(name, length) }
   return lastText.text
 }
 
-/** A cache for `uniqueText`, because consecutive checks often need the same long text. */
+/** A cache for `uniqueText`, because consecutive tests often need the same long text. */
 let lastText = { name: "", text: "" }
 
 function newText(name: string, length: number): string {

@@ -27,7 +27,7 @@ export interface FullSchedule {
 }
 
 /**
- * Defines checks with random schedules as rows: seeds | the schedule's settings. By default, all chapters are included.
+ * Defines tests with random schedules as rows: seeds | the schedule's settings. By default, all chapters are included.
  *
  *     11e.23 [29 34] random schedules
  *       11500-11507 | voters 3, steps 250, chapters reads

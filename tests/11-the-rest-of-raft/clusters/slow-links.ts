@@ -36,8 +36,8 @@ function messageLength(message: FullMessage): number {
 }
 
 /**
- * A cluster in simulated time, for measuring waste. Each server has one link, which brings it one message after another
- * at a limited speed. Only a test starts an election.
+ * A cluster in simulated time, for measuring how much is sent needlessly. Each server has one link, which brings it one
+ * message after another at a limited speed. Only a test starts an election.
  */
 export class SlowLinks {
   /** In characters a second. */
@@ -95,7 +95,7 @@ export class SlowLinks {
     this.run(10 * heartbeatMs)
   }
 
-  /** Lets the messages for a server queue up, until `requireCatchUp`. */
+  /** Stops a server's link, so that its messages queue up until `requireCatchUp` is called. */
   hold(id: ServerId): void {
     this.#linkTo(id).isHeld = true
   }

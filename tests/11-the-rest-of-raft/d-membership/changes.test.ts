@@ -10,20 +10,20 @@ import { rowsWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
 import { clusterWithLeader, clusterFromCell } from "../rows/initial-states.ts"
 
-// Besides what these tests say, `rules.ts` examines every step.
+// In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.
 
 group("11d", "Every kind of change", () => {
   rowsWith(["membership"])(`
     11d.40 [20] requesting the list that is in effect is a change like any other
       leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
-              | 4x heartbeat                                                | all configurations 2, all oldVoters none
+              | 4x heartbeat                                           | all configurations 2, all oldVoters none
       leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
               | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
 
     11d.41 [20 21] a request that is declined does not disturb the change that is waiting
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4                    | not declined
-                               | changeMembership or changeMembership n1 n1      | declined
-                               | 6x heartbeat                                         | voters n1 n2 n3 n4, oldVoters none
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4               | not declined
+                               | changeMembership or changeMembership n1 n1 | declined
+                               | 6x heartbeat                               | voters n1 n2 n3 n4, oldVoters none
 
     11d.42 [21] a new server need not have the entries that were appended after the request
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
@@ -49,8 +49,8 @@ group("11d", "Every kind of change", () => {
     11d.52 [28] a server that is leaving starts elections after a crash too, when it does not know what is committed
       leads 4, voters n1 n2 n3
         | changeMembership n1 n2 n3 n4 then 6x heartbeat then n4 elect then 3x n4 heartbeat | n4 leader
-        | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose   | n4 voters n1 n2 n3, n4 oldVoters none
-        | n4 restart then n4 timeout                                              | n4 candidate
+        | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose | n4 voters n1 n2 n3, n4 oldVoters none
+        | n4 restart then n4 timeout                                            | n4 candidate
 
     11d.46 [27] a server that is not a voter still votes and accepts entries, even from a server that it does not know
       voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
@@ -68,9 +68,9 @@ group("11d", "Every kind of change", () => {
 
   rowsWith(["membership"])(`
     11d.58 [19 20] a configuration that was removed from the log does not hold up the next change
-      leads 3 | 3x propose then changeMembership n1 n2 then lose       | configurations 1
-              | n2 elect then 3x n2 heartbeat then elect then 3x heartbeat       | configurations 0, leader, commitIndex 4
-              | changeMembership n1 n3                                 | not declined
+      leads 3 | 3x propose then changeMembership n1 n2 then lose           | configurations 1
+              | n2 elect then 3x n2 heartbeat then elect then 3x heartbeat | configurations 0, leader, commitIndex 4
+              | changeMembership n1 n3                                     | not declined
   `)
 
   test("11d.47", [21, 22, 23, 24, 25], "any list of voters can be replaced by any other", () => {
@@ -102,7 +102,7 @@ group("11d", "Every kind of change", () => {
     const entries = commands.map((command) => ({ term: 5, command }))
     const cluster = clusterFromCell(["membership"], "n1")
 
-    /** The leader of `term` has the first `kept` entries, and then one of its own. Afterwards, n1 must use `voters`. */
+    /** The leader of `term` has the first `kept` entries, and then a no-op entry. Afterwards, n1 must use `voters`. */
     const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
       const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
       const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
@@ -131,7 +131,7 @@ group("11d", "Every kind of change", () => {
       configured 3, voters n1 n2 n4, oldVoters n1 n2 n3
         | InstallSnapshot 2/2, term 2, voters n1 n5 or InstallSnapshot 9/2, term 2, voters n1 n5 | voters n1 n5, oldVoters none
       leads 4 | changeMembership n1 n2 n3 then 4x heartbeat then compact | voters n1 n2 n3
-              | changeMembership n1 then lose                       | voters n1
+              | changeMembership n1 then lose                            | voters n1
               | n2 elect then 3x n2 heartbeat                            | voters n1 n2 n3, oldVoters none
 
     11d.50 [20 23] a change starts and ends even if the whole log was compacted
@@ -140,7 +140,8 @@ group("11d", "Every kind of change", () => {
   `)
 
   test("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
-    // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
+    // A random walk gives one server random events, and a model compares each step with the spec. The second argument
+    // is the number of walks.
     runRandomReplicationWalks(["membership", "transfer"], 30)
     runRandomReplicationWalks(["membership", "snapshots"], 30)
   })

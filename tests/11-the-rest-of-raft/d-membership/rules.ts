@@ -19,8 +19,8 @@ interface WaitingChange {
 }
 
 /**
- * Each state's latest configuration and waiting change, as deduced from its steps: the fields that a solution adds are
- * never read. A server that has just started has no record.
+ * For each state of a server, its latest configuration and waiting change, as deduced from its steps: the fields that a
+ * solution adds are never read. A server that has just started has no record.
  */
 const records = new WeakMap<
   FullNode,

@@ -12,7 +12,7 @@ import { runRandomWalks, type BackgroundChapter } from "../random-walks/walk.ts"
 const fractionalLease = 62.5
 
 interface ModelOptions {
-  /** The number of walks. A walk is a sequence of random events on one server. */
+  /** The number of random walks. Each is a sequence of random events on one server. */
   readonly count: number
   readonly lease?: number | null
   /** Other chapters, whose events are mixed in and must make no difference. */
@@ -80,7 +80,7 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
 
   test("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
     // Interleaves a round of Confirms with a snapshot, a transfer and so on. The model judges every step. After each
-    // stage, it also requires that a round has started if a read needs one.
+    // phase, it also requires that a round has started if a read needs one.
     checkOverlaps("round", (walk) => {
       const model = new ReadsModel(walk, null)
       return () => model.requireRound()

@@ -31,11 +31,11 @@ group("11e", "Leases", () => {
 
     11e.30 [35] a lease is not extended by heartbeats or by reads served under it
       leads 3, lease 100 | read 1000 then settle then read 1040 then read 1080 then read 1099 | readsServed 1 2 3 4
-                         | 3x heartbeat then read 1120                                             | readsWaiting 5
+                         | 3x heartbeat then read 1120                                        | readsWaiting 5
 
     11e.43 [34 35] a read within the lease overtakes one that is waiting, and both are served
       leads 3, lease 100 | read 1000 then settle then read then read 1010 | readsServed 1 3, readsWaiting 2
-                         | 3x heartbeat                                        | readsServed 2
+                         | 3x heartbeat                                   | readsServed 2
 
     11e.31 [35] a read without \`now\` neither uses nor starts a lease
       leads 3, lease 100 | read then settle then read 1    | readsServed 1, readsWaiting 2
@@ -49,31 +49,31 @@ group("11e", "Leases", () => {
       leads 5, lease 100 | read 1000 then ConfirmResponse then read 1001 | readsWaiting 1 2
 
     11e.34 [35] a lease ends with the term, so a re-elected leader needs a new round
-      leads 3, lease 100 | read 1000 then settle                                    | readsServed 1
+      leads 3, lease 100 | read 1000 then settle                                         | readsServed 1
                          | deposed then lose then elect then 3x heartbeat then read 1010 | readsWaiting 2
                          | 3x heartbeat then read 1020                                   | readsServed 2 3
 
     11e.35 [30 35] even with a lease, an entry from the leader's own term must be committed first
       leads 3, lease 100 | deposed then lose then timeout then deliverExcept AppendEntries | leader
-                         | read 1000 then ConfirmResponse then read 1010             | readsWaiting 1 2
-                         | lose                                                      |
+                         | read 1000 then ConfirmResponse then read 1010                   | readsWaiting 1 2
+                         | lose                                                            |
                          | 4x: heartbeatTimeout then deliverExcept Confirm                 | readsServed 1 2
   `)
 
   rowsWith(["reads", "transfer"])(`
-    11e.36 [35] there is no lease in a term in which the leader told a server to take over
+    11e.36 [35] there is no lease in a term in which the leader sent TimeoutNow
       leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
                          | read 1010                                           | readsWaiting 2
 
     11e.37 [35] there is no lease after a failed transfer either, because the successor may still start an election
-      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2     | readsServed 1, eventualTimeoutNow n2
-                         | electionTimeout then read 1010                          | readsWaiting 2
+      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
+                         | electionTimeout then read 1010                      | readsWaiting 2
                          | heartbeatTimeout then deliverExcept TimeoutNow then read 1020 | readsWaiting 3
 
     11e.38 [35] leases resume in a later term
-      leads 3, lease 100 | transferLeadership to n2                  | eventualTimeoutNow n2
+      leads 3, lease 100 | transferLeadership to n2                       | eventualTimeoutNow n2
                          | deposed then lose then elect then 3x heartbeat |
-                         | read 1000 then settle then read 1010      | readsServed 1 2
+                         | read 1000 then settle then read 1010           | readsServed 1 2
   `)
 
   test("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
@@ -82,7 +82,7 @@ group("11e", "Leases", () => {
       for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
         const lease = project.leaseFor(shortest, drift)
         const limit = shortest / (1 + drift)
-        const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${limit.toFixed(2)} ms on ours`
+        const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${limit.toFixed(2)} ms on the leader's clock`
         holds(lease <= limit + roundingError, scenario, `at most ${limit.toFixed(2)}`, String(lease))
 
         // No real clock drifts by 100 percent, so for such a drift a lease may be as short as it likes.

@@ -1,4 +1,4 @@
-/** Rules 29 to 35, as seen from outside one server: which reads it must answer, and which it must not answer yet. */
+/** A model of rules 29 to 35: which reads a server must answer, and which it must not answer yet. */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Confirm, FullNode, Read } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
@@ -23,7 +23,7 @@ const hasCommittedInItsTerm = ({ log, commitIndex, currentTerm }: FullNode): boo
 
 const isAlone = (node: FullNode): boolean => isMajority(node, new Set([node.id]))
 
-/** Gives n1 random events (a *walk*: see `../random-walks/walk.ts`), and judges each of its steps. */
+/** Gives n1 random events (a random walk: see `../random-walks/walk.ts`), and judges each of its steps. */
 export class ReadsModel {
   readonly #walk: RandomWalk
   readonly #lease: number | null
@@ -239,7 +239,7 @@ export class ReadsModel {
     const isReset = effects.some(({ type }) => type === "resetElectionTimer")
     if (term < before.currentTerm) {
       const isSame = !isReset && after.leader === before.leader && after.role === before.role
-      return walk.require(isSame, "a Confirm from an older term changes nothing (rule 31)")
+      return walk.require(isSame, "a Confirm with a stale term changes nothing (rule 31)")
     }
 
     const replies = sentOf(effects, "ConfirmResponse")

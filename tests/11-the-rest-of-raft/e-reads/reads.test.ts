@@ -53,12 +53,12 @@ group("11e", "Reads", () => {
 
     11e.12 [31] replies from an earlier term do not count, regardless of their round
       leads 3 | read then restart then lose then elect or read then deposed then lose then elect |
-              | heartbeat then read then ConfirmResponse, from n2 n3, term 1                          | readsWaiting 2
+              | heartbeat then read then ConfirmResponse, from n2 n3, term 1                     | readsWaiting 2
               | ConfirmResponse                                                                  | readsServed 2
 
     11e.13 [31] replies from before a leader was deposed do not count when it leads again
       leads 5 | read then ConfirmResponse then deposed then lose then elect |
-              | heartbeat then read then ConfirmResponse, from n3                | readsWaiting 2
+              | heartbeat then read then ConfirmResponse, from n3           | readsWaiting 2
 
     11e.14 [31] a server that receives a Confirm follows the sender, restarts its timer and replies
       n1 | Confirm, round 8 | follower, leader n2, currentTerm 5, resetElectionTimer, ConfirmResponse to n2 term 5 round 8
@@ -66,7 +66,7 @@ group("11e", "Reads", () => {
         | electionTimeout then Confirm, round 8
           | follower, leader n2, currentTerm 5, resetElectionTimer, ConfirmResponse to n2 term 5 round 8
 
-    11e.15 [31] a Confirm from an older term changes nothing; a newer term is adopted
+    11e.15 [31] a Confirm with a stale term changes nothing; a newer term is adopted
       n1 | Confirm, term 4          | leader null, resetElectionTimer false, no stale messages
          | Confirm, from n3, term 6 | leader n3, currentTerm 6, ConfirmResponse to n3 term 6
   `)
@@ -74,10 +74,10 @@ group("11e", "Reads", () => {
   rowsWith(["reads", "membership"])(`
     11e.8 [31] if the configuration changes during a round, the new configuration's majorities are needed
       leads 5, voters n1 n2 n3 | changeMembership n1 n4 n5 then read then ConfirmResponse, from n4 n5 | readsWaiting 1
-                               | lose then partition n2 n3 then heartbeatTimeout                            |
-                               | 4x: heartbeatTimeout then lose Confirm then settle                   | oldVoters n1 n2 n3
-                               | ConfirmResponse, from n4 n5, round #1                                | readsWaiting 1
-                               | ConfirmResponse, round #1                                            | readsServed 1
+                               | lose then partition n2 n3 then heartbeatTimeout    |
+                               | 4x: heartbeatTimeout then lose Confirm then settle | oldVoters n1 n2 n3
+                               | ConfirmResponse, from n4 n5, round #1              | readsWaiting 1
+                               | ConfirmResponse, round #1                          | readsServed 1
   `)
 })
 
@@ -98,16 +98,16 @@ group("11e", "Reads that wait", () => {
                        | success 3, from n3        | readsServed 1, readable last
 
     11e.18 [30] a read does not wait for entries that were not committed when it arrived
-      leads 3 | read then propose then ConfirmResponse | readsServed 1
-      leads 3 | propose then read then ConfirmResponse | readsServed 1
+      leads 3          | read then propose then ConfirmResponse                | readsServed 1
+      leads 3          | propose then read then ConfirmResponse                | readsServed 1
       log 1 4, elected | propose then read then ConfirmResponse then success 3 | readsServed 1
 
     11e.19 [33] the current round's Confirms are resent with every heartbeat
       leads 3 | read then deliverExcept Confirm then lose |
-              | heartbeatTimeout                    | Confirm to n2 n3 round #1
+              | heartbeatTimeout                          | Confirm to n2 n3 round #1
               | deliverExcept ConfirmResponse then lose   |
-              | heartbeatTimeout                    | Confirm to n2 n3 round #1
-              | settle                              | readsServed 1
+              | heartbeatTimeout                          | Confirm to n2 n3 round #1
+              | settle                                    | readsServed 1
 
     11e.42 [31] only a leader sends Confirms
       leads 3 | n2 heartbeatTimeout | no Confirm
@@ -121,8 +121,8 @@ group("11e", "Reads that wait", () => {
       log 1 4, elected | read then ConfirmResponse then AppendEntries, term 7, prevLog 2/4 | readsRefused 1, redirects to n2
 
     11e.22 [34] each read gets one reply, even if every message arrives twice or late
-      leads 3 | 2x read                                            |
-              | 4x: heartbeatTimeout then duplicate                   | readsServed 1 2
+      leads 3 | 2x read                                                 |
+              | 4x: heartbeatTimeout then duplicate                     | readsServed 1 2
               | settle then deposed then lose then elect then heartbeat | readsServed 1 2
   `)
 

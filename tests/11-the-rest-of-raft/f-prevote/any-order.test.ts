@@ -8,8 +8,8 @@ import { rowWith } from "../rows/rows.ts"
 import { runRandomWalks, type BackgroundChapter } from "../random-walks/walk.ts"
 
 /**
- * Gives one server sequences of random events ("walks"), while models compare each step with the spec.
- * @param meanwhile  other chapters, whose events are mixed in and must make no difference
+ * Gives one server sequences of random events (random walks), while models compare each step with the spec.
+ * @param background  other chapters, whose events are mixed in and must make no difference
  */
 function compareWithModel(
   chapters: readonly Chapter[],

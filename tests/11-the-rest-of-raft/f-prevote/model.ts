@@ -1,6 +1,6 @@
 /**
- * Models of pre-vote and transfer. While n1 gets random events (a *walk*: see `../random-walks/walk.ts`), a model works out
- * what the spec requires of each step. It sees only n1's events, states and effects.
+ * Models of pre-vote and transfer. While n1 gets random events (a random walk: see `../random-walks/walk.ts`), a model
+ * works out what the spec requires of each step. It sees only n1's events, states and effects.
  */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullNode, PreVote } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -44,10 +44,13 @@ interface Tally {
 
 const tallyOf = (...ids: readonly ServerId[]): Tally => ({ certain: new Set(ids), possible: new Set(ids) })
 
-/** Rules 36 to 41. */
+/** A model of pre-vote, leader stickiness and check-quorum (rules 36 to 41). */
 export class PreVoteModel {
   readonly #walk: RandomWalk
-  /** Whether n1 has recently heard from a leader. The rules leave that "open" if it has since become a candidate. */
+  /**
+   * Whether n1 has recently heard from a leader. "open" means that the rules allow both: it has since become a
+   * candidate.
+   */
   #hearsLeader: boolean | "open" = true
   /** The servers that would vote for n1. Both sets are empty while there is no pre-vote. */
   #grants = tallyOf()
@@ -218,7 +221,7 @@ export class PreVoteModel {
 const canTakeOver = ({ id, voters, oldVoters }: FullNode, to: ServerId): boolean =>
   to !== id && voters.includes(to) && (oldVoters.length === 0 || oldVoters.includes(to))
 
-/** Rules 42 to 46. */
+/** A model of leadership transfer (rules 42 to 46). */
 export class TransferModel {
   readonly #walk: RandomWalk
   #transfer: { readonly to: ServerId; hasSentTimeoutNow: boolean } | null = null

@@ -1,4 +1,4 @@
-/** The random moves of chapter 6's walks. `../rows/rows.ts` explains the notation of the events. */
+/** The random moves of chapter 6's random walks. `../rows/rows.ts` explains the notation of the events. */
 import type { Random } from "../../../workshop/lib/random.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"

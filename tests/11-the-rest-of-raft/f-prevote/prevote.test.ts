@@ -14,11 +14,11 @@ import { logs } from "../../raft/two-logs.ts"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
 
-group("11f", "Ignoring candidates", () => {
+group("11f", "Leader stickiness", () => {
   rowsWith(["prevote"])(`
     11f.1 [36] a server that has recently heard from a leader ignores RequestVote and PreVote from any term
-      log 1 3, leaderSilent | AppendEntries, prevLog 2/3 | ignores candidates
-                           | RequestVote, term 90000, lastLog 9/9 then PreVote, term 90000, lastLog 9/9 | effects none, currentTerm 5
+      log 1 3, leaderSilent | AppendEntries, prevLog 2/3                                                 | ignores candidates
+                            | RequestVote, term 90000, lastLog 9/9 then PreVote, term 90000, lastLog 9/9 | effects none, currentTerm 5
 
     11f.2 [36] a leader also ignores RequestVote and PreVote
       leads 3 |                        | ignores candidates
@@ -34,10 +34,10 @@ group("11f", "Ignoring candidates", () => {
 
     11f.5 [37] a server responds to candidates again after \`minimumElectionTimeout\`
       leaderSilent | AppendEntries or Confirm or InstallSnapshot |
-                  | minimumElectionTimeout                      | grants votes
+                   | minimumElectionTimeout                      | grants votes
       leaderSilent | AppendEntries or Confirm or InstallSnapshot |
-                  | minimumElectionTimeout                      |
-                  | PreVote, from n3                            | would vote
+                   | minimumElectionTimeout                      |
+                   | PreVote, from n3                            | would vote
 
     11f.6 [37] a server that has just started ignores candidates until \`minimumElectionTimeout\`
       n1 |                        | ignores candidates
@@ -60,7 +60,7 @@ group("11f", "Ignoring candidates", () => {
       leaderSilent | AppendEntries, prevLog 2/5, entries 5                               | ignores candidates
       inPreVote      | PreVoteResponse, from n3 then AppendEntries                         | currentTerm 6, ignores candidates
 
-    11f.10 [37] messages from an older term do not count as hearing from a leader
+    11f.10 [37] messages with a stale term do not count as hearing from a leader
       leaderSilent | AppendEntries, term 4 or Confirm, term 4 or InstallSnapshot, term 4 | grants votes
   `)
 })
@@ -77,7 +77,7 @@ group("11f", "Pre-vote", () => {
 
     11f.60 [38] a server that sends PreVotes still remembers the current term's leader and redirects clients to it
       leaderSilent | AppendEntries then timeout | leader n2
-                  | 2x timeout                 | leader n2
+                   | 2x timeout                 | leader n2
 
     11f.13 [38] a candidate that has not been elected also sends PreVotes, for the next term
       inPreVote | PreVoteResponse, from n3 then electionTimeout | PreVote to n2 n3 term 6 proposedTerm 7, currentTerm 6
@@ -89,40 +89,40 @@ group("11f", "Pre-vote", () => {
 
     11f.15 [38] two votes out of five are not a majority; duplicate replies and replies from non-voters do not count
       servers 5, inPreVote | PreVoteResponse, from n3 n3 n8 n9 | no election
-                        | PreVoteResponse false, from n4    | no election
-                        | PreVoteResponse, from n5          | campaigns
+                           | PreVoteResponse false, from n4    | no election
+                           | PreVoteResponse, from n5          | campaigns
 
     11f.16 [38] exactly half the votes is not enough; a sole voter sends no PreVotes
       servers 4, inPreVote | PreVoteResponse          | no election
-                        | PreVoteResponse, from n3 | campaigns
+                           | PreVoteResponse, from n3 | campaigns
       voters n1, inPreVote |                          | leader, currentTerm 6
 
     11f.17 [38] in a joint configuration, both majorities are needed
       voters n1 n4 n5, oldVoters n1 n2 n3, inPreVote | PreVoteResponse, from n2 n3 | no election
-                                                  | PreVoteResponse, from n5    | campaigns
+                                                     | PreVoteResponse, from n5    | campaigns
       voters n1 n4 n5, oldVoters n1 n2 n3, inPreVote | PreVoteResponse, from n4 n5 | no election
-                                                  | PreVoteResponse, from n2    | campaigns
+                                                     | PreVoteResponse, from n2    | campaigns
 
     11f.18 [39] replying to a PreVote does not change the server's state
       log 1 3, leaderSilent | PreVote, lastLog 2/3          | would vote
-                           | PreVote, from n3, lastLog 3/3 | would vote
-                           | PreVote, lastLog 1/1          | would refuse
-                           | PreVote, lastLog 2/3          | would vote
-                           |                               | grants votes
+                            | PreVote, from n3, lastLog 3/3 | would vote
+                            | PreVote, lastLog 1/1          | would refuse
+                            | PreVote, lastLog 2/3          | would vote
+                            |                               | grants votes
 
     11f.19 [39] the reply to a PreVote does not depend on votedFor
       votedFor n3, leaderSilent | PreVote                  | would vote
-      inPreVote                   | PreVoteResponse, from n3 |
-                               | PreVote                  | would vote
+      inPreVote                 | PreVoteResponse, from n3 |
+                                | PreVote                  | would vote
 
     11f.20 [39] a PreVote is granted only for a newer term, and only for an up-to-date log
       log 1 3 3, leaderSilent
         | PreVote, proposedTerm 5, lastLog 3/3 or PreVote, lastLog 2/3 or PreVote, lastLog 5/2 | would refuse
       log 1 3 3, leaderSilent | PreVote, lastLog 3/3 or PreVote, lastLog 1/4 or PreVote, lastLog 7/3 | would vote
 
-    11f.22 [39] a server that sends a PreVote in an older term learns of the newer one and adopts it
-      leaderSilent           | PreVote, term 3                               | would refuse
-                            | PreVote, term 4, lastLog 2/4                  | would refuse
+    11f.22 [39] a server that sends a PreVote with a stale term learns of the newer one and adopts it
+      leaderSilent             | PreVote, term 3                               | would refuse
+                               | PreVote, term 4, lastLog 2/4                  | would refuse
       currentTerm 4, inPreVote | PreVoteResponse false, term 8, proposedTerm 5 | currentTerm 8
 
     11f.23 [40] replies to an older pre-vote do not count
@@ -133,14 +133,14 @@ group("11f", "Pre-vote", () => {
 
     11f.24 [40] hearing from a leader ends the pre-vote, even if the leader is silent afterwards
       inPreVote | AppendEntries or Confirm or InstallSnapshot |
-             | PreVoteResponse, from n3                    | no election
-             | minimumElectionTimeout then PreVoteResponse | no election
+                | PreVoteResponse, from n3                    | no election
+                | minimumElectionTimeout then PreVoteResponse | no election
 
     11f.25 [40] pre-vote replies change nothing if no pre-vote is in progress or the election has already started
       leaderSilent       | PreVoteResponse, from n2 n3                                                          | no election
       servers 5, inPreVote | PreVoteResponse, from n2 n3                                                          | campaigns
-                        | PreVoteResponse, from n4 n5, term 5 then PreVoteResponse, from n4 n5, proposedTerm 6 | currentTerm 6
-                        | PreVoteResponse, from n2 n3 n4                                                       | currentTerm 6
+                           | PreVoteResponse, from n4 n5, term 5 then PreVoteResponse, from n4 n5, proposedTerm 6 | currentTerm 6
+                           | PreVoteResponse, from n2 n3 n4                                                       | currentTerm 6
   `)
 
   test("11f.21", [39], "for any two logs, the reply to a PreVote follows section 5.4.1", () => {
@@ -195,9 +195,9 @@ group("11f", "Check-quorum", () => {
               | success false or ConfirmResponse or received 0              |
               | electionTimeout                                             | still leads
       leads 3, voters n1 n2 n3
-        | electionTimeout |
+        | electionTimeout                                                                             |
         | success 0 or success false, conflict 1/null or installed or received 9, lastIncludedIndex 1 |
-        | electionTimeout | still leads
+        | electionTimeout                                                                             | still leads
 
     11f.31 [41] only replies from voters count
       leads 5, voters n1 n2 n3 | electionTimeout then ConfirmResponse, from n4 n5 then electionTimeout | steps down
@@ -207,30 +207,30 @@ group("11f", "Check-quorum", () => {
                                                    | success, from n4 n5 then timeout                      | steps down
       leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | electionTimeout then success, from n2 n3 then timeout | steps down
 
-    11f.33 [41] replies from an older term do not count, even if the same server leads again
+    11f.33 [41] replies with a stale term do not count, even if the same server leads again
       leads 3 | electionTimeout then success, term 0 then electionTimeout                     | steps down
       leads 3 | electionTimeout then success then success, term 2 then minimumElectionTimeout |
               | elect then lose then 2x electionTimeout                                       | follower
 
-    11f.34 [36 38 41] a server that was cut off does not depose the leader when it returns
-      leads 3 | partition n3                                     |
+    11f.34 [36 38 41] a server that was cut off by a network partition does not depose the leader when it returns
+      leads 3 | partition n3                                    |
               | 10x: n3 timeout then heartbeat                  |
               | heal then n3 timeout then settle then heartbeat | all currentTerm 1, all leader n1
 
     11f.35 [36 37 38] when the leader is gone, another one is elected quickly
       leads 5 | partition n1 then all minimumElectionTimeout then n2 electionTimeout then settle | n2 leader n2
-              | 2x timeout                                                                 | steps down
-              | heal then n2 heartbeat                                                          | leader n2
-              | RequestVote, from n3, term 9                                               | effects none
+              | 2x timeout                                                                       | steps down
+              | heal then n2 heartbeat                                                           | leader n2
+              | RequestVote, from n3, term 9                                                     | effects none
   `)
 
   // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No chunk arrives, so n1 is still sending it.
   rowsWith(["prevote", "snapshots"])(`
     11f.59 [41] a leader that has stepped down sends no more chunks of its snapshot
-      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then heal        |
-              | 6x: heartbeatTimeout then deliverExcept InstallSnapshot                 |
-              | lose then 2x timeout                                              | steps down
-              | received 1, from n3                                               | effects none
+      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then heal |
+              | 6x: heartbeatTimeout then deliverExcept InstallSnapshot               |
+              | lose then 2x timeout                                                  | steps down
+              | received 1, from n3                                                   | effects none
   `)
 
   rowsWith(["prevote", "reads"])(`

@@ -25,14 +25,14 @@ group("11f", "Transfer", () => {
               | transferLeadership to n3 or transferLeadership to n2 | declined, eventualTimeoutNow n2
 
     11f.40 [43] a successor that has the whole log receives TimeoutNow
-      leads 3 | transferLeadership to n2 | not declined, eventualTimeoutNow n2
+      leads 3 | transferLeadership to n2                | not declined, eventualTimeoutNow n2
       elected | success 0 then transferLeadership to n2 | eventualTimeoutNow n2
 
     11f.41 [43] a successor that is missing entries receives them first, even if they are committed
-      leads 3 | partition n2 then 2x propose then 3x heartbeat then lose then heal                              | commitIndex 3
-              | transferLeadership to n2                                                             | no TimeoutNow
-              | lose then n2 AppendEntries, from n1, prevLog 1/1, entries 1 then success 3, from n3  |
-              | deliverExcept AppendEntries                                                                | no TimeoutNow in flight, eventualTimeoutNow n2
+      leads 3 | partition n2 then 2x propose then 3x heartbeat then lose then heal | commitIndex 3
+              | transferLeadership to n2    | no TimeoutNow
+              | lose then n2 AppendEntries, from n1, prevLog 1/1, entries 1 then success 3, from n3 |
+              | deliverExcept AppendEntries | no TimeoutNow in flight, eventualTimeoutNow n2
 
     11f.42 [43] a successor also needs the leader's uncommitted entries
       leads 3 | propose then lose then transferLeadership to n2 | no TimeoutNow, eventualTimeoutNow n2, equal log lengths
@@ -41,7 +41,7 @@ group("11f", "Transfer", () => {
       leads 3 | transferLeadership to n2 | eventualTimeoutNow n2, eventualTimeoutNow n2, eventualTimeoutNow n2
 
     11f.44 [44] during a transfer, the leader refuses proposals, and the refusal does not include a leader
-      leads 3 |                                                                 | takes proposals
+      leads 3 |                                                                      | takes proposals
               | 3x heartbeat then propose then lose n2 then transferLeadership to n2 | refuses proposals, eventualTimeoutNow n2, refuses proposals
 
     11f.45 [44] the other servers still include the leader's name when they refuse proposals
@@ -111,7 +111,7 @@ group("11f", "Taking over", () => {
                          | read 1010                                           | readsWaiting 2
                          | electionTimeout then read 1020                      | readsWaiting 3
       leads 3, lease 100 | transferLeadership to n2                            | eventualTimeoutNow n2
-                         | lose then deposed then elect then 2x heartbeat           | leader
+                         | lose then deposed then elect then 2x heartbeat      | leader
                          | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
                          | electionTimeout then read 1010                      | readsWaiting 2
 
@@ -122,7 +122,7 @@ group("11f", "Taking over", () => {
   rowsWith(["transfer", "snapshots"])(`
     11f.67 [43 44] during a transfer, the leader still compacts, and a successor may catch up from the snapshot
       leads 3 | partition n2 then propose then 2x heartbeat then transferLeadership to n2 then compact | snapshot 2/1
-              | heal then 4x heartbeatTimeout then deliverExcept TimeoutNow                       | eventualTimeoutNow n2, n2 lastIndex 2
+              | heal then 4x heartbeatTimeout then deliverExcept TimeoutNow | eventualTimeoutNow n2, n2 lastIndex 2
   `)
 
   rowsWith(["transfer", "membership"])(`

@@ -15,7 +15,7 @@ const copies = (count: number, command: string): readonly string[] => Array.from
 const leadersTerm = 6
 const initialEnd = 3
 
-group("11g", "Bounds", () => {
+group("11g", "Backpressure and message sizes", () => {
   test("11g.30", [49], "thousands of tiny entries are also limited by maxInFlight", () => {
     const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2, replicating n2")
     const commands = copies(500, commandOfLength(130))
@@ -53,23 +53,28 @@ group("11g", "Bounds", () => {
     }
   })
 
-  test("11g.32", [47], "if a message to one follower is cut, the others are not sent anything twice", () => {
-    const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
-    handleText(cluster, "n1", "success all, from n2")
-    const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
-    const later = cluster.handle("n1", accepted("n2", "n1", leadersTerm, initialEnd))
+  test(
+    "11g.32",
+    [47],
+    "if the entries for one follower do not fit in one message, the others are not sent anything twice",
+    () => {
+      const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
+      handleText(cluster, "n1", "success all, from n2")
+      const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
+      const later = cluster.handle("n1", accepted("n2", "n1", leadersTerm, initialEnd))
 
-    const toN3 = sentOf([...effects, ...later], "AppendEntries", "n3")
-    const indexes = toN3.flatMap(({ prevLogIndex, entries }) => entries.map((_, i) => prevLogIndex + 1 + i))
-    const scenario = `one entry is in flight to n3, none to n2; a proposeAll appends five entries of 839,000 characters`
-    same(indexes, [...new Set(indexes)], `${scenario}\nn2 repeats its last success: the entries sent to n3`)
-  })
+      const toN3 = sentOf([...effects, ...later], "AppendEntries", "n3")
+      const indexes = toN3.flatMap(({ prevLogIndex, entries }) => entries.map((_, i) => prevLogIndex + 1 + i))
+      const scenario = `one entry is in flight to n3, none to n2; a proposeAll appends five entries of 839,000 characters`
+      same(indexes, [...new Set(indexes)], `${scenario}\nn2 repeats its last success: the entries sent to n3`)
+    },
+  )
 })
 
 group("11g", "Pipelining", () => {
   rowsWith(["flow", "reads"])(`
     11g.33 [47] reads and their rounds do not affect pipelining
       log 1 2, voters n1 n2 n3 n4 n5, replicating n2 | read then heartbeatTimeout then ConfirmResponse, from n3 |
-                                                 | 5x propose 70000 | lastIndexSent n2 = 9, messagesWithEntries n3 = 0
+                                                     | 5x propose 70000 | lastIndexSent n2 = 9, messagesWithEntries n3 = 0
   `)
 })

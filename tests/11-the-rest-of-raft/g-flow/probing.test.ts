@@ -2,7 +2,7 @@
 import { group } from "#suite"
 import { rowsWith } from "../rows/rows.ts"
 
-group("11g", "Probing", () => {
+group("11g", "The probe and replicate states", () => {
   rowsWith(["flow"])(`
     11g.35 [72] a leader sends each follower a heartbeat
       log 1 2, elected   | heartbeatTimeout | AppendEntries to n2 n3 term 6 prevLogIndex 2 prevLogTerm 2
@@ -21,14 +21,14 @@ group("11g", "Probing", () => {
 
     11g.38 [47] after a follower has acknowledged everything, it is sent the entries that have waited, in one message
       log 1 2, voters n1 n2 n3, replicating n2 n3 | 99x propose |
-                                              | success 3   | lastIndexSent n2 = 102, messagesWithEntries n2 = 1
+                                                  | success 3   | lastIndexSent n2 = 102, messagesWithEntries n2 = 1
 
     11g.39 [47 72 73 74] a heartbeat starts after the entries in flight, so a follower that has missed them refuses it
       log 1 2, replicating n2 | heartbeatTimeout | prevLogIndex n2 = 3, prevLogIndex n3 = 2
-                          | success 2        |
-                          | heartbeatTimeout | prevLogIndex n2 = 3
-                          | success false    | AppendEntries to n2 prevLogIndex 2, messagesWithEntries n2 = 0
-                          | success 2        | lastIndexSent n2 = 3
+                              | success 2        |
+                              | heartbeatTimeout | prevLogIndex n2 = 3
+                              | success false    | AppendEntries to n2 prevLogIndex 2, messagesWithEntries n2 = 0
+                              | success 2        | lastIndexSent n2 = 3
 
     11g.40 [74] after each refusal, the leader goes back by one entry and probes immediately
       log 1 2 2 3, elected | success false    | AppendEntries to n2 prevLogIndex 3 prevLogTerm 2, messages n2 = 1, messagesWithEntries n2 = 0
@@ -40,17 +40,17 @@ group("11g", "Probing", () => {
                          | success 3        | nextIndex n2=4 n3=4
                          | success false    | nextIndex n2=4 n3=4
 
-    11g.48 [48 74] while a follower is probing, only the refusal of the current probe counts
+    11g.48 [48 74] while a follower is in the probe state, only the refusal of the current probe counts
       log 1 2 2 3 3, elected | success false, refusedIndex 5    | nextIndex n2=5 n3=6
                              | 3x success false, refusedIndex 5 | effects none, nextIndex n2=5 n3=6
                              | success false, refusedIndex 3    | effects none, nextIndex n2=5 n3=6
                              | success false, refusedIndex 4    | nextIndex n2=4 n3=6
 
-    11g.49 [47 48] a refusal of what has been acknowledged since does not stop the flow
+    11g.49 [47 48] a refusal of what has been acknowledged since leaves the follower in the replicate state
       log 1 2, replicating n2 n3 | success false, refusedIndex 2 or success false, refusedIndex 1 | effects none
-                             | propose 70000                                                  | lastIndexSent n2 = 4
+                                 | propose 70000                                                  | lastIndexSent n2 = 4
 
-    11g.50 [47 73] only a success for the current probe makes a follower flow
+    11g.50 [47 73] only a success for the current probe puts a follower in the replicate state
       log 1 2 2, elected | propose 70000 then success 2                | messagesWithEntries n2 = 0
                          | success 3                                   | lastIndexSent n2 = 4
                          | 3x propose 70000 then 3x success false      | nextIndex n2=5 n3=4
@@ -60,15 +60,15 @@ group("11g", "Probing", () => {
 
     11g.42 [74] only a leader reacts to a reply, and only if it is from a follower
       log 1 2, elected   | success false, from n9 or success 2, from n9 | effects none, peers n2 n3
-      log 1 2 2, elected | deposed       |
-                         | success false | effects none
+      log 1 2 2, elected | deposed                                      |
+                         | success false                                | effects none
 
     11g.43 [47 72] messages tell the followers what is committed, and only a leader sends entries
       log 1 2, replicating n2 n3 | success 3        | commitIndex 3
-                             | heartbeatTimeout | AppendEntries to n2 n3 leaderCommit 3
-                             | propose          | AppendEntries to n2 leaderCommit 3
-      log 1 2, elected       | success 2        |
-                             | AppendEntries, from n3, term 7, prevLog 2/2, entries 7 | no AppendEntries
+                                 | heartbeatTimeout | AppendEntries to n2 n3 leaderCommit 3
+                                 | propose          | AppendEntries to n2 leaderCommit 3
+      log 1 2, elected | success 2                                              |
+                       | AppendEntries, from n3, term 7, prevLog 2/2, entries 7 | no AppendEntries
 
     11g.44 [72 74] a follower that needs compacted entries is sent no AppendEntries
       log (5/2) 3, elected | success false                       | AppendEntries to n2 prevLogIndex 5 prevLogTerm 2
@@ -76,9 +76,9 @@ group("11g", "Probing", () => {
       log (1/2), elected   | success false then heartbeatTimeout | messages n2 = 0, messages n3 >= 1
 
     11g.45 [47 72 73 74] a follower that was cut off catches up
-      leads 3 | partition n3                  |
+      leads 3 | partition n3            |
               | 3x: propose then settle | commitIndex 4
-              | heal then 3x heartbeat       | all lastIndex 4, all commitIndex 4
+              | heal then 3x heartbeat  | all lastIndex 4, all commitIndex 4
   `)
 
   rowsWith(["flow", "backtracking"])(`

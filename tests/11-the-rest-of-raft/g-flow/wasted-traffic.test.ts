@@ -1,6 +1,6 @@
 /**
- * A leader can keep every safety rule and still drown a follower. These tests compare what is sent with what is
- * lacking.
+ * A leader can keep every safety rule and still flood a follower. These tests compare how much the leader sends with
+ * how much the follower lacks.
  */
 import { test, group } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
@@ -60,7 +60,7 @@ function withAbsentN3(chapters: readonly Chapter[], missed = commands(60)): Slow
 const absence = "n3 misses some entries, and 100 heartbeats queue up for it; then it returns"
 const rules = [47, 48, 49, 72, 73, 74]
 
-group("11g", "Waste", { timeFactor: 5 }, () => {
+group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
   test("11g.47", rules, "a follower that returns is not flooded", () => {
     checkCatchUp(absence, withAbsentN3)
   })

@@ -107,7 +107,7 @@ group("11h", "Admin commands", () => {
   test(
     "11h.41",
     [67],
-    "an admin command that Raft would decline, or that names a stranger, is refused in its reply",
+    "an admin command that Raft would decline, or that names an unknown server, is refused in its reply",
     () => {
       const cluster = new ReplicaCluster(3)
       for (const line of [
@@ -224,7 +224,7 @@ group("11h", "Followers that are behind", () => {
     }
 
     const scenario =
-      "compactAt 8; n3 needs a snapshot of seven chunks; four requests arrive while each chunk is on its way"
+      "compactAt 8; n3 needs a snapshot of seven chunks; four requests arrive while each chunk is in flight"
     holds(n3.node.lastApplied > 0, scenario, "n3 installs a snapshot", "it has none after 30 chunks")
   })
 

@@ -36,7 +36,7 @@ class Leader {
     return this.receives(`o: RAFT ${line}`)
   }
 
-  /** Lets heartbeats pass. The given servers acknowledge everything after each. */
+  /** Fires the heartbeat timer `count` times. The given servers acknowledge everything after each. */
   heartbeats(count: number, ids: string): this {
     for (let i = 0; i < count; i++) {
       for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.handleText([input])

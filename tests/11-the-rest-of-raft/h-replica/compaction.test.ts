@@ -122,9 +122,14 @@ group("11h", "Compaction", () => {
     })
   })
 
-  test("11h.49", [50, 52, 54, 55, 56, 66], "so does a follower that also restarts and receives snapshots", () => {
-    forSeeds(1, 2, (seed) => runFollower(new Random(seed), seed % 2 === 0 ? 7 : 12))
-  })
+  test(
+    "11h.49",
+    [50, 52, 54, 55, 56, 66],
+    "a follower compacts its log, even if it restarts and receives snapshots",
+    () => {
+      forSeeds(1, 2, (seed) => runFollower(new Random(seed), seed % 2 === 0 ? 7 : 12))
+    },
+  )
 })
 
 function runFollower(random: Random, compactAt: number): void {
@@ -148,7 +153,7 @@ function runFollower(random: Random, compactAt: number): void {
     const inputs: FullInput<string>[] = []
     let end = lastIndex(n1.node.log)
     if (round % 6 === 3) {
-      // The rest never comes, so n1 holds this part while it applies entries and compacts its log.
+      // The rest never comes, so n1 holds this chunk while it applies entries and compacts its log.
       const whole = snapshotUpTo(commitIndex + 1)
       const chunk = { ...whole, data: whole.data.slice(0, 10), done: false }
       checker.handle(n1, `only the first chunk of a snapshot up to ${chunk.lastIncludedIndex}`, [chunk])
@@ -272,13 +277,18 @@ group("11h", "Followers that are behind", () => {
     n1.hasCompacted(false).applies(1).hasCompacted(true)
   })
 
-  test("11h.52", [69], "compaction also waits for a follower that is catching up from the log, until it has", () => {
-    const n1 = new Leader().receives("success 10, from n3").receives("a: DEL long").applies(12).hasCompacted(false)
-    n1.n3Lacks(2).hasCompacted(true)
+  test(
+    "11h.52",
+    [69],
+    "compaction also waits for a follower that is catching up from the log, until it has caught up",
+    () => {
+      const n1 = new Leader().receives("success 10, from n3").receives("a: DEL long").applies(12).hasCompacted(false)
+      n1.n3Lacks(2).hasCompacted(true)
 
-    const slow = new Leader().receives("success 10, from n3").applies(12)
-    for (let count = 8; count > 1; count--) slow.n3Lacks(count).keepsWhatN3Lacks()
-  })
+      const slow = new Leader().receives("success 10, from n3").applies(12)
+      for (let count = 8; count > 1; count--) slow.n3Lacks(count).keepsWhatN3Lacks()
+    },
+  )
 
   test("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
     for (const roleOfN3 of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {

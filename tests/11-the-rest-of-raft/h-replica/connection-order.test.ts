@@ -7,7 +7,7 @@ import { stepWith } from "../project.ts"
 import { soleLeader, Server } from "./replicas.ts"
 import { leaderOfThree, startWith } from "./rows.ts"
 
-group("11h", "The order on a connection", () => {
+group("11h", "The order of requests on a connection", () => {
   replicaRows(startWith(["reads"]))(`
     11h.28 [61] a read sees the writes that came before it on its connection
       leads | w: SET k v (on 1) and r: GET k (on 1) then n2 follows then n2 follows | w OK, r "v"

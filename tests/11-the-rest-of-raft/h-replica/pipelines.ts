@@ -1,6 +1,7 @@
 /**
- * Rules 53 and 61. Several connections read and increment one counter, so each reply shows when its request took
- * effect. `./rows.ts` explains the notation of the inputs.
+ * Tests that pipelined requests on a connection take effect in order (rules 53 and 61). Several connections read and
+ * increment one counter, so each reply shows when its request took effect. `./rows.ts` explains the notation of the
+ * inputs.
  */
 import { holds } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"

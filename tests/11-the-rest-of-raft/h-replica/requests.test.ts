@@ -11,7 +11,7 @@ import { leaderOfThree, startWith } from "./rows.ts"
 
 group("11h", "Requests, as in project 10", () => {
   replicaRows(startWith([]))(`
-    11h.54 [52] a request waits while its fate is open, even if the server no longer leads
+    11h.54 [52] a request waits while its entry may still be committed, even if the server no longer leads
       leads | a: SET k v and b: INCR n then success false, term 2 then heartbeatTimeout | no replies
             | AppendEntries, term 2, prevLog 2/1, leaderCommit 2                    | a OK, b 1
       leads | a: INCR n and b: INCR n and c: INCR n                                 | no replies

@@ -39,7 +39,7 @@ export function leaderOfThree(options: ServerOptions = {}): Server {
   return new Server("n1", options).lead()
 }
 
-/** The snapshot of `snapshotSource`, a server that only serves to make one, as n2 would send it as the leader of term 2. */
+/** Returns the snapshot of `snapshotSource` as the message that n2 would send as the leader of term 2. */
 export function snapshotOf(snapshotSource: Server, lastIncludedTerm: number): InstallSnapshot {
   const { lastIncludedIndex, data } = snapshotSource.node.snapshot
   const configuration = { voters: servers(3), oldVoters: [] }

@@ -168,7 +168,7 @@ group("11h", "The replica", () => {
   })
 })
 
-/** Runs three servers that receive inputs in batches, each with a twin that receives the same inputs one by one. */
+/** Runs three servers that receive inputs in batches, and a copy of each that receives the same inputs one by one. */
 function compareBatchedWithUnbatched(random: Random): void {
   const chapters = project.chapters
   const step = stepWith(chapters)
@@ -185,7 +185,7 @@ function compareBatchedWithUnbatched(random: Random): void {
     inFlight = inFlight.filter((message) => !arriving.includes(message))
 
     const inputs: FullInput<string>[] = [...arriving]
-    // At most one read, because reads that arrive together may be confirmed together, while the twin would confirm them
+    // At most one read, because reads that arrive together may be confirmed together, while the copy would confirm them
     // separately.
     for (let remaining = random.below(4); remaining > 0; remaining--) {
       const mayRead = remaining === 1
@@ -200,20 +200,24 @@ function compareBatchedWithUnbatched(random: Random): void {
     matches(
       batched.saved,
       single.saved,
-      `${label}\nits saved state, compared with that of its twin, which received the inputs one by one`,
+      `${label}\nits saved state, compared with that of a server that received the inputs one by one`,
     )
-    same(batched.machine, single.machine, `${label}\nthe machine, compared with its twin's`)
-    same(batched.replies, single.replies, `${label}\nthe replies, compared with its twin's`)
+    same(batched.machine, single.machine, `${label}\nthe machine, compared with handling them one by one`)
+    same(batched.replies, single.replies, `${label}\nthe replies, compared with handling them one by one`)
     same(
       restartsTimer(together),
       restartsTimer(apart),
-      `${label}\nwhether the timer is restarted, compared with its twin`,
+      `${label}\nwhether the timer is restarted, compared with handling them one by one`,
     )
 
     // The entries may be divided differently among the messages.
     const others = (outputs: readonly FullOutput<string>[]) =>
       sent(outputs).filter(({ type }) => type !== "AppendEntries")
-    matches(others(together), others(apart), `${label}\nmessages other than AppendEntries, compared with its twin's`)
+    matches(
+      others(together),
+      others(apart),
+      `${label}\nmessages other than AppendEntries, compared with handling them one by one`,
+    )
   }
 }
 

@@ -1,4 +1,4 @@
-/** The random moves and the models for walks (see `walk.ts`) in which logs and snapshots are replicated. */
+/** The random moves and the models for random walks (see `walk.ts`) that replicate logs and snapshots. */
 import type { Entry, Json, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
@@ -11,8 +11,8 @@ import { stepRules } from "./step-rules.ts"
 import { makeWeightedMove, randomVoters, runRandomWalks, type BackgroundChapter, type RandomWalk } from "./walk.ts"
 
 /**
- * Walks for snapshots, membership and flow, in which n1 leads and follows in turn. They reach states that are rare in a
- * random run of a whole cluster.
+ * Runs random walks for snapshots, membership and flow control, in which n1 leads and follows in turn. They reach
+ * states that are rare in a random run of a whole cluster.
  */
 export function runRandomReplicationWalks(
   chapters: readonly Chapter[],
@@ -197,7 +197,8 @@ class Environment {
     // Snapshots end at multiples of 3, so that successive chunks often belong to the same one.
     const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
     const termInLog = termAt(log, lastIncludedIndex) ?? null
-    // A snapshot cannot contradict committed entries, or a log that its sender wrote. Otherwise, every other one does.
+    // A snapshot cannot contradict committed entries, or a log that its sender wrote. Of the others, every second one
+    // does.
     const agreesWithLog =
       lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termAt(log, lastIndex(log)) === term
     const lastIncludedTerm = termInLog !== null && agreesWithLog ? termInLog : term

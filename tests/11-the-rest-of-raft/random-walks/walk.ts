@@ -1,6 +1,7 @@
 /**
- * A walk gives one server, n1, random events. A model follows it from the outside and compares every step with a
- * chapter's rules. A walk that fails is made as short as possible.
+ * Model-based testing of one server. A random walk gives the server, n1, a sequence of random events. A model follows
+ * it from the outside and compares every step with a chapter's rules. A walk that fails is shrunk to as few moves as
+ * possible. A move is one random choice of the test, which delivers one or several events.
  */
 import fc from "fast-check"
 import { forAll, holds, lastCall, rethrow, show } from "#suite"
@@ -26,7 +27,8 @@ import { project, stepWith } from "../project.ts"
 import { savedAs } from "../rows/initial-states.ts"
 
 /**
- * The servers' names in a walk, and the term and base index if it starts with a long log. n1 and n2 are never renamed.
+ * The names and numbers that a walk uses: the servers' names, and the term and base index if it starts with a long log.
+ * n1 and n2 are never renamed.
  */
 interface Setting {
   readonly name: (id: ServerId) => ServerId
@@ -49,6 +51,7 @@ const unusual: Setting = {
 const writtenElsewhere = (id: ServerId, index: Index, term: Term, length: number): string =>
   uniqueText(`${id} up to ${index}/${term}`, length)
 
+/** The server of a random walk, and its steps so far. `../rows/overlaps.ts` also uses it, with scripted events. */
 export class RandomWalk {
   node: FullNode
   readonly name: Setting["name"]
@@ -56,7 +59,7 @@ export class RandomWalk {
   readonly models: { observe(step: FullStepped): void }[] = []
   readonly #step: FullStep
   readonly #history: FullStepped[] = []
-  /** Stands in for the cluster that `parseEvents` expects. */
+  /** A minimal fake of the cluster that `parseEvents` expects. */
   readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { writtenElsewhere } }
 
   constructor(node: FullNode, step: FullStep, { name } = plain) {

@@ -71,13 +71,15 @@ type Action = (cluster: FullCluster, id: ServerId, words: readonly string[]) => 
 
 /** Wraps a cluster-wide action so that it reports no effects. */
 const withoutEffects =
-  (act: (...args: Parameters<Action>) => void): Action =>
+  (action: (...args: Parameters<Action>) => void): Action =>
   (...args) => {
-    act(...args)
+    action(...args)
     return []
   }
 
+/** The actions, by their first word in a row. Each gets the server that the row names, and the remaining words. */
 const actions: Readonly<Record<string, Action>> = {
+  /** Fires the minimum election timeout, and then the election timeout. */
   timeout: (cluster, id) => cluster.timeout(id),
 
   /** Sends a read, optionally with a time. If the read's round has not started yet, a heartbeat starts it. */
@@ -98,6 +100,7 @@ const actions: Readonly<Record<string, Action>> = {
 
   /** The server learns that another server is in a newer term. */
   deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
+  /** `compact 3`: the server compacts its log up to that index (default: lastApplied). */
   compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
 
   /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
@@ -109,10 +112,15 @@ const actions: Readonly<Record<string, Action>> = {
   /** `remainingChunks 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
   remainingChunks: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
 
+  /** Fires the heartbeat timer, and delivers messages until none is in flight. */
   heartbeat: withoutEffects((cluster, id) => cluster.heartbeatRounds(id, 1)),
+  /** The server times out, and messages are delivered, until it is the leader. */
   elect: withoutEffects((cluster, id) => cluster.elect(id)),
+  /** The server crashes, and restarts from its persistent state. */
   restart: withoutEffects((cluster, id) => cluster.restart(id)),
+  /** Delivers messages until none is in flight. */
   settle: withoutEffects((cluster) => cluster.settleOrFail()),
+  /** `partition n2 n3`: a network partition separates those servers from the others, until `heal`. */
   partition: withoutEffects((cluster, _, ids) => cluster.partition(...ids)),
   heal: withoutEffects((cluster) => cluster.heal()),
 
@@ -175,7 +183,10 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
   })
 }
 
-/** What the next heartbeat sends. If that is a probe (rule 76), the server replies that the chunk is missing. */
+/**
+ * Returns the chunk that the next heartbeat sends. If that is a probe (rule 76), the server replies that the chunk is
+ * missing.
+ */
 function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
   const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
   if (message?.probe === undefined) return message

@@ -1,4 +1,7 @@
-/** The functions from which `claims.ts` builds its phrases. `rows.ts` explains the notation. */
+/**
+ * The functions from which `claims.ts` builds its claims. A claim is the assertion that one phrase in the result of a
+ * row stands for: an actual and an expected value. `rows.ts` explains the notation.
+ */
 import { isEqual } from "#suite"
 import type { AppendEntries, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -27,6 +30,7 @@ export const claimInWords = (what: string, isTrue: boolean, expected: string, go
   expected,
 })
 
+/** Whether the server has started an election. */
 export const campaigns =
   (expected: boolean): ClaimBuilder =>
   ({ state: { role, currentTerm } }) => {
@@ -60,7 +64,7 @@ export const answersPreVote =
     return { what: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [answer] }
   }
 
-/** Check-quorum: a leader steps down without starting a new term. */
+/** Whether the server still leads, or check-quorum has made it step down. Either way, its term must still be 1. */
 export const leads =
   (expected: boolean): ClaimBuilder =>
   ({ state: { role, currentTerm } }) => {
@@ -87,6 +91,7 @@ export const declines =
     return claimInWords("the reply to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
   }
 
+/** Proposes a command, and checks whether the server accepts it. */
 export const takesProposals =
   (expected: boolean): ClaimBuilder =>
   ({ cluster, id }) => {
@@ -98,6 +103,7 @@ export const takesProposals =
     }
   }
 
+/** Whether the reads with the given numbers (the row's first read is 1) have this result. */
 export const readsHaveResult =
   (result: string): ClaimBuilder =>
   ({ cluster }, numbers) => {

@@ -1,4 +1,7 @@
-/** The phrases that project 11 adds to the results of a row. `rows.ts` explains the notation. */
+/**
+ * The phrases that project 11 adds to the results of a row. Each phrase stands for an assertion, here called a claim.
+ * `rows.ts` explains the notation.
+ */
 import { exactly, matches, rethrow } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -96,16 +99,19 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { what: `the ${type}s sent`, got: found, expected: [] }
   },
 
+  /** `effects none`: the types of all effects, in order. */
   effects: ({ effects }, types) => ({ what: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 
+  /** The server sends no message with an older term than its own. */
   "no stale messages": ({ effects, state }) => {
     return {
-      what: "messages from an older term",
+      what: "messages with a stale term",
       got: sent(effects).filter(({ term }) => term < state.currentTerm),
       expected: [],
     }
   },
 
+  /** `lastIndex 3`: its log ends at index 3. */
   lastIndex: ({ state }, [index]) => ({
     what: "the end of its log",
     got: lastIndex(state.log),
@@ -118,13 +124,14 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { what: "the ends of all logs", got: ends, expected: ends.map(() => lastIndex(state.log)) }
   },
 
+  /** `peers n2 n3`: the servers in its `nextIndex`. */
   peers: ({ state }, ids) => ({
     what: "the servers in nextIndex",
     got: Object.keys(state.nextIndex).toSorted(),
     expected: ids,
   }),
 
-  /** Holds for every AppendEntries to the server. After a heartbeatTimeout, there must be one. */
+  /** `prevLogIndex n2 >= 5` must hold for every AppendEntries to n2. After a heartbeatTimeout, there must be one. */
   prevLogIndex: (subject, values) => {
     const [id] = values
     if (subject.last?.type === "heartbeatTimeout" && sentOf(subject.effects, "AppendEntries", id).length === 0) {
@@ -141,6 +148,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
   },
 
+  /** `minPrevLogIndex n2 <= 7`: the lowest prevLogIndex in the AppendEntries to n2. */
   minPrevLogIndex: compareAppends("the lowest prevLogIndex in the messages to", (appends) => [
     Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
   ]),
@@ -171,8 +179,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { what: "its snapshot", got: snapshot, expected }
   },
 
+  /** Its snapshot has not changed. */
   "same snapshot": ({ state, old }) => ({ what: "its snapshot", got: state.snapshot, expected: exactly(old.snapshot) }),
 
+  /** `restore 7`: a `restore` effect has the snapshot that ends at index 7. */
   restore: ({ effects }, indexes) => {
     const got = effects.filter((effect) => effect.type === "restore").map(({ snapshot }) => snapshot.lastIncludedIndex)
     return { what: "the last index of each restored snapshot", got, expected: indexes.map(natural) }
@@ -181,6 +191,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** `received 100 of 7`: the last reply to a chunk of the snapshot that ends at index 7. */
   received: (subject, [received, , index]) =>
     chunkReplyClaim(subject, index, { received: natural(received), installed: false }),
+  /** `installed 7`: its last reply to a chunk says that the snapshot that ends at index 7 is installed. */
   installed: (subject, [index]) => chunkReplyClaim(subject, index, { installed: true }),
 
   /** `offset n2 1000`: all chunks sent to n2 start at 1000; `offset n2 none`: no chunk is sent to n2. */
@@ -197,6 +208,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   // ---- Chapter 4.
+  /** `configurations 2`: the number of configuration entries in its log. */
   configurations: ({ state }, [count]) => ({
     what: "the number of configurations in its log",
     got: configurationsIn(state).length,
@@ -215,6 +227,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   readsRefused: readsHaveResult("notReadable"),
   readsWaiting: readsHaveResult("no reply yet"),
 
+  /** `notReadable read 1 leader n1`: the fields of its only `notReadable` effect. */
   notReadable: ({ cluster, effects }, values) => {
     return {
       what: "the reply",
@@ -230,16 +243,20 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return claimInWords("the leaders named in its replies", isTrue, `${id}, or none`, named)
   },
 
+  /** The last `readable` effect comes after all `apply` effects. */
   "readable last": ({ effects }) => {
     const kinds = effects.map(({ type }) => type).filter((type) => type === "apply" || type === "readable")
     return { what: `the last of ${kinds.join(", ")}`, got: kinds.at(-1), expected: "readable" }
   },
 
+  /** Only one round of Confirms has been started so far. */
   "one round": ({ cluster }) => ({ what: "the number of rounds", got: cluster.rounds.size, expected: 1 }),
 
   // ---- Chapter 6.
+  /** It has started an election, or has not. */
   campaigns: campaigns(true),
   "no election": campaigns(false),
+  /** It grants the PreVote that it has just received, or refuses it. */
   "would vote": answersPreVote(true),
   "would refuse": answersPreVote(false),
 
@@ -279,14 +296,17 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     }
   },
 
+  /** Check-quorum has left it the leader, or has made it step down. */
   "still leads": leads(true),
   "steps down": leads(false),
+  /** The operator's last request (a membership change or a transfer) is declined, or is not. */
   declined: declines(true),
   "not declined": declines(false),
+  /** It accepts a command that is proposed now, or refuses it without naming a leader. */
   "takes proposals": takesProposals(true),
   "refuses proposals": takesProposals(false),
 
-  /** The receivers of any TimeoutNow still in flight once everything else has arrived. */
+  /** `eventualTimeoutNow n2`: after two more heartbeats and their replies, a TimeoutNow is in flight to n2 only. */
   eventualTimeoutNow: ({ cluster }, ids) => {
     for (let round = 0; round < 2; round++) {
       cluster.heartbeat("n1")
@@ -296,6 +316,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { what: "servers that receive TimeoutNow", got: receivers, expected: ids }
   },
 
+  /** Unlike `eventualTimeoutNow`, this delivers no messages first. */
   "no TimeoutNow in flight": ({ cluster }) => ({
     what: "TimeoutNow",
     got: cluster.inFlight.filter(({ type }) => type === "TimeoutNow"),
@@ -303,13 +324,17 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   }),
 
   // ---- Chapter 7: what a leader sends without waiting for replies.
+  /** `lastIndexSent n2 = 9`: the index of the last entry sent to n2. */
   lastIndexSent: compareAppends("the last entry sent to", (appends) => [
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
+  /** `messages n2 = 1`: the number of AppendEntries sent to n2. */
   messages: compareAppends("the number of AppendEntries to", (appends) => [appends.length]),
+  /** `messagesWithEntries n2 = 0`: how many of those have entries. */
   messagesWithEntries: compareAppends("the number of messages with entries to", (appends) => [
     appends.filter(({ entries }) => entries.length > 0).length,
   ]),
+  /** `charactersSent n2 <= 1000`: the size of their entries as JSON. */
   charactersSent: compareAppends("the number of characters in entries sent to", (appends) => [
     appends.reduce((sum, message) => sum + sizeOf(message), 0),
   ]),

@@ -1,6 +1,6 @@
 /**
- * Every chapter must work while the membership changes. So a row that does not name its voters runs again in each kind
- * of configuration that cannot change its outcome, and random schedules start in different kinds.
+ * Every chapter must work while the membership changes. So a test row that does not name its voters runs again in each
+ * kind of configuration that cannot change its outcome, and random schedules start in different kinds.
  *
  * The configuration is in the servers' first snapshot. Without chapter 4 (membership), nothing replaces it, so these
  * runs do not need that chapter to be written.

@@ -24,7 +24,7 @@ export function formatFullNode(node: FullNode): string {
   // `formatNode` leaves out the usual voters. In this project they can change, so they are always shown.
   const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : ""
   const peers = node.role === "leader" ? Object.keys(node.nextIndex).filter((peer) => isReplicating(node, peer)) : []
-  const replicating = peers.length > 0 ? `, replicating: ${peers.join(" ")}` : ""
+  const replicating = peers.length > 0 ? `, in the replicate state: ${peers.join(" ")}` : ""
   return `${formatNode(node)}${voters}${replicating}${node.heard ? ", hears from a leader" : ""}`
 }
 

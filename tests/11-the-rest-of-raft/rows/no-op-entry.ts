@@ -3,7 +3,7 @@ import { lastIndex, termAt } from "../../raft/reference.ts"
 
 /**
  * Projects 5 and 7 allow a new leader to append a no-op entry, but the tests name entries by their indexes. This
- * wrapper takes that entry back, with everything that follows from it. It is not for chapters 4 and 5, which require
+ * wrapper removes that entry again, with everything that follows from it. It is not for chapters 4 and 5, which require
  * the entry.
  */
 export function withoutNoOpEntry(step: FullStep): FullStep {

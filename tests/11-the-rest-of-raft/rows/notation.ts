@@ -15,7 +15,7 @@ import type { FullCluster } from "../clusters/full-cluster.ts"
 /** The fields that project 11 adds to the Figure 2 messages. */
 type Added = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
 
-/** The parts of a cluster that a row may refer to. */
+/** The properties of a cluster that a row may refer to. */
 interface Context extends Pick<FullCluster, "node"> {
   readonly rounds: ReadonlySet<number>
   readonly machines: Pick<FullCluster["machines"], "writtenElsewhere">
@@ -67,6 +67,7 @@ function withAddedFields(basic: RaftEvent, { given, from, node }: Words): FullEv
   return { ...event, refusedIndex: natural(given.get("refusedIndex")?.[0] ?? String(prevLogIndex)) }
 }
 
+/** An event's text, split into words, and what is needed to interpret it. */
 interface Words {
   /** The words after the event name, and after each field name. */
   readonly values: readonly string[]
@@ -123,7 +124,8 @@ function chunkOf({ values, given, from, node, cluster }: Words) {
 }
 
 /**
- * A leader's snapshot has the receiver's joint configuration, or else three voters, which a new server is not among.
+ * Returns the configuration for a snapshot whose row names no voters: the receiver's own, if that is a joint one, or
+ * else three voters. A new server, which knows of no voters, is not among those.
  */
 function usualConfiguration({ snapshot: { configuration } }: FullNode): Configuration {
   if (configuration.oldVoters.length > 0) return configuration

@@ -1,7 +1,8 @@
 /**
- * An *activity* is something that takes a leader several stages, such as a change of the voters. A test lets each
- * activity begin and end between any two stages of another, while a model compares every step with the spec. Random
- * events (`../random-walks/walk.ts`) reach most of these orders too rarely (ADR 35).
+ * Tests the interleavings of two activities that overlap in time. An *activity* is something that a leader does in
+ * several phases, such as a change of the voters. A test lets each activity begin and end between any two phases of
+ * another, while a model compares every step with the spec. Random walks (`../random-walks/walk.ts`) reach most of
+ * these orders too rarely (ADR 35).
  */
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
@@ -19,7 +20,7 @@ class Followers {
   readonly #walk: RandomWalk
   /** How much of n1's log each server has. */
   readonly #logLengths = new Map<ServerId, Index>(["n2", "n4"].map((id) => [id, 2]))
-  /** For each server, the last entries or part, and the last Confirm, that it has not answered. */
+  /** For each server, the last AppendEntries or snapshot chunk, and the last Confirm, that it has not answered. */
   readonly #unanswered = new Map<ServerId, FullMessage>()
   readonly #confirms = new Map<ServerId, FullMessage>()
 
@@ -89,12 +90,12 @@ class Followers {
 
 interface Activity {
   readonly chapters: readonly Chapter[]
-  readonly stages: Readonly<Record<string, (walk: RandomWalk, followers: Followers) => void>>
+  readonly phases: Readonly<Record<string, (walk: RandomWalk, followers: Followers) => void>>
 }
 
 const changeTo = (voters: readonly ServerId[]): Activity => ({
   chapters: ["membership"],
-  stages: {
+  phases: {
     [`a change to ${voters.join(" ")} is requested`]: (walk) => walk.handle({ type: "changeMembership", voters }),
     "n5 catches up": (_, followers) => followers.catchUp("n5"),
     "n2, n4 and n5 catch up": (_, followers) => followers.catchUp("n2", "n4", "n5"),
@@ -104,7 +105,7 @@ const changeTo = (voters: readonly ServerId[]): Activity => ({
 
 const transferTo = (to: ServerId): Activity => ({
   chapters: ["transfer"],
-  stages: {
+  phases: {
     [`a transfer to ${to} is requested`]: (walk) => walk.handle({ type: "transferLeadership", to }),
     [`${to} catches up`]: (_, followers) => followers.catchUp(to),
     "the transfer times out": (walk) => walk.timeOut(),
@@ -118,7 +119,7 @@ const longCommand = "x".repeat(70_000)
 const activities = {
   round: {
     chapters: ["reads"],
-    stages: {
+    phases: {
       "a read arrives": (walk) => walk.handle({ type: "read", read: 1 }),
       "n2 confirms": (_, followers) => followers.confirm("n2"),
       "the others confirm": (_, followers) => followers.confirm("n5", "n3", "n4"),
@@ -131,7 +132,7 @@ const activities = {
   slowTransfer: transferTo("n3"),
   snapshot: {
     chapters: ["snapshots"],
-    stages: {
+    phases: {
       "the log is compacted, and n3 needs the snapshot": (walk, followers) => {
         walk.handle({ type: "compact", index: walk.node.lastApplied, data: snapshotData })
         followers.askForSnapshot("n3")
@@ -142,7 +143,7 @@ const activities = {
   },
   pipeline: {
     chapters: ["flow"],
-    stages: {
+    phases: {
       "a long command is proposed": (walk) => walk.handle({ type: "propose", command: longCommand }),
       "another is proposed": (walk) => walk.handle({ type: "propose", command: longCommand }),
       "n2 and n4 catch up": (_, followers) => followers.catchUp("n2", "n4"),
@@ -150,7 +151,7 @@ const activities = {
   },
   checkQuorum: {
     chapters: ["prevote"],
-    stages: {
+    phases: {
       "the election timer fires": (walk) => walk.timeOut(),
       "n2 replies": (_, followers) => followers.reply("n2"),
       "the timer fires again": (walk) => walk.timeOut(),
@@ -158,18 +159,18 @@ const activities = {
   },
   newTerm: {
     chapters: [],
-    stages: {
+    phases: {
       "n1 is deposed": (walk) => walk.handle(rejected("n4", "n1", walk.node.currentTerm + 1)),
       "n1 is elected again": (walk) => walk.elect(),
     },
   },
 } satisfies Readonly<Record<string, Activity>>
 
-/** All ways to cut a list into two parts that are not empty. */
+/** All ways to split a list into two parts that are not empty. */
 const splitsOf = <T>(list: readonly T[]) =>
   list.slice(1).map((_, i) => [list.slice(0, i + 1), list.slice(i + 1)] as const)
 
-/** The orders in which `inner` begins between two stages of `outer`, and ends either there or after `outer`. */
+/** The orders in which `inner` begins between two phases of `outer`, and ends either there or after `outer`. */
 function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readonly T[])[] {
   return splitsOf(outer).flatMap(([start, end]) => [
     [...start, ...inner, ...end],
@@ -179,7 +180,7 @@ function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readon
 
 /**
  * Adds the models of those chapters to a new walk.
- * @returns a function to call after each stage, if the model needs one
+ * @returns a function to call after each phase, if the model needs one
  */
 type AddModels = (walk: RandomWalk, chapters: readonly Chapter[]) => (() => void) | undefined
 
@@ -191,32 +192,32 @@ export function checkOverlaps(name: keyof typeof activities, addModels: AddModel
 
     const chapters = [...own.chapters, ...other.chapters]
     const step = stepWith(chapters)
-    const ownStages = stagesOf(own)
-    const otherStages = stagesOf(other)
+    const ownPhases = phasesOf(own)
+    const otherPhases = phasesOf(other)
 
-    for (const stages of [...ordersOf(ownStages, otherStages), ...ordersOf(otherStages, ownStages)]) {
+    for (const phases of [...ordersOf(ownPhases, otherPhases), ...ordersOf(otherPhases, ownPhases)]) {
       const saved = savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })
       const walk = new RandomWalk(project.startNode("n1", saved), step)
       const followers = new Followers(walk)
       walk.models.push(followers)
-      const afterStage = addModels(walk, own.chapters)
+      const afterPhase = addModels(walk, own.chapters)
 
       try {
         becomeLeader(walk, followers)
-        for (const { play } of stages) {
+        for (const { play } of phases) {
           play(walk, followers)
           walk.handle({ type: "heartbeatTimeout" }) // many rules let a leader wait for the next heartbeat
-          afterStage?.()
+          afterPhase?.()
         }
       } catch (failure) {
-        const plan = stages.map(({ description }) => description).join("; ")
+        const plan = phases.map(({ description }) => description).join("; ")
         rethrow(failure, `with the chapters ${show(chapters)}, in this order: ${plan}\n${walk.trace()}`)
       }
     }
   }
 }
 
-const stagesOf = ({ stages }: Activity) => Object.entries(stages).map(([description, play]) => ({ description, play }))
+const phasesOf = ({ phases }: Activity) => Object.entries(phases).map(([description, play]) => ({ description, play }))
 
 function becomeLeader(walk: RandomWalk, followers: Followers): void {
   walk.elect()

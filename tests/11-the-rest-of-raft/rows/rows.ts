@@ -2,24 +2,27 @@
  * The notation of project 11's rows. It extends that of `tests/raft/rows.ts`, so read that first. A row is:
  * a cluster | events | what must be true afterwards | more events | …
  *
- *     leads 3 | partition n3 then 2x propose then heartbeat | n2 end 3, n3 end 1 | heal then 3x heartbeat | all end 3
+ *     leads 3 | partition n3 then 2x propose then heartbeat | n2 lastIndex 3, n3 lastIndex 1
+ *             | heal then 3x heartbeat                      | all lastIndex 3
  *
- * Read: n1 leads three servers. n3 is cut off, n1 receives two commands, and sends a heartbeat. Now n2's log ends at
- * index 3, and n3's still at 1. After the network has healed, and three more heartbeats, all logs end at index 3.
+ * Read: n1 leads three servers. n3 is cut off by a network partition, n1 receives two commands, and sends a heartbeat.
+ * Now n2's log ends at index 3, and n3's still at 1. After the network has healed, and three more heartbeats, all logs
+ * end at index 3.
  *
  * After the first cell, events and results alternate, so a phrase's position says which it is: `success false` is a
  * reply that n1 receives in a cell of events, and one that n1 must send in a result. An empty result checks nothing.
  * A comma binds tightest, then `then`, then `or`. `or` means "each of": the row must pass with every alternative.
  *
- * The first cell (`initial-states.ts`) may set fields such as `log 1 3`, `lease 100` or `snapshotLength 500`, and may say:
+ * The first cell (`initial-states.ts`) may set fields such as `log 1 3`, `lease 100` or `snapshotLength 500`, and may
+ * say:
  *
- *     leads 3        n1 leads three servers in term 1, and has committed one entry (two with chapter 4 or 5)
- *     configured 6   six servers without a leader, whose logs end with the row's `voters` and `oldVoters`
- *     n1             the default: n1 is on its own in term 5, and nothing that it sends arrives
- *     leaderSilent    like `n1`, and it has not heard from a leader for a while
- *     inPreVote         like `leaderSilent`, and it has sent its PreVotes
- *     elected        like `n1`, and all others have voted for it
- *     replicating n2     like `elected`, and n2 has n1's log and was sent one more entry
+ *     leads 3          n1 leads three servers in term 1, and has committed one entry (two with chapter 4 or 5)
+ *     configured 6     six servers without a leader, whose logs end with the row's `voters` and `oldVoters`
+ *     n1               the default: n1 is on its own in term 5, and nothing that it sends arrives
+ *     leaderSilent     like `n1`, and it has not heard from a leader for the minimum election timeout
+ *     inPreVote        like `leaderSilent`, and it has sent its PreVotes
+ *     elected          like `n1`, and all others have voted for it
+ *     replicating n2   like `elected`, and n2 is in the replicate state, has n1's log, and was sent one more entry
  *
  * Events (`notation.ts`) and actions such as `partition` and `heartbeat` (`actions.ts`) are separated by `then`:
  *
@@ -32,44 +35,54 @@
  *     InstallSnapshot 7/4 0-100     the first 100 of its 300 characters; `0-0 of 0` is an empty snapshot
  *     received 100                  an InstallSnapshotResponse; or `installed`
  *     ConfirmResponse, round #2     a reply to n1's second round; by default, to its latest
- *     heartbeat                     a heartbeatTimeout, then `settle`: messages are delivered until none is left
+ *     timeout                       a minimumElectionTimeout, then an electionTimeout
+ *     settle                        messages are delivered until none is in flight
+ *     heartbeat                     a heartbeatTimeout, then `settle`
+ *     elect                         n1 times out, and messages are delivered, until it leads
+ *     restart                       n1 crashes, and restarts from its persistent state
+ *     partition n2 n3               a network partition separates n2 and n3 from the others, until `heal`
  *     lose                          all messages in flight are lost; `lose n2` or `lose Confirm` selects some
- *     deliverExcept n2                    all messages are delivered, except those to n2 (or of a type)
- *     copies                        a copy of each message in flight is delivered
+ *     deliverExcept n2              all messages are delivered, except those to n2 (or of a type)
+ *     duplicate                     a copy of each message in flight is delivered
+ *     until 2 configurations        messages are delivered until n1's log has two configuration entries
  *     deposed                       n1 learns of a newer term
+ *     compact 3                     n1 compacts its log up to index 3; by default, up to lastApplied
  *     n2 has 5                      n2 replies as if it had n1's log up to index 5
- *     n2 collects                   n2 acknowledges all chunks of n1's snapshot but the last
- *     rest 7/4                      n1 receives the remaining chunks of that snapshot
+ *     n2 acksChunks                 n2 acknowledges all chunks of n1's snapshot but the last
+ *     remainingChunks 7/4           n1 receives the remaining chunks of that snapshot
  *     read 50                       a read, at the time 50 ms
  *
- * A result has phrases from `claims.ts` or `tests/raft/claims.ts`. Anything not mentioned is unchecked.
+ * A result has phrases from `claims.ts`, which explains each, or from `tests/raft/claims.ts`. Anything not mentioned is
+ * unchecked. These are the most common:
  *
  *     n2 commitIndex 3          a phrase about n2 instead of n1; `all` means every server
  *     PreVote to n2 n3 term 5   the messages of a type, with all their receivers; or `no PreVote`
- *     end 3                     its log ends at index 3; `level`: all logs end at the same index
+ *     lastIndex 3               its log ends at index 3; `equal log lengths`: all logs end at the same index
  *     peers n2 n3               the servers in its nextIndex
- *     own term                  it sends nothing with an older term
+ *     configurations 2          its log has two configuration entries
  *     conflict 4-5/2            its refusal reports term 2, and any index from 4 to 5
  *     received 100 of 7         it reports 100 characters of the snapshot that ends at index 7; or `installed 7`
  *     offset n2 1000            the snapshot chunks for n2 start there; `chunks n2 1`: there is at most one
- *     answered 1 3              the row's first and third read were served; or `waiting`, or `unreadable`
- *     campaigns, waits             it has started an election, or has not
- *     would vote, would refuse  its reply to a PreVote
- *     listens                   it would vote for an up-to-date candidate; or `ignores candidates`
- *     names another             it refuses a proposal, and does not name itself as the leader
- *     told n2                   n2 is sent TimeoutNow within two heartbeats; `untold`: none is in flight
+ *     readsServed 1 3           the row's first and third read were served; or `readsWaiting`, or `readsRefused`
+ *     campaigns                 it has started an election; or `no election`
+ *     would vote                it grants a PreVote; or `would refuse`
+ *     grants votes              it would vote for an up-to-date candidate; or `ignores candidates`
+ *     redirects elsewhere       it refuses a proposal, and does not name itself as the leader
+ *     eventualTimeoutNow n2     n2, and no other server, is sent TimeoutNow within two more heartbeats
  *
  * These results are about the AppendEntries that the events made n1 send to n2. They compare with `<=`, `=` or `>=`:
  *
- *     prevLogIndex n2 >= 5      the prevLogIndex of each; `earliest` is the lowest of them
- *     behind n2                 none starts after the nextIndex that n1 had for n2 before the events
- *     sent n2 = 9               the index of the last entry sent
- *     messages n2 = 1           their number; `loaded` counts those with entries, and `characters` the entries' size
+ *     prevLogIndex n2 >= 5         the prevLogIndex of each; `minPrevLogIndex` is the lowest of them
+ *     startsNoLater n2             none starts after the nextIndex that n1 had for n2 before the events
+ *     lastIndexSent n2 = 9         the index of the last entry sent
+ *     messages n2 = 1              their number
+ *     messagesWithEntries n2 = 0   the number of those that have entries
+ *     charactersSent n2 <= 1000    the size of their entries as JSON
  *
  * A row that does not name its `voters` also runs in other kinds of configuration: see `every-configuration.ts`.
  *
- * A *chapter* is a chunk of project 11. The spec numbers them, and the code switches them on by name: 2 `backtracking`,
- * 3 `snapshots`, 4 `membership`, 5 `reads`, 6 `prevote` and `transfer`, 7 `flow`.
+ * Project 11 is divided into chapters. The spec numbers them, and the code switches them on by name: 2 `backtracking`,
+ * 3 `snapshots`, 4 `membership`, 5 `reads`, 6 `prevote` and `transfer`, 7 `flow` (flow control).
  */
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { phrasesOf } from "../../raft/notation.ts"

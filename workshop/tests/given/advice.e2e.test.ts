@@ -1,4 +1,7 @@
-/** After an operator's slip, a server's data is unchanged, and the first advice of its error loses nothing. */
+/**
+ * After an operator's mistake, a server's data is unchanged, and following the first advice in its error message loses
+ * nothing.
+ */
 import { once } from "node:events"
 import { readdirSync } from "node:fs"
 import { createServer } from "node:net"

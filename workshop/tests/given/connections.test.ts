@@ -71,7 +71,7 @@ test("a command that cannot be encoded gets an error reply, so that a client doe
   })
 })
 
-/** Loads the given listener, bundled with the reference solutions, since it needs a finished project 1. */
+/** Loads the provided listener, bundled with the reference solutions, since it needs a finished project 1. */
 async function loadListener(): Promise<typeof Listening> {
   const source = 'export * from "./projects/10-the-system/given/listener.ts"'
   const { outputFiles } = await bundleText(referenceSource, source, { format: "cjs" })

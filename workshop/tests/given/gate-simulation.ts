@@ -1,7 +1,7 @@
 /**
- * Simulates the given code with which project 11's servers recognize each other (`Gate`, `Directory` and `tryToFound`),
- * around our replica and in virtual time. Unlike the clusters of the suites, these servers begin without a
- * configuration, and an operator loses and confuses their data folders.
+ * Simulates the provided code with which project 11's servers recognize each other (`Gate`, `Directory` and
+ * `tryToFound`), around the reference replica and in virtual time. Unlike the clusters of the suites, these servers
+ * begin without a configuration, and an operator loses and confuses their data folders.
  */
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import type {
@@ -16,6 +16,8 @@ import { tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal
 import { Gate, type Stamped } from "../../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
 import type { Identity } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 
+// The `Gate` passes a packet to Raft only if it is meant for this server's data folder. The `Directory` knows which
+// member id runs under each name. `tryToFound` bootstraps a cluster; its first voters are called founders.
 const names = ["n1", "n2", "n3"]
 const address = { host: "127.0.0.1", port: 1 }
 const clusterFile = Object.fromEntries(names.map((name) => [name, { raft: address, client: address }]))
@@ -47,6 +49,7 @@ const faultLimits = { stop: 0.012, start: 0.045, partition: 0.055, reconnect: 0.
 /** When a packet is sent, its link keeps this many of the earlier ones. */
 const maxBacklog = 30
 
+/** A server's data folder: who it is, and its persistent Raft state. */
 interface Folder {
   identity: Identity
   saved: Saved
@@ -155,7 +158,7 @@ export class GateSimulation {
           former.clear()
           this.#startOver() // a folder was lost before the cluster had begun
         } else if (isFormer) {
-          this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody entered
+          this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody joined
         }
       }
     } while (this.#now < time.faultsEnd)

@@ -1,4 +1,8 @@
-/** Member ids: the gate, the directory and the founding of a cluster of project 11, without processes. */
+/**
+ * Tests how project 11's servers recognize each other, without starting processes: the `Gate`, which drops packets for
+ * another member or from another cluster; the `Directory`, which maps names (`n1`) to member ids (`n1@a`); and the
+ * bootstrapping of a new cluster by its first voters, the founders.
+ */
 import { beforeAll, expect, test } from "vitest"
 import type { Project } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Directory } from "../../../projects/11-the-rest-of-raft/given/internal/members/directory.ts"
@@ -22,7 +26,7 @@ beforeAll(async () => {
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
 
-test("no committed entry is lost through crashes, lost folders and an operator's slips", () => {
+test("no committed entry is lost through crashes, lost folders and an operator's mistakes", () => {
   let operatorMistakes = 0
   for (const seed of seeds) {
     const simulation = new GateSimulation(code, seed)
@@ -42,7 +46,7 @@ test("the same runs lose an entry if a new folder keeps the old id", () => {
 })
 
 const names = ["n1", "n2", "n3"]
-const ourCluster = { founder: "n2@b" }
+const ownCluster = { founder: "n2@b" }
 
 /** Creates the member `name@a`. With `hear`, it receives a Hello from the member `from@b`. */
 function createServer(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
@@ -72,23 +76,23 @@ function createServer(name: string, cluster: ClusterId | null, voters: readonly 
 }
 
 test("only a packet for this member, from its cluster, reaches Raft", () => {
-  const { gate } = createServer("n1", ourCluster)
+  const { gate } = createServer("n1", ownCluster)
   const receive = (cluster: ClusterId, to: string) =>
     gate.receive({ type: "TimeoutNow", from: "n2", to: "n1", term: 1, stamp: { cluster, from: "n2@b", to } })
 
-  expect(receive(ourCluster, "n1@a")).toEqual({ type: "TimeoutNow", from: "n2@b", to: "n1@a", term: 1 })
-  expect(receive(ourCluster, "n1@former")).toBe(null)
+  expect(receive(ownCluster, "n1@a")).toEqual({ type: "TimeoutNow", from: "n2@b", to: "n1@a", term: 1 })
+  expect(receive(ownCluster, "n1@former")).toBe(null)
   expect(receive({ founder: "n2@c" }, "n1@a")).toBe(null)
 })
 
 test("nothing is sent to the member that this one replaces", () => {
-  const { gate, sent } = createServer("n1", ourCluster)
+  const { gate, sent } = createServer("n1", ownCluster)
   for (const to of ["n1@former", "n2@b"]) gate.send({ type: "TimeoutNow", from: "n1@a", to, term: 1 })
 
   expect(sent.map(({ to }) => to)).toEqual(["n2"])
 })
 
-test("a cluster begins when all founders are in none, and until then they say for whom they wait", () => {
+test("a cluster is bootstrapped once every founder has said that it is in no cluster; until then they say whom they wait for", () => {
   const n1 = createServer("n1", null)
   const n2 = createServer("n2", null)
 
@@ -101,7 +105,7 @@ test("a cluster begins when all founders are in none, and until then they say fo
   n2.hear("n1", null)
   for (const server of [n1, n2]) expect(tryToBegin(server)).toContain("is waiting for n3:")
 
-  n1.hear("n3", ourCluster)
+  n1.hear("n3", ownCluster)
   expect(tryToBegin(n1)).toContain("n3 is in a cluster already")
 
   for (const server of [n1, n2]) server.hear("n3", null)
@@ -113,7 +117,7 @@ test("a cluster begins when all founders are in none, and until then they say fo
 })
 
 test("a name stands for the member that runs under it, or else for the voter, and an id for itself", () => {
-  const { directory, hear } = createServer("n1", ourCluster, ["n1@a", "n2@a", "n3@a"])
+  const { directory, hear } = createServer("n1", ownCluster, ["n1@a", "n2@a", "n3@a"])
   hear("n2", null)
   hear("n3", { founder: "n3@b" })
 
@@ -126,22 +130,22 @@ test("a name stands for the member that runs under it, or else for the voter, an
 })
 
 test("a server of another cluster is reported once", () => {
-  const { hear, lines } = createServer("n1", ourCluster)
+  const { hear, lines } = createServer("n1", ownCluster)
   for (const founder of ["n3@b", "n3@c"]) hear("n3", { founder })
 
   expect(lines).toEqual([expect.stringContaining("n1 and n3 are from different clusters")])
 })
 
 test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused", async (words) => {
-  const { directory, node, hear } = createServer("n1", ourCluster, ["n1@a", "n2@a"])
+  const { directory, node, hear } = createServer("n1", ownCluster, ["n1@a", "n2@a"])
   hear("n2", null)
   const { members } = fullCommands({ node, request: () => expect.unreachable() }, directory)
 
   expect(await members?.run(["n1", ...words.split(" ")])).toContain("refused: n2 is listed twice")
 })
 
-test("the console does not call an admin command refused if it may still take effect", async () => {
-  const { directory, node } = createServer("n1", ourCluster, ["n1@a"])
+test("the console does not report an admin command as refused if it may still take effect", async () => {
+  const { directory, node } = createServer("n1", ownCluster, ["n1@a"])
   const replyTo = async (value: string) => {
     const { members } = fullCommands({ node, request: (_, answer) => answer({ type: "error", value }) }, directory)
     return await members?.run(["n1"])
@@ -152,7 +156,7 @@ test("the console does not call an admin command refused if it may still take ef
 })
 
 test("a voter that is missing from the cluster file is reported once", () => {
-  const { directory, lines } = createServer("n1", ourCluster, ["n1@a", "n4@a"])
+  const { directory, lines } = createServer("n1", ownCluster, ["n1@a", "n4@a"])
   directory.greet()
   directory.greet()
 

@@ -1,4 +1,7 @@
-/** Tests for the given code. Suites cannot test it, since it works before a student has written anything. */
+/**
+ * Tests for the provided code. The projects' suites cannot test it, since it works before a student has written
+ * anything.
+ */
 import { once } from "node:events"
 import fc from "fast-check"
 import { mkdirSync, readdirSync, symlinkSync } from "node:fs"

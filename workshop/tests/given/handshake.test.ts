@@ -1,4 +1,7 @@
-/** Tests the given `Handshake`, and what our own servers do in cases that the specs leave open. */
+/**
+ * Tests the provided `Handshake` (Redis's connection commands, such as HELLO), and what the reference servers do in
+ * cases that the specs leave open.
+ */
 import { once } from "node:events"
 import { createServer } from "node:net"
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest"
@@ -41,7 +44,7 @@ async function startListener(): Promise<Listening> {
   return { port, close: () => listener.close() }
 }
 
-/** Commands, separated by `|`, and the replies, with a space for each line break. Errors are cut down to `-ERR`. */
+/** Commands, separated by `|`, and the replies, with a space for each line break. Errors are shortened to `-ERR`. */
 const examples: readonly (readonly [commands: string, replies: string | RegExp])[] = [
   ["QUIT|$x", "+OK"],
   ["MULTI|PING|QUIT|PING", "-ERR -ERR +OK"],
@@ -89,7 +92,7 @@ test("a name that is SESSION only in Unicode's upper case is a plain command", a
   expect(toRequest(command)).toEqual({ type: "plain", command })
 })
 
-test("our client takes a reply with more items than a decoder accepts by default", async () => {
+test("the reference client takes a reply with more items than a decoder accepts by default", async () => {
   const port = await freePort()
   const itemCount = 65_537
   const reply = `*${itemCount}\r\n` + "$1\r\nk\r\n".repeat(itemCount)

@@ -1,5 +1,6 @@
 /**
- * Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes.
+ * Tests servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged
+ * writes.
  */
 import { renameSync } from "node:fs"
 import { join } from "node:path"
@@ -13,7 +14,7 @@ import {
   sendToLeader,
   catchUp,
   expectAllWrites,
-  followRecipe,
+  followDocumentedSteps,
   makeLeader,
   programOf,
   expectRefusal,
@@ -47,7 +48,8 @@ async function restart(
 }
 
 /**
- * Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBePartitioned`.
+ * Waits until a server has asked another for its vote five times, or some server leads. The cluster needs
+ * `canBePartitioned`.
  */
 async function waitForCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
   let asked = 0
@@ -143,30 +145,34 @@ test(
   },
 )
 
-test("the folder of a trial restore is refused, and stops nobody if the operator insists", longTimeout, async () => {
-  const cluster = await startCluster(11)
-  await writeKeys(cluster)
-  await catchUp(cluster, "n3")
-  const file = join(cluster.options.folder, "store.backup")
-  await stop(cluster, "n3")
+test(
+  "the folder of a trial restore is refused, and disturbs no other server if the operator insists",
+  longTimeout,
+  async () => {
+    const cluster = await startCluster(11)
+    await writeKeys(cluster)
+    await catchUp(cluster, "n3")
+    const file = join(cluster.options.folder, "store.backup")
+    await stop(cluster, "n3")
 
-  const trial = withPorts(cluster, await Promise.all(cluster.ids.map(freePorts)))
-  await backUp(trial, "n3", file) // a backup works at any address
-  const elsewhere = makeTempFolder("operator-trial")
-  trial.start("n3", ["--restore", file, "--data", elsewhere]) // the last --data takes precedence
-  await stop(trial, "n3")
+    const trial = withPorts(cluster, await Promise.all(cluster.ids.map(freePorts)))
+    await backUp(trial, "n3", file) // a backup works at any address
+    const elsewhere = makeTempFolder("operator-trial")
+    trial.start("n3", ["--restore", file, "--data", elsewhere]) // the last --data takes precedence
+    await stop(trial, "n3")
 
-  hideFiles(cluster, "n3")
-  renameSync(join(elsewhere, "n3"), join(cluster.options.folder, "n3"))
+    hideFiles(cluster, "n3")
+    renameSync(join(elsewhere, "n3"), join(cluster.options.folder, "n3"))
 
-  expect(await expectRefusal(cluster, "n3")).toContain("may be from another cluster")
+    expect(await expectRefusal(cluster, "n3")).toContain("may be from another cluster")
 
-  cluster.start("n3", ["--moved"])
-  for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
-  await stop(cluster, "n3")
+    cluster.start("n3", ["--moved"])
+    for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
+    await stop(cluster, "n3")
 
-  await expectAllWrites(cluster)
-})
+    await expectAllWrites(cluster)
+  },
+)
 
 test("a folder that has moved refuses a change of either of its new addresses", longTimeout, async () => {
   const old = await startCluster(11, { voters: 1 })
@@ -194,7 +200,7 @@ test(
     await writeKeys(old)
     const three = withPorts(old, old.options.ports.with(2, await freePorts()))
 
-    await followRecipe(three, "Changing an address", async () => {
+    await followDocumentedSteps(three, "Changing an address", async () => {
       await restart(["n3"], old, three, "--moved")
       await restart(["n1", "n2"], old, three)
     })
@@ -204,7 +210,7 @@ test(
     const [reply] = await sendToLeader(three, ["RAFT", "members", ...cluster.ids])
     expect(reply).toContain("restart every server")
 
-    await followRecipe(cluster, "Adding a server", async () => {
+    await followDocumentedSteps(cluster, "Adding a server", async () => {
       await restart(three.ids, three, cluster)
       cluster.start("n4", ["--join"])
       await setMembers(cluster, cluster.ids)

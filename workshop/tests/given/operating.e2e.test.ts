@@ -1,5 +1,5 @@
 /**
- * Follows docs/reference/operating.md with real servers, makes an operator's slips on the way, and counts the
+ * Follows docs/reference/operating.md with real servers, makes an operator's mistakes on the way, and counts the
  * acknowledged writes.
  */
 import { once } from "node:events"
@@ -30,7 +30,7 @@ import {
   catchUp,
   flipBit,
   expectAllWrites,
-  followRecipe,
+  followDocumentedSteps,
   makeLeader,
   programOf,
   expectRefusal,
@@ -56,7 +56,7 @@ async function startWithOneBehind(): Promise<LocalCluster> {
 }
 
 test(
-  "a lost or damaged folder: no way of starting the server loses a write, and the recipe brings it back",
+  "a lost or damaged folder: no way of starting the server loses a write, and the documented steps bring it back",
   longTimeout,
   async () => {
     const cluster = await startWithOneBehind()
@@ -106,7 +106,7 @@ test(
     await stop(cluster, "n1")
     expect(await expectRefusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
 
-    await followRecipe(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
+    await followDocumentedSteps(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
     const log = await cluster.console("n1", "log")
     expect(log).toMatch(/"voters":\["n1@\w+","n2","n3"\],"oldVoters":\["n1@\w+","n2","n3"\]/)
     expect(log).toContain('"voters":["n1","n2","n3"],"oldVoters":[]')
@@ -133,7 +133,7 @@ test("backup and restore: every write is there, and no session's name is given o
   expect(await expectRefusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain("other.new already exists")
 
   let oldSession = ""
-  await followRecipe(cluster, "Backup and restore", async () => {
+  await followDocumentedSteps(cluster, "Backup and restore", async () => {
     await backUp(cluster, "n2", file)
     expect(cluster.linesOf("n2").join()).toMatch(/up to entry \d\d+, which is from term [1-9]/)
 
@@ -164,7 +164,7 @@ test("backup and restore: every write is there, and no session's name is given o
   flipBit(file, "acknowledged")
   expect(await expectRefusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
 
-  await followRecipe(cluster, "Starting over", () => {
+  await followDocumentedSteps(cluster, "Starting over", () => {
     for (const id of cluster.ids) hideFiles(cluster, id)
     for (const id of cluster.ids) cluster.start(id, ["--new"])
   })
@@ -194,7 +194,7 @@ test("of the backups of all folders, the latest has every write", longTimeout, a
   const cluster = await startWithOneBehind()
   for (const id of cluster.ids) await stop(cluster, id)
 
-  await followRecipe(cluster, "Recovering from the remaining folders", async () => {
+  await followDocumentedSteps(cluster, "Recovering from the remaining folders", async () => {
     for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
   })
 

@@ -11,7 +11,7 @@ import { bundleReference } from "../../raft/loader/find-code.ts"
 
 const programs = new Map<number, Promise<readonly string[]>>()
 
-/** The command that starts one of our servers. */
+/** The command that starts a server of the reference solution. */
 export function programOf(project: 10 | 11): Promise<readonly string[]> {
   const program = programs.get(project) ?? bundleReference(project, undefined, makeTempFolder("operator-program"))
   programs.set(project, program)
@@ -42,7 +42,7 @@ export async function startCluster(project: 10 | 11, { voters = 3, spare = 0 } =
   return cluster
 }
 
-/** Sends commands to the leader, again and again until none of them meets an election. */
+/** Sends commands to the leader, again and again until no election interrupts them. */
 export function sendToLeader(
   cluster: LocalCluster,
   ...commands: readonly (readonly string[])[]
@@ -147,7 +147,7 @@ function documentedCommands(heading: string): readonly string[] {
  * Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in
  * docs/reference/operating.md say.
  */
-export async function followRecipe(
+export async function followDocumentedSteps(
   cluster: LocalCluster,
   heading: string,
   work: () => Promise<void> | void,

@@ -1,6 +1,6 @@
 /**
- * Sends the same random pipelines to Redis and to our servers. The replies must be equal, except for the differences
- * that project 1's spec lists. Comments below point them out.
+ * Differential testing: sends the same random pipelines to Redis and to the reference servers. The replies must be
+ * equal, except for the differences that project 1's spec lists. Comments below point them out.
  */
 import fc from "fast-check"
 import { spawn } from "node:child_process"
@@ -53,7 +53,10 @@ const hugeIntegers = [2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), -
 )
 const value = fc.oneof(fc.integer({ min: -2, max: 2 }).map(String), fc.constantFrom(...nonIntegers, ...hugeIntegers))
 
-/** Left out, because Redis differs: `[` and `\`, which we take literally, and `**`, which matches our empty key. */
+/**
+ * Left out, because Redis differs: `[` and `\`, which project 1 takes literally, and `**`, which matches the empty key
+ * in project 1.
+ */
 const pattern = fc.constantFrom("*", "?", "a*", "*b", "a?", "??", "a*b", "*?", "", "_*_", "a")
 
 const commandOf = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Command> =>

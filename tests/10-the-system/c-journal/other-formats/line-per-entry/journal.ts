@@ -1,3 +1,5 @@
+// A correct journal in another format than the reference solution's. `../../variants.diff` uses it as a variant, to
+// check that the tests accept any format.
 import { initialNode } from "#03-planning"
 import * as z from "zod"
 import type { Entry, Json, RaftNode } from "../../../../../projects/03-planning/contract.ts"
