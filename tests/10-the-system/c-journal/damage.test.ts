@@ -78,8 +78,9 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
 
 /** Fails unless the journal was refused, or the damage made no difference. */
 function requireRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scenario: string): void {
-  if (node && !isRestored(node, right))
+  if (node && !isRestored(node, right)) {
     holds(false, scenario, "an error", `a different node: ${show(comparedFieldsOf(node))}`)
+  }
 }
 
 /** Opens the journal with `other` in place of one line. `node` is null if the journal is refused. */

@@ -96,8 +96,9 @@ export class WatchedEngine {
   }
 
   put(name: string, type: RaftInput["type"] = "message"): void {
-    if (this.#state !== "closed")
+    if (this.#state !== "closed") {
       this.#queuedRaftInputs.push({ name, arrivedOutsideCallback: this.#callbackDepth === 0 })
+    }
     this.#call(`put ${type} ${name}`, () => this.engine.put({ type, name }))
   }
 
