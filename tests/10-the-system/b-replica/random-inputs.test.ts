@@ -17,7 +17,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     compareWithModel({ firstSeed: 1, count: 12, hasSessions: false })
   })
 
-  // This is a separate test because sessions are added only in step 3 of the spec.
+  // This is a separate test because sessions are added only in lesson step 3 of the spec.
   test("10b.30", [2, 3, 12, 13, 18], "in random runs, requests of sessions take the same path as all others", () => {
     compareWithModel({ firstSeed: 13, count: 4, hasSessions: true })
   })
@@ -40,7 +40,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
 
         const together = batch.handleTogether()
         replicas.set(before.node.id, together.replica)
-        run.carryOut(together.outputs)
+        run.execute(together.outputs)
       }
     })
   })
@@ -59,8 +59,8 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     ]
     const pairs = kinds.flatMap((first) => kinds.filter((kind) => kind !== first).map((second) => [first, second]))
 
-    // A leader's log is cut back, and it is elected again. Its old clients wait inside the log, at its end, and beyond
-    // it.
+    // A leader's log is truncated, and it is elected again. Its old clients wait for indexes inside the log, at its
+    // end, and beyond it.
     const history = [
       "v: INCR n and x: GET n and y: open and z: INCR n",
       "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",
@@ -108,7 +108,7 @@ function compareWithModel({
       if (!model) continue
 
       const outputs = model.handle(run.inputFor(model.replica))
-      run.carryOut(outputs)
+      run.execute(outputs)
     }
   })
 }
@@ -141,9 +141,9 @@ class RandomRun {
   }
 
   /** @param eagerness  the additional probability of a request */
-  inputFor({ node, service }: Replica<string>, eagerness = 0): Input<string> {
+  inputFor({ node, service }: Replica<string>, extraRequestChance = 0): Input<string> {
     const { random } = this
-    if (random.chance(eagerness)) return this.#request()
+    if (random.chance(extraRequestChance)) return this.#request()
 
     // Clients from two terms rarely wait at the same index, so make use of it when they do.
     const sharingIndex = service.waiting.filter((one, _, all) =>
@@ -169,7 +169,7 @@ class RandomRun {
     return { type: "giveUp", client: random.pick(["c1", ...service.waiting.map(({ proposal }) => proposal)]) }
   }
 
-  carryOut(outputs: readonly Output<string>[]): void {
+  execute(outputs: readonly Output<string>[]): void {
     for (const message of sent(outputs)) {
       const isPartitioned = message.from === this.#cutOff || message.to === this.#cutOff
       if (!isPartitioned && this.random.chance(0.95)) this.#inFlight.push(message)

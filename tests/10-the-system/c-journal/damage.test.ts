@@ -12,7 +12,7 @@ import {
   isRestored,
   newTerm,
   openIn,
-  partsOf,
+  comparedFieldsOf,
   replace,
   states,
   folderName,
@@ -27,7 +27,7 @@ const saved = statesAfter(
     ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, "left")),
     append(...Array<string>(6).fill(command)),
     both(newTerm(30, "left"), replace(2, [command])), // the log is now shorter than it once was
-    both(newTerm(40, "right"), replace(1, [command, command])), // this save changes everything
+    both(newTerm(40, "right"), replace(1, [command, command])), // this save changes every field
     newTerm(41),
   ],
   server("n1", { voters }),
@@ -36,7 +36,7 @@ const saved = statesAfter(
 const [before = server("n1"), after = before] = saved.slice(-3)
 const crashes = crashesOf(saved)
 
-/** The number of the save that changes everything. One more save follows it. */
+/** The number of the save that changes the term, the vote and the log at once. One more save follows it. */
 const fullSave = 12
 
 const diskWith = (text: string): Disk => crashes.disk(new Map([[fileName, Buffer.from(text)]]))
@@ -77,14 +77,16 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
 }
 
 /** Fails unless the journal was refused, or the damage made no difference. */
-function requireHarmless(node: RaftNode | null, right: RaftNode, scenario: string): void {
-  if (node && !isRestored(node, right)) holds(false, scenario, "an error", `a different node: ${show(partsOf(node))}`)
+function requireRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scenario: string): void {
+  if (node && !isRestored(node, right)) {
+    holds(false, scenario, "an error", `a different node: ${show(comparedFieldsOf(node))}`)
+  }
 }
 
 /** Opens the journal with `other` in place of one line. `node` is null if the journal is refused. */
 type OpenWithLine = (other: string) => { readonly node: RaftNode | null; readonly scenario: string }
 
-/** Calls `body` for each line of the save that changes everything. */
+/** Calls `body` for each line of the save that changes every field (`fullSave`). */
 function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
   const start = linesOf(textAfter(fullSave - 1)).length
   const lines = linesOf(textAfter(fullSave))
@@ -108,8 +110,11 @@ function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
   }
 }
 
-/** Copies of `value` in which one part has the wrong type, or the field named `missing` is missing. */
-function* spoiled(value: unknown): Generator<{ readonly value: unknown; readonly missing?: string }> {
+/**
+ * Yields copies of the JSON `value` in which one nested value has the wrong type, or the field named `missing` is
+ * missing.
+ */
+function* corruptedCopies(value: unknown): Generator<{ readonly value: unknown; readonly missing?: string }> {
   if (value === command) return // any JSON is a valid command
   yield { value: typeof value === "boolean" ? "text" : true }
   if (typeof value !== "object" || value === null) return
@@ -119,7 +124,7 @@ function* spoiled(value: unknown): Generator<{ readonly value: unknown; readonly
   const build = (all: typeof parts) => (Array.isArray(value) ? all.map(([, part]) => part) : Object.fromEntries(all))
   for (const [i, [key, part]] of parts.entries()) {
     if (!Array.isArray(value)) yield { value: build(parts.toSpliced(i, 1)), missing: key }
-    for (const inner of spoiled(part)) yield { ...inner, value: build(parts.with(i, [key, inner.value])) }
+    for (const inner of corruptedCopies(part)) yield { ...inner, value: build(parts.with(i, [key, inner.value])) }
   }
 }
 
@@ -169,23 +174,23 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     }
 
     const scenario = "the file is not a journal, and has no line ending"
-    requireHarmless(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
+    requireRefusedOrUnchanged(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
   })
 
   test("10c.21", [25], "a line with a missing field or an impossible value is an error", () => {
     forEachLine((line, open) => {
       const json = tryParseJson(line)
-      const variants = json === undefined ? [] : spoiled(json)
+      const variants = json === undefined ? [] : corruptedCopies(json)
       for (const { value, missing } of variants) {
         const { node, scenario } = open(JSON.stringify(value))
         const isOptionalField = node && missing !== undefined && omits(missing, node)
-        if (!isOptionalField) requireHarmless(node, after, scenario)
+        if (!isOptionalField) requireRefusedOrUnchanged(node, after, scenario)
       }
 
       for (const { number, replacedBy } of numbersIn(line)) {
         for (const other of [`"${number}"`, "-2", "1.5", "null"]) {
           const { node, scenario } = open(replacedBy(other))
-          requireHarmless(node, after, scenario)
+          requireRefusedOrUnchanged(node, after, scenario)
         }
       }
     })
@@ -200,9 +205,9 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
           const { node, scenario } = open(replacedBy(String(other)))
           if (!node || isRestored(node, after)) continue
 
-          const twin = seen.find((earlier) => isRestored(node, earlier.node))
-          const got = `the same node as with ${twin?.number} in place of ${other}`
-          holds(!twin, `the log has 3 entries; ${scenario}`, "an error", got)
+          const duplicate = seen.find((earlier) => isRestored(node, earlier.node))
+          const got = `the same node as with ${duplicate?.number} in place of ${other}`
+          holds(!duplicate, `the log has 3 entries; ${scenario}`, "an error", got)
           seen.push({ node, number: other })
         }
       }

@@ -1,7 +1,7 @@
 /** What the tests of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
 import { holds } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
-import type { Disk, Hazards } from "./disk.ts"
+import type { Disk, CrashEffects } from "./disk.ts"
 
 /** An open journal or storage. */
 export interface OpenStore<S> {
@@ -23,16 +23,16 @@ export interface StoreUnderTest<S> {
   readonly isSame: (got: S, saved: S) => boolean
   /** What a saved state is after a restart. Default: the same. */
   readonly restarted?: (saved: S) => S
-  /** The parts of a state that matter, for messages. */
-  readonly partsOf: (saved: S) => unknown
+  /** Returns the fields of a state that are compared, for failure messages. */
+  readonly comparedFieldsOf: (saved: S) => unknown
   /** Successive states of one server, starting with that of a new one. */
   readonly states: readonly S[]
-  readonly hazards: Hazards
+  readonly crashEffects: CrashEffects
 }
 
 /**
  * Runs `body` until it ends or the disk loses power.
- * @returns when it stopped, for messages
+ * @returns when it stopped, for failure messages
  */
 export function runUntilPowerFails(disk: Disk, body: () => void): string {
   try {
@@ -44,7 +44,7 @@ export function runUntilPowerFails(disk: Disk, body: () => void): string {
 }
 
 /** Returns undefined if `body` throws, which it may do only after the disk has failed. */
-export function unlessFailed<T>(disk: Disk, body: () => T): T | undefined {
+export function tryIfDiskFails<T>(disk: Disk, body: () => T): T | undefined {
   try {
     return body()
   } catch (failure) {
@@ -120,7 +120,8 @@ function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) 
       if (isIndex) entryReads++
       return Reflect.get(target, key)
     }
-    // The suite freezes arguments deeply, which would count as looks. It skips an object that is frozen already.
+    // The suite freezes arguments deeply, which would count as reading every entry. It skips an object that is frozen
+    // already.
     return Object.freeze({ base, entries: new Proxy(entries, { get }) })
   }
 

@@ -9,7 +9,7 @@ import {
   failures,
   replyInOrder,
   isSessionOpen,
-  mayRepeat,
+  withTimeForRepeats,
   moved,
   noLeader,
   outcomeOf,
@@ -83,7 +83,7 @@ function requireShortFirstPause(attempts: readonly number[], scenario: string): 
 interface SilentServerCase {
   /** The command that makes its receiver fall silent. */
   readonly what: "the command" | "SESSION OPEN"
-  /** If not 0, the very first attempt is redirected to the server that is this many places further on. */
+  /** If not 0, the very first attempt is redirected to the server that comes this many positions later in the list. */
   readonly jump: number
   /** How many attempts end without a result before a server falls silent. */
   readonly losses?: number
@@ -128,7 +128,7 @@ async function requireRetryElsewhere(after: After, time: VirtualTime, { what, ju
 }
 
 group("10e", "The client", () => {
-  test("10e.26", [34], "`timeoutMs` starts when a command's turn comes", mayRepeat, async ({ after }) => {
+  test("10e.26", [34], "`timeoutMs` starts when a command's turn comes", withTimeForRepeats, async ({ after }) => {
     const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
     await withLongEnoughTimeout(scenario, "a result for b", async (timeoutMs) => {
       const second = replyInOrder(noLeader, ":1\r\n")

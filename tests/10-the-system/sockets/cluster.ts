@@ -61,12 +61,12 @@ export async function startOnDisks(after: After, timing: Partial<Timing> = relax
   }
 
   const start: StartServer = (options) => project.startServer(options, diskOf(options.id).open())
-  return { test: await TestCluster.start(after, 3, timing, start), diskOf }
+  return { testCluster: await TestCluster.start(after, 3, timing, start), diskOf }
 }
 
 /**
- * A cluster of real servers in this process. It is the only cluster with real sockets and timers, so it tests the code
- * that connects a replica to them. A test cannot choose the order of events in it.
+ * A cluster of real servers in this process. Unlike the simulated clusters, it has real sockets and timers, so it tests
+ * the code that connects a replica to them. A test cannot choose the order of events in it.
  */
 export class TestCluster {
   readonly cluster: Cluster
@@ -84,9 +84,9 @@ export class TestCluster {
     timing: Partial<Timing> = relaxedTiming,
     startServer: StartServer = (options) => project.startServer(options),
   ): Promise<TestCluster> {
-    const test = new TestCluster(await freeAddresses(count), tempFolder(after), timing, after, startServer)
-    for (const id of Object.keys(test.cluster)) await test.start(id)
-    return test
+    const testCluster = new TestCluster(await freeAddresses(count), tempFolder(after), timing, after, startServer)
+    for (const id of Object.keys(testCluster.cluster)) await testCluster.start(id)
+    return testCluster
   }
 
   private constructor(cluster: Cluster, data: string, timing: Partial<Timing>, after: After, startServer: StartServer) {

@@ -74,7 +74,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.set(state)
 
       if (isBasicEvent(event)) requireAnswers(event, state, effects)
-      this.monitor.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
+      this.monitor.step({ before, after: state, effects: effects.flatMap(toMonitorEffects) })
       this.machines.step(before, state, effects)
 
       const messages = sent(effects)
@@ -87,7 +87,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     }
   }
 
-  /** A server's state, and the parts of the code that acted in its last step. */
+  /** Describes a server's state, and the guards, handlers and triggers that acted in its last step. */
   describeNow(id: ServerId): string {
     const acted = formatActed(this.#acted.get(id)).replace("; ", "; in its last step, ")
     return `now ${this.describe(this.node(id))}${acted}`
@@ -153,7 +153,7 @@ export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): 
   cluster.handle(id, { type: "electionTimeout" })
 }
 
-type HistoryEffect = Stepped["effects"][number]
+type MonitorEffect = Stepped["effects"][number]
 
 /**
  * Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log
@@ -170,8 +170,10 @@ function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly F
   }
 }
 
-/** Converts an effect for `History`, which checks projects 5 to 7. Drops effects that those projects do not have. */
-export function toHistoryEffects(effect: FullEffect): readonly HistoryEffect[] {
+/**
+ * Converts an effect for `SafetyMonitor`, which checks projects 5 to 7. Drops effects that those projects do not have.
+ */
+export function toMonitorEffects(effect: FullEffect): readonly MonitorEffect[] {
   switch (effect.type) {
     case "send":
       return isBasicEvent(effect.message) ? [{ type: "send", message: effect.message }] : []

@@ -18,8 +18,8 @@ import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
 import { configurationFor } from "../rows/every-configuration.ts"
 import { project } from "../project.ts"
-import { savedAs } from "../rows/starts.ts"
-import { checkedStepWith } from "../walks/step-rules.ts"
+import { savedAs } from "../rows/initial-states.ts"
+import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 export interface FullSchedule {
   readonly seed: number
@@ -34,7 +34,7 @@ export interface FullSchedule {
 }
 
 /**
- * Defines checks with random schedules as rows: seeds | the schedule's settings. By default, all chapters are included.
+ * Defines tests with random schedules as rows: seeds | the schedule's settings. By default, all chapters are included.
  *
  *     11e.23 [29 34] random schedules
  *       11500-11507 | voters 3, steps 250, chapters reads

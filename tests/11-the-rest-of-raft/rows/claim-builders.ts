@@ -1,11 +1,14 @@
-/** The functions from which `claims.ts` builds its phrases. `rows.ts` explains the notation. */
+/**
+ * The functions from which `claims.ts` builds its claims. A claim is the assertion that one phrase in the result of a
+ * row stands for: an actual and an expected value. `rows.ts` explains the notation.
+ */
 import { isEqual } from "#suite"
 import type { AppendEntries, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { sentOf } from "../../raft/build.ts"
 import type { RowClaim } from "../../raft/claims.ts"
 import { natural } from "../../raft/notation.ts"
-import type { RowState } from "./acts.ts"
+import type { RowState } from "./actions.ts"
 
 /**
  * The state of a row, and the server that a phrase refers to, with its state now and before the most recent cell's
@@ -27,6 +30,7 @@ export const claimInWords = (what: string, isTrue: boolean, expected: string, go
   expected,
 })
 
+/** Whether the server has started an election. */
 export const campaigns =
   (expected: boolean): ClaimBuilder =>
   ({ state: { role, currentTerm } }) => {
@@ -60,7 +64,7 @@ export const answersPreVote =
     return { what: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [answer] }
   }
 
-/** Check-quorum: a leader steps down without starting a new term. */
+/** Whether the server still leads, or check-quorum has made it step down. Either way, its term must still be 1. */
 export const leads =
   (expected: boolean): ClaimBuilder =>
   ({ state: { role, currentTerm } }) => {
@@ -69,8 +73,10 @@ export const leads =
 
     // If another handler has already made n1 a follower, project 7's handler may start an election in response to the
     // same event.
-    const hasStood = !expected && role === "candidate" && currentTerm === 2
-    const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event" : ""
+    const hasStartedElection = !expected && role === "candidate" && currentTerm === 2
+    const why = hasStartedElection
+      ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event"
+      : ""
     return claimInWords("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 
@@ -85,6 +91,7 @@ export const declines =
     return claimInWords("the reply to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
   }
 
+/** Proposes a command, and checks whether the server accepts it. */
 export const takesProposals =
   (expected: boolean): ClaimBuilder =>
   ({ cluster, id }) => {
@@ -96,6 +103,7 @@ export const takesProposals =
     }
   }
 
+/** Whether the reads with the given numbers (the row's first read is 1) have this result. */
 export const readsHaveResult =
   (result: string): ClaimBuilder =>
   ({ cluster }, numbers) => {
@@ -103,7 +111,7 @@ export const readsHaveResult =
     return { what: "the replies to reads", got, expected: numbers.map((read) => `${read}: ${result}`) }
   }
 
-/** `sent n2 >= 5`: a number computed from the AppendEntries to a server. */
+/** `lastIndexSent n2 >= 5`: a number computed from the AppendEntries to a server. */
 export const compareAppends =
   (what: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
   ({ effects }, [id = "", sign = "", limit]) => {

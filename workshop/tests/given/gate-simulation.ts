@@ -1,7 +1,7 @@
 /**
- * Simulates the given code with which project 11's servers recognize each other (`Gate`, `Directory` and `tryToFound`),
- * around our replica and in virtual time. Unlike the clusters of the suites, these servers begin without a
- * configuration, and an operator loses and confuses their data folders.
+ * Simulates the provided code with which project 11's servers recognize each other (`Gate`, `Directory` and
+ * `tryToFound`), around the reference replica and in virtual time. Unlike the clusters of the suites, these servers
+ * begin without a configuration, and an operator loses and confuses their data folders.
  */
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import type {
@@ -16,12 +16,14 @@ import { tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal
 import { Gate, type Stamped } from "../../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
 import type { Identity } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 
+// The `Gate` passes a packet to Raft only if it is meant for this server's data folder. The `Directory` knows which
+// member id runs under each name. `tryToFound` bootstraps a cluster; its first voters are called founders.
 const names = ["n1", "n2", "n3"]
 const address = { host: "127.0.0.1", port: 1 }
 const clusterFile = Object.fromEntries(names.map((name) => [name, { raft: address, client: address }]))
 
-/** In ticks. The faults end at `calm`, and the cluster must have recovered by `end`. */
-const time = { heartbeat: 5, hello: 20, election: 15, calm: 1_000, end: 3_000 }
+/** In ticks. The faults end at `faultsEnd`, and the cluster must have recovered by `end`. */
+const time = { heartbeat: 5, hello: 20, election: 15, faultsEnd: 1_000, end: 3_000 }
 
 /** The most ticks that the operator spends on each activity. */
 const operatorTicks = { beforeMistake: 100, withForeignFolder: 60, beforeRepair: 200, repair: 600, betweenRequests: 30 }
@@ -47,6 +49,7 @@ const faultLimits = { stop: 0.012, start: 0.045, partition: 0.055, reconnect: 0.
 /** When a packet is sent, its link keeps this many of the earlier ones. */
 const maxBacklog = 30
 
+/** A server's data folder: who it is, and its persistent Raft state. */
 interface Folder {
   identity: Identity
   saved: Saved
@@ -73,7 +76,7 @@ export type GateResult = "all is well" | "a committed entry is lost" | "the clus
 
 export class GateSimulation {
   /** How often a server was started on another folder than its last. */
-  slips = 0
+  operatorMistakes = 0
   readonly #code: Project
   readonly #step: FullStep
   readonly #random: Random
@@ -108,8 +111,8 @@ export class GateSimulation {
 
     for (; this.#now < time.end && !this.#isLost; this.#now++) {
       const isRepaired = operator.next().done === true
-      if (this.#now < time.calm) this.#injectFaults()
-      if (this.#now === time.calm) this.#heal()
+      if (this.#now < time.faultsEnd) this.#injectFaults()
+      if (this.#now === time.faultsEnd) this.#heal()
 
       this.#deliver()
       for (const server of this.#running.values()) this.#tick(server)
@@ -128,17 +131,17 @@ export class GateSimulation {
       yield* this.#wait(operatorTicks.beforeMistake)
       const name = pick(names, this.#random)
       const before = former.get(name)
-      const dice = this.#random()
+      const roll = this.#random()
       former.set(name, this.#folders.get(name))
-      this.slips++
+      this.operatorMistakes++
 
-      if (dice < chances.foreignFolder) {
+      if (roll < chances.foreignFolder) {
         this.#replace(name, this.#foreignFolder(name))
         yield* this.#repair(operatorTicks.withForeignFolder)
       }
 
       // With reused ids, a former folder would be an older copy, against which there is no defence.
-      const isFormer = dice > 1 - chances.formerFolder && before !== undefined && !this.#reusesIds
+      const isFormer = roll > 1 - chances.formerFolder && before !== undefined && !this.#reusesIds
       if (isFormer) {
         this.#replace(name, before)
       } else {
@@ -155,10 +158,10 @@ export class GateSimulation {
           former.clear()
           this.#startOver() // a folder was lost before the cluster had begun
         } else if (isFormer) {
-          this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody entered
+          this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody joined
         }
       }
-    } while (this.#now < time.calm)
+    } while (this.#now < time.faultsEnd)
   }
 
   *#wait(atMost: number): Generator<void> {
@@ -192,7 +195,7 @@ export class GateSimulation {
     for (const name of names) {
       this.#stop(name)
       this.#folders.set(name, this.#newFolder(name, names))
-      if (this.#now >= time.calm || this.#random() < chances.promptStart) this.#start(name)
+      if (this.#now >= time.faultsEnd || this.#random() < chances.promptStart) this.#start(name)
     }
   }
 
@@ -259,16 +262,16 @@ export class GateSimulation {
   #injectFaults(): void {
     const a = pick(names, this.#random)
     const b = pick(names, this.#random)
-    const dice = this.#random()
+    const roll = this.#random()
     const between = this.#links.filter(({ from, to }) => (from === a && to === b) || (from === b && to === a))
 
-    if (dice < faultLimits.stop) {
+    if (roll < faultLimits.stop) {
       this.#stop(a)
-    } else if (dice < faultLimits.start) {
+    } else if (roll < faultLimits.start) {
       this.#start(a)
-    } else if (dice < faultLimits.partition) {
+    } else if (roll < faultLimits.partition) {
       for (const link of between) link.isPartitioned = true
-    } else if (dice < faultLimits.reconnect) {
+    } else if (roll < faultLimits.reconnect) {
       for (const link of between) link.isPartitioned = false
     }
 

@@ -1,4 +1,7 @@
-/** Tests for the given code. Suites cannot test it, since it works before a student has written anything. */
+/**
+ * Tests for the provided code. The projects' suites cannot test it, since it works before a student has written
+ * anything.
+ */
 import { once } from "node:events"
 import fc from "fast-check"
 import { mkdirSync, readdirSync, symlinkSync } from "node:fs"
@@ -29,7 +32,7 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   const n2 = fullCodec("a secret")
   const restartedN1 = fullCodec("a secret")
   const restartedN2 = fullCodec("a secret")
-  const stranger = fullCodec("another")
+  const outsider = fullCodec("another")
 
   const toN2 = (nonce: number): FullPacket => ({ type: "Pong", from: "n1", to: "n2", nonce })
   const toN1 = (nonce: number): FullPacket => ({ type: "Pong", from: "n2", to: "n1", nonce })
@@ -47,7 +50,7 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   for (const packet of packets) {
     expect(() => n2.decode(packet)).toThrow("arrived twice")
     expect(restartedN2.decode(packet)).toMatchObject(ping)
-    expect(() => stranger.decode(packet)).toThrow("not signed")
+    expect(() => outsider.decode(packet)).toThrow("not signed")
   }
 
   const withoutSecret = fullCodec()
@@ -186,8 +189,8 @@ test("a server stays responsive, no matter how much its clients send at once", a
 
     const listener = await listen(address, ask, () => undefined)
     after(() => listener.close())
-    const readScheduler = setInterval(() => (answered = 0), 0)
-    after(() => clearInterval(readScheduler))
+    const resetEachTurn = setInterval(() => (answered = 0), 0)
+    after(() => clearInterval(resetEachTurn))
 
     const ping = "*1\r\n$4\r\nPING\r\n"
     const sockets = Array.from({ length: 50 }, () => createConnection(address).setEncoding("utf8"))
