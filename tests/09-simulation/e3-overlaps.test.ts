@@ -1,6 +1,6 @@
 /**
  * Tests of overlaps: each kind of fault begins and ends during a save, while a message is in flight, during a request,
- * and during each other kind of fault (ADR 35).
+ * and during each other kind of fault. Random runs reach most of these pairs too rarely.
  */
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, same } from "#suite"

@@ -1,7 +1,7 @@
 /**
  * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its
- * tests load it on its own. So a mistake in it fails no other test, and it never falls back to the reference solution
- * (ADR 57).
+ * tests load it on its own. So a mistake in it fails no other test, and it never falls back to the reference solution.
+ * It can also be added to a project without a change to any file that a student has edited.
  */
 import { folder, planningStage, electionStage, type Stage } from "./stages.ts"
 

@@ -1,5 +1,5 @@
 /**
- * The rules on which safety rests, and the tests that decide whether a student's code keeps them: see ADR 38. The
+ * The rules on which safety rests, and the tests that decide whether a student's code keeps them: see ADR 14. The
  * tests' code is in group `i` of each suite. These tests earn no points, but a project must pass all of them to get
  * more than a capped score.
  */

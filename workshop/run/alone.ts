@@ -1,7 +1,7 @@
 /**
  * Tests share one copy of the student's modules. If a module keeps state, one test can make another fail, and the
- * message of that one explains nothing. So the failed tests run once more, all in one process, but each on a new copy:
- * see ADR 48.
+ * message of that one explains nothing. So the failed tests run once more, all in one process, but each on a new copy.
+ * Giving every test a new copy would hide such state, which would then cause failures in a later project.
  */
 import { inPageOrder } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"

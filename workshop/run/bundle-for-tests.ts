@@ -2,10 +2,12 @@
  * Chooses the code that each test runs. An "optional part" is the optional exports of one file.
  *
  * - A part's own tests always run the student's version of it.
- * - While a part is unfinished, all other tests use the reference solution's: see ADR 27.
+ * - While a part is unfinished, all other tests use the reference solution's.
  * - The required tests, and those of other chapters, use the reference even after that, so that optional work cannot
- *   make them fail: see ADR 34.
- * - An exercise's tests run a bundle of its file, which no other test loads: see ADR 57.
+ *   make them fail.
+ * - An exercise's tests run a bundle of its file, which no other test loads.
+ *
+ * ADR 9 has the reasons.
  */
 import { join } from "node:path"
 import { isOptional } from "../course/required.ts"

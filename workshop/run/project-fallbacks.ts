@@ -1,7 +1,7 @@
 /**
  * A project that a student has finished must not fail because they begin one that comes later on their route, or an
  * optional part of an earlier one. So such work falls back to the reference solution until it passes its own tests: see
- * ADR 34.
+ * ADR 9.
  */
 import { importedStages, isInAnotherLanguage } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"

@@ -1,6 +1,6 @@
 /**
  * Each suite's `caught-by.json` says which test catches each planted bug, so that `verify` can try that test first.
- * The other tests still follow, so a wrong or missing entry costs only time: see ADR 54.
+ * The other tests still follow, so a wrong or missing entry costs only time.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -1,4 +1,4 @@
-/** A pause, `close` or a failing save begins while the engine is in the middle of something else (ADR 35). */
+/** A pause, `close` or a failing save begins while the engine is in the middle of something else. */
 // The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, same, type After } from "#suite"

@@ -1,4 +1,4 @@
-/** In these tests another command, or `close`, arrives in each phase of a command (ADR 35). */
+/** In these tests another command, or `close`, arrives in each phase of a command. */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, test, group, same, type After } from "#suite"
 import { connectClient, commandsSentTo, isSessionOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"

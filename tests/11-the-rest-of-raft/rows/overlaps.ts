@@ -2,7 +2,7 @@
  * Tests the interleavings of two activities that overlap in time. An *activity* is something that a leader does in
  * several phases, such as a change of the voters. A test lets each activity begin and end between any two phases of
  * another, while a model compares every step with the spec. Random walks (`../random-walks/walk.ts`) reach most of
- * these orders too rarely (ADR 35).
+ * these orders too rarely.
  */
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"

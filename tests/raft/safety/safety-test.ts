@@ -1,10 +1,10 @@
 /**
  * Defines the safety tests of projects 4 to 7. A safety test fails only for a safety violation: a result that can lose
  * or corrupt data. Other tests demand the right result, so they also fail if a server merely does too little, throws,
- * returns the wrong shape or changes an argument. Here, none of those counts in itself: see ADR 38.
+ * returns the wrong shape or changes an argument. Here, none of those counts in itself: see ADR 14.
  *
  * The tests of a project share randomly generated runs (sequences of steps), and each test checks its invariant after
- * every step: see ADR 50.
+ * every step.
  */
 import type * as z from "zod"
 import { test, TestFailure, fail, inFull, lastCall, perProject, settings } from "#suite"

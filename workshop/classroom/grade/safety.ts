@@ -1,6 +1,6 @@
 /**
  * The limit on the mark of a Raft that is unsafe, and the words for it. `course/safety.ts` has the tests that decide.
- * See ADR 38.
+ * See ADR 14.
  */
 import { isSafetyId, safetyTests } from "../../course/safety.ts"
 import type { TestRecord, Marks, StageRecord, StageResult } from "./record.ts"

@@ -1,7 +1,7 @@
 /**
  * Keeps the instructor's tests and seeds from students. A submission sees the arguments of every test, and can repeat
  * them in the failure of any other. So no text from a run with secrets is for students: theirs comes from a second run
- * without any. See ADR 39.
+ * without any. See ADR 10.
  */
 import type { Stage } from "../../course/stages.ts"
 import type { TestOutcome } from "../../run/outcome.ts"

@@ -72,7 +72,7 @@ interface Run {
   readonly language?: string | undefined
 }
 
-/** Runs suites on submissions like `workshop test`, but in a sandbox (the "sandbox"): see ADR 24 and ADR 30. */
+/** Runs suites on submissions like `workshop test`, but in a sandbox: see ADR 10, and ADR 3 for the limits. */
 export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner

@@ -1,6 +1,6 @@
 /**
  * Checks that a kit would be up to date. It takes `projects/` from the recorded skeletons, since an instructor's own
- * work may be in that folder: see ADR 39.
+ * work may be in that folder: see ADR 1.
  */
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import { readSkeletons, countStubs, findUnrecorded } from "../../course/skeletons.ts"

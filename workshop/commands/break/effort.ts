@@ -49,7 +49,7 @@ export function printWarning(text: string): void {
 
 /**
  * The fewest tries after which finding nothing counts as a pass. With three servers, half of the searches for Figure 8
- * need more than 56 schedules (ADR 8), so about one in ten still misses it after 200.
+ * need more than 56 schedules, so about one in ten still misses it after 200.
  */
 const enoughTries = { schedules: 200, runs: 50 }
 

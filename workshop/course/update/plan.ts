@@ -1,6 +1,6 @@
 /**
  * Decides which files an update replaces. A file that is identical to one of the course's own versions has not been
- * changed by the person who has it, so nothing is lost by replacing it. Every other file stays: see ADR 30.
+ * changed by the person who has it, so nothing is lost by replacing it. Every other file stays: see ADR 1.
  */
 import { existsSync, statSync } from "node:fs"
 import { join, parse } from "node:path"

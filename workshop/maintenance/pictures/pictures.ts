@@ -1,6 +1,6 @@
 /**
  * `npm run pictures` draws `docs/pictures/` from the course's scenes, and gives the hand-drawn files in
- * `docs/diagrams/` the same style sheet. A test fails when a file is out of date. See ADR 29.
+ * `docs/diagrams/` the same style sheet. A test fails when a file is out of date. See ADR 8.
  */
 import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"

@@ -39,7 +39,7 @@ const majority: Always = { kind: "always", of: "state", name: majorityFirst, bro
 
 /** A search stops at a broken property. After a broken invariant, it goes on to see whether a property breaks too. */
 export const programInvariants: Invariants = {
-  // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely violates safety (ADR 45).
+  // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely violates safety.
   invariants: [
     reportedInvariant(votesStay),
     invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),

@@ -1,6 +1,6 @@
 /**
  * Decides which of a student's exports fall back to the reference solution. `docs/learn/working.md` has the rule, and
- * ADR 27 has the reasons.
+ * ADR 9 has the reasons.
  */
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { skippedProjects } from "../../course/routes.ts"

@@ -1,6 +1,6 @@
 /**
  * Measures time in a way that other processes cannot affect. At any moment, a process is computing, sleeping, or held
- * back because the machine is busy. Only the first two are its own doing: see ADR 30.
+ * back because the machine is busy. Only the first two are its own doing: see ADR 3.
  */
 import { processesFrom, samplingInterval, type ProcessInfo } from "./processes.ts"
 

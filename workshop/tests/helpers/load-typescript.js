@@ -1,5 +1,5 @@
-// Lets Node import our TypeScript in Vitest's workers: see ADR 54. Vitest's own loader turns each use of an import into
-// a call, and tsx renames each closure when it is created. Both are slow in code that takes millions of steps.
+// Lets Node import our TypeScript in Vitest's workers. Vitest's own loader turns each use of an import into a call,
+// and tsx renames each closure when it is created. Both are slow in code that takes millions of steps.
 import { readFileSync } from "node:fs"
 import module from "node:module"
 import { URL } from "node:url"

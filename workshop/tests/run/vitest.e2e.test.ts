@@ -1,6 +1,6 @@
 /**
  * Runs the suites as a user of Vitest would. The reference solution's runs rely on an experimental option, which an
- * upgrade may break: see ADR 54.
+ * upgrade may break: see `importedByNode` in `vitest.config.ts`.
  */
 import { expect, onTestFinished, test } from "vitest"
 import { Clone, Terminal, runToEnd } from "../helpers/clone.ts"

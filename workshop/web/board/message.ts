@@ -1,4 +1,4 @@
-/** What the board shows of a message in flight. `draw-message.ts` draws it for every page and picture (ADR 58). */
+/** What the board shows of a message in flight. `draw-message.ts` draws it for every page and picture. */
 import type { Index, Term } from "../../../projects/03-planning/contract.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 import { shownEntry, type ShownEntry } from "./row.ts"

@@ -1,6 +1,6 @@
 /**
- * What the board shows of one server. Every page and picture fills in this description, and `draw-row.ts` draws it
- * (ADR 51).
+ * What the board shows of one server. Every page and picture fills in this description, and `draw-row.ts` draws
+ * it, so a server looks the same everywhere.
  */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"

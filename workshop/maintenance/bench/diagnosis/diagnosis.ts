@@ -1,6 +1,6 @@
 /**
  * Measures whether the first failure that `test` shows leads to the mistake. Each planted bug has a known rule and a
- * known location, so it is a question with an answer: see ADR 59.
+ * known location, so we can check whether the failure names them.
  */
 import { createHash } from "node:crypto"
 import { availableParallelism } from "node:os"

@@ -9,7 +9,10 @@ import type { Happening, Hunted, Hunting } from "../../../../projects/09-simulat
 import { NemesisError, withFairPlay } from "./fair-play.ts"
 import type { Precondition, Ticket } from "../../loader/ticket.ts"
 
-/** Project 9, rules 61 to 63. The best nemeses that strike at random won about one run in ten: see ADR 40. */
+/**
+ * Project 9, rules 61 to 63. One successful run must not be enough, because the best nemeses that strike at random won
+ * about one run in ten.
+ */
 export const runsPerTicket = 20
 export const runsToWin = 8
 
