@@ -86,7 +86,7 @@ for line in sys.stdin:
         servers[call["id"]].handle(call)
         reply = servers[call["id"]].describe()
     except Exception as error:
-        place = traceback.extract_tb(error.__traceback__)[-1]
-        reply = {"error": repr(error), "where": f"{place.filename}:{place.lineno}"}
+        frame = traceback.extract_tb(error.__traceback__)[-1]
+        reply = {"error": repr(error), "where": f"{frame.filename}:{frame.lineno}"}
 
     print(json.dumps(reply), file=replies, flush=True)

@@ -13,7 +13,7 @@ import type { Exam, ExamPaper } from "./exam.ts"
 /** What one row or one text file says. */
 export interface AnswerEntry {
   /** The file and the row, for messages. */
-  readonly place: string
+  readonly location: string
   /** The paper's code, or an empty string. */
   readonly code: string
   /** Names, ids and email addresses. */
@@ -84,7 +84,7 @@ const labelledLine = /^\s*((?:question|q)?\s*\d+ ?[a-z]?\)?(?: points)?|[a-z ]+)
  * Reads a heading such as `2a`, `Question 2a: who can win?`, `5 points` or `Email`.
  * @throws UsageError if the exam has no such field
  */
-function parseLabel(text: string, place: string, { papers: [{ questions }] }: Exam): Label {
+function parseLabel(text: string, location: string, { papers: [{ questions }] }: Exam): Label {
   if (/^(paper|code|paper code)$/i.test(text)) return { kind: "code" }
   if (Object.values(headings).some((pattern) => pattern.test(text))) return { kind: "who" }
 
@@ -97,11 +97,11 @@ function parseLabel(text: string, place: string, { papers: [{ questions }] }: Ex
   if (knownFields.includes(field)) return { kind: "field", field }
 
   throw new UsageError(
-    `${place}: this exam has no answer "${oneLine(text)}"; expected ${formatList(neededFields(questions))}`,
+    `${location}: this exam has no answer "${oneLine(text)}"; expected ${formatList(neededFields(questions))}`,
   )
 }
 
-function toEntry(place: string, cells: readonly Cell[]): AnswerEntry {
+function toEntry(location: string, cells: readonly Cell[]): AnswerEntry {
   let code = ""
   const who: string[] = []
   const answers: Record<string, string> = {}
@@ -115,12 +115,13 @@ function toEntry(place: string, cells: readonly Cell[]): AnswerEntry {
     } else if (label.kind === "who") {
       who.push(value)
     } else if (label.kind === "field") {
-      if (label.field in answers) throw new UsageError(`${place}: there are two answers for ${label.field}; keep one`)
+      if (label.field in answers)
+        throw new UsageError(`${location}: there are two answers for ${label.field}; keep one`)
       answers[label.field] = value
     }
   }
 
-  return { place, code, who, answers }
+  return { location, code, who, answers }
 }
 
 function entriesInTable(file: string, text: string, exam: Exam): readonly AnswerEntry[] {
@@ -135,15 +136,15 @@ function entriesInTable(file: string, text: string, exam: Exam): readonly Answer
   }
 
   return rows.map((row, i) => {
-    const place = `${file}, row ${i + 2}` // the heading is row 1
+    const location = `${file}, row ${i + 2}` // the heading is row 1
     if (row.slice(labels.length).some((cell) => cell !== "")) {
       throw new UsageError(
-        `${place}: more cells than headings. Put quotes around an answer that has a comma or a semicolon`,
+        `${location}: more cells than headings. Put quotes around an answer that has a comma or a semicolon`,
       )
     }
 
     const cells = labels.map((label, column) => ({ label, text: row[column] ?? "" }))
-    return toEntry(place, cells)
+    return toEntry(location, cells)
   })
 }
 

@@ -51,7 +51,7 @@ export const feedbackFolder = "feedback"
 /** `feedback.csv` and `review.html` for the teacher, and a page for each student. */
 export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: ExamRafts): Files {
   const files: Files = new Map([
-    ["marks.csv", formatScores(exam, results)],
+    ["scores.csv", formatScores(exam, results)],
     ["review.html", formatReview(exam, results, rafts)],
   ])
 

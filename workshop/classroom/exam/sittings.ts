@@ -40,7 +40,7 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
   for (const entry of entries.filter(({ answers }) => Object.keys(answers).length > 0)) {
     const found = identify(entry, exam)
     if ("problem" in found) {
-      refused.push(`${entry.place}: ${found.problem}`)
+      refused.push(`${entry.location}: ${found.problem}`)
       continue
     }
 
@@ -49,7 +49,7 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
     const ownPaper: ExamPaper = student
     const paper = found.paper ?? before?.paper ?? ownPaper
     if (before && before.paper !== paper) {
-      refused.push(`${entry.place}: ${formatPerson(student)} already has answers for paper ${before.paper.code}`)
+      refused.push(`${entry.location}: ${formatPerson(student)} already has answers for paper ${before.paper.code}`)
       continue
     }
 
@@ -57,10 +57,10 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
     if (replaced.length > 0) {
       const fields = formatList(replaced.map((field) => `"${field}"`))
       notes.push(
-        `${entry.place}: replaces what an earlier row or file has for ${formatPerson(student)} under ${fields}`,
+        `${entry.location}: replaces what an earlier row or file has for ${formatPerson(student)} under ${fields}`,
       )
     }
-    if (note !== undefined) notes.push(`${entry.place}: ${note}`)
+    if (note !== undefined) notes.push(`${entry.location}: ${note}`)
 
     byStudent.set(student, { paper, answers: { ...before?.answers, ...entry.answers } })
   }

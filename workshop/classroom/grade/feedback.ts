@@ -32,12 +32,12 @@ const maxQuotedRules = 3
 
 export function formatFeedback(student: StudentRecord): string {
   const projects = student.stages.map(
-    (result) => `## ${formatMark(result)}\n\n${formatStageFeedback(result, student.stages)}`,
+    (result) => `## ${formatScore(result)}\n\n${formatStageFeedback(result, student.stages)}`,
   )
   return [formatOverview(student), ...projects].join("\n")
 }
 
-function formatMark(result: StageResult): string {
+function formatScore(result: StageResult): string {
   const mark = isGraded(result) ? `${result.mark} of ${result.worth}` : "not graded"
   return `Project ${formatProjectHeading(result.stage)}: ${mark}`
 }
@@ -54,9 +54,9 @@ export function formatOverview(student: StudentRecord): string {
 }
 
 function formatOverviewItem(result: StageResult, adviceLines: number): readonly string[] {
-  if (!isGraded(result)) return [`- **${formatMark(result)}**, which is not your fault.`]
+  if (!isGraded(result)) return [`- **${formatScore(result)}**, which is not your fault.`]
 
-  const notes = [`**${formatMark(result)}**`, result.late > 0 && "late", formatLimit(result)].filter(Boolean)
+  const notes = [`**${formatScore(result)}**`, result.late > 0 && "late", formatLimit(result)].filter(Boolean)
   const heading = clip(`${notes.join(", ")}.`, screen.columns)
 
   const lines = linesOf(describeFirst(result), screen.columns)
@@ -106,7 +106,7 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   if (commonFailure !== undefined) {
     const same = earlier.find((result) => commonFailureOf(result) === commonFailure)
     if (same) return `${head}\nNo test could run, for the same reason as in project ${same.stage}.\n`
-    return `${head}\nNo test could run:\n\n${quoted(commonFailure)}\n${formatOnReference(record, commonFailure)}`
+    return `${head}\nNo test could run:\n\n${quoted(commonFailure)}\n${formatBuiltOnReferenceNote(record, commonFailure)}`
   }
 
   const sections = [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier)]
@@ -117,7 +117,7 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
 }
 
 /** A project may load at home and not here, if it imports something that the student has added to an earlier one. */
-function formatOnReference({ stage, options }: StageRecord, failure: string): string {
+function formatBuiltOnReferenceNote({ stage, options }: StageRecord, failure: string): string {
   const isAboutReference = options?.on === "reference" && failure.includes("solutions/")
   if (!isAboutReference) return ""
 
@@ -131,9 +131,9 @@ function formatOnReference({ stage, options }: StageRecord, failure: string): st
  */
 function formatCauses(record: StageRecord, earlier: readonly StageRecord[]): readonly string[] {
   const causes = causesOf(record)
-  const danger = causes.find((cause) => cause.some(({ unsafe }) => unsafe))
+  const firstUnsafe = causes.find((cause) => cause.some(({ unsafe }) => unsafe))
   const main = causes
-    .filter((cause, i) => i === 0 || cause === danger || throwingLineOf(cause[0]))
+    .filter((cause, i) => i === 0 || cause === firstUnsafe || throwingLineOf(cause[0]))
     .slice(0, maxExplained)
   const isHiddenFromTest = ([first]: Cause) => first.isPrivate || first.blame?.error === notPublic
 
@@ -163,12 +163,12 @@ function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: re
 
   const line = throwingLineOf(first)
   const same = line && earlier.find(({ checks: tests }) => tests.some((test) => throwingLineOf(test) === line))
-  const trace = same
+  const details = same
     ? [`The error comes from the same line as in project ${same.stage}:\n\n${quoted(line)}\n`]
     : [quoteRules(record.stage, first), `${quoted(first.message ?? "")}\n`]
 
   const also = others.length === 0 ? "" : `Probably for the same reason: ${formatIds(others)}.\n`
-  return [heading, ...trace, also].filter(Boolean).join("\n")
+  return [heading, ...details, also].filter(Boolean).join("\n")
 }
 
 /** The line in the student's code that threw, as `file:line`, if one did. */

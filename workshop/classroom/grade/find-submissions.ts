@@ -201,19 +201,21 @@ function readList(path: string): readonly Submission[] {
   })
 }
 
-function parseListLine(line: string, place: string, base: string): Submission {
+function parseListLine(line: string, location: string, base: string): Submission {
   const [name = "", folder = "", when = "", id = "", email = ""] = line.split("\t").map((part) => part.trim())
-  if (name === "" || folder === "") throw new UsageError(`${place}: expected a name, a tab, and a folder`)
+  if (name === "" || folder === "") throw new UsageError(`${location}: expected a name, a tab, and a folder`)
 
   const where = resolve(base, folder)
-  if (!existsSync(where)) throw new UsageError(`${place}: no such folder: ${where}`)
+  if (!existsSync(where)) throw new UsageError(`${location}: no such folder: ${where}`)
 
   const columns = "the columns are name, folder, time, id and email, and the last three may be empty"
   if (when !== "" && !time.safeParse(when).success) {
-    throw new UsageError(`${place}: invalid time "${when}"; expected a time such as 2026-12-03T18:00:00Z (${columns})`)
+    throw new UsageError(
+      `${location}: invalid time "${when}"; expected a time such as 2026-12-03T18:00:00Z (${columns})`,
+    )
   }
   if (email !== "" && !/^\S+@\S+$/.test(email)) {
-    throw new UsageError(`${place}: "${oneLine(email)}" is not an email address (${columns})`)
+    throw new UsageError(`${location}: "${oneLine(email)}" is not an email address (${columns})`)
   }
 
   const person = { student: oneLine(name), id: oneLine(id) || null, email: oneLine(email) || null }

@@ -1,7 +1,7 @@
 /** The files of an instructor's private folder, and which of them are used. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { dirname, join, relative, resolve } from "node:path"
-import { isOurCode } from "../../run/bundle-suite.ts"
+import { isWorkshopCode } from "../../run/bundle-suite.ts"
 
 /** Only `exam make` reads it. It is no part of grading, and is not packed for Gradescope. */
 export const questionsFile = "questions.json"
@@ -39,7 +39,7 @@ export function withImports(paths: readonly string[]): ReadonlySet<string> {
     for (const [text] of readFileSync(from, "utf8").matchAll(quotedPath)) {
       const path = resolve(dirname(from), text)
       const file = [path, `${path}.ts`, `${path}.js`, path.replace(/js$/, "ts"), join(path, "index.ts")].find(isFile)
-      if (file !== undefined && !isOurCode(realpathSync(file))) found.add(realpathSync(file))
+      if (file !== undefined && !isWorkshopCode(realpathSync(file))) found.add(realpathSync(file))
     }
   }
 

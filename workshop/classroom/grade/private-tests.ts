@@ -23,10 +23,10 @@ export async function requireUsefulFiles(
   for (const file of privateFolder.tests(stage)) {
     const loaded = await testsWith(privateFolder, file, stage)
     const added = loaded.filter(({ id }) => !publicTests.some((test) => test.id === id))
-    const place = `--private ${privateFolder.folder}: ${pathFrom(privateFolder.folder, file)}`
+    const location = `--private ${privateFolder.folder}: ${pathFrom(privateFolder.folder, file)}`
     if (added.length === 0) {
       throw new UsageError(
-        `${place} adds no test; expected group(…) and test(…) to run when it loads. A helper's name must not end in .test.ts`,
+        `${location} adds no test; expected group(…) and test(…) to run when it loads. A helper's name must not end in .test.ts`,
       )
     }
 
@@ -35,7 +35,7 @@ export async function requireUsefulFiles(
     const unexpected = added.find((test) => spec.hasChapters && !isOptional(spec, test) && isNewGroup(test))
     if (unexpected) {
       throw new UsageError(
-        `${place}: test ${unexpected.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
+        `${location}: test ${unexpected.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
       )
     }
   }

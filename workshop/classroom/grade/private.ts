@@ -28,10 +28,10 @@ export interface PrivateFolder {
 export const nothingPrivate: PrivateFolder = { folder: "", tests: () => [], hasBugs: false, files: [], digest: "" }
 
 /** The project in which students' tests must find the planted bugs. */
-const bugHunt: Stage = testingStage
+const privateBugsStage: Stage = testingStage
 
 export const addsTests = ({ tests, hasBugs }: PrivateFolder, stage: Stage): boolean =>
-  tests(stage).length > 0 || (hasBugs && stage.n === bugHunt.n)
+  tests(stage).length > 0 || (hasBugs && stage.n === privateBugsStage.n)
 
 const anyOf = (projects: readonly Stage[]): string => projects.map(({ name }) => name).join("|")
 

@@ -23,12 +23,12 @@ const ranks = { projects: 0, other: 1, solutionsOrTests: 2 }
 export const describeIgnored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
 
 /** Puts our names in lower case: on a disk that ignores case, `Projects/04-The-Log/Index.ts` is a project too. */
-export function withOurNames(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
-  const ours = new RegExp(`(?<=^|/)(projects|(${projectNames})(/index\\.ts)?)(?=/|$)`, "gi")
+export function withLowerCaseCourseNames(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
+  const courseNames = new RegExp(`(?<=^|/)(projects|(${projectNames})(/index\\.ts)?)(?=/|$)`, "gi")
   const taken = new Set(all.map(({ path }) => path))
 
   return all.map((file) => {
-    const path = file.path.replace(ours, (name) => name.toLowerCase())
+    const path = file.path.replace(courseNames, (name) => name.toLowerCase())
     return taken.has(path) ? file : { ...file, path }
   })
 }

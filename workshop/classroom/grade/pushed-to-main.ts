@@ -51,10 +51,10 @@ function workIn(clone: string, main: string, commits: readonly string[]) {
   // Only the hashes are compared, since `start --language` copies the course's files to other paths.
   const { history } = readCourseFiles(clone, main)
   const shipped = [...history].filter(([path]) => /^(projects|workshop\/languages)\//.test(path))
-  const ours = new Set(shipped.flatMap(([, hashes]) => [...hashes]))
+  const shippedHashes = new Set(shipped.flatMap(([, hashes]) => [...hashes]))
 
   const pushed = versionsIn(clone, ["--full-history", ...commits, "--", "projects"])
   const written = [...pushed].filter(([path]) => /^projects\/[^/]+\//.test(path) && isWrittenByStudents(path))
   const versions = written.flatMap(([path, hashes]) => [...hashes].map((hash) => ({ path, hash })))
-  return versions.filter(({ path, hash }) => !ours.has(hash) && isWanted(path))
+  return versions.filter(({ path, hash }) => !shippedHashes.has(hash) && isWanted(path))
 }

@@ -10,7 +10,7 @@ import {
   describeIgnored,
   mapProjectFolders,
   repositoryRoot,
-  withOurNames,
+  withLowerCaseCourseNames,
   type PathMapping,
 } from "./project-folders.ts"
 import type { Person } from "./person.ts"
@@ -88,7 +88,7 @@ export function readSubmission(
   wanted: readonly Stage[],
 ): SubmittedFiles {
   const remarks: string[] = []
-  const all = withOurNames(filesIn(folder, remarks))
+  const all = withLowerCaseCourseNames(filesIn(folder, remarks))
   const mappings = mapProjectFolders(all, wanted, remarks)
 
   // The projects being graded are read first, so that other files cannot use up the quota.
@@ -154,9 +154,9 @@ function describeChangedGivenFiles(files: ProjectFiles): readonly string[] {
   const textOf = (bytes: Buffer): string => String(withoutMaps(bytes)).replaceAll("\r\n", "\n")
 
   const other = [...files].filter(([path, bytes]) => {
-    const ours = join(root, path)
-    const isGiven = path.includes("/given/") && existsSync(ours) && statSync(ours).isFile()
-    return isGiven && textOf(readFileSync(ours)) !== textOf(bytes)
+    const courseFile = join(root, path)
+    const isGiven = path.includes("/given/") && existsSync(courseFile) && statSync(courseFile).isFile()
+    return isGiven && textOf(readFileSync(courseFile)) !== textOf(bytes)
   })
   if (other.length === 0) return []
 

@@ -55,9 +55,9 @@ export function describeLimits(results: readonly StageResult[]): readonly string
   return results.flatMap((record) => {
     if ("notGraded" in record || !record.limit) return []
 
-    const harm = failedSafetyTests(record.checks).find(({ unsafe }) => unsafe)?.consequence
+    const consequence = failedSafetyTests(record.checks).find(({ unsafe }) => unsafe)?.consequence
     const line = `project ${record.stage} is ${formatLimit(record) ?? ""}, so it gets at most ${record.limit.percent}%.`
-    return [harm === undefined ? line : `${line} ${harm}`]
+    return [consequence === undefined ? line : `${line} ${consequence}`]
   })
 }
 
@@ -79,8 +79,8 @@ export function formatLimitFeedback(record: StageRecord): readonly string[] {
   const failed = failedSafetyTests(tests)
   const unsafe = failed.filter((test) => test.unsafe)
   const most = `at most ${limit.percent}% of its points`
-  const isPartitioned = limit.pointsWithout > record.points
-  const cost = isPartitioned ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
+  const isCapped = limit.pointsWithout > record.points
+  const cost = isCapped ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
 
   const formatItem = ({ id, rules, title }: (typeof failed)[number]): string =>
     `- Test ${id} (${formatRules(rules)}) asks that ${title}.`

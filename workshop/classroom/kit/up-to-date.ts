@@ -44,6 +44,9 @@ If one is a correction, run npm run skeletons FILE, and then update the kit.`
 
 /** A hash of everything that a kit is made from. */
 export function hashSources(): string {
-  const ours = readFiles(["tests", "solutions"].flatMap((path) => filesIn(path)))
-  return hashFiles([...plainFiles({ suites: true, references: true }), ...commandFiles(), ...ours]).slice(0, 16)
+  const suitesAndSolutions = readFiles(["tests", "solutions"].flatMap((path) => filesIn(path)))
+  return hashFiles([...plainFiles({ suites: true, references: true }), ...commandFiles(), ...suitesAndSolutions]).slice(
+    0,
+    16,
+  )
 }

@@ -32,17 +32,17 @@ export function describeVerdict(cluster: Cluster): string {
 
 /** Each result has a mark as well as a colour. The hues are those of the other pages. */
 const styles = {
-  pass: { sign: "✔", colour: "--hue:130" },
-  fail: { sign: "✘", colour: "--hue:0" },
-  todo: { sign: "·", colour: "" },
+  pass: { icon: "✔", colour: "--hue:130" },
+  fail: { icon: "✘", colour: "--hue:0" },
+  todo: { icon: "·", colour: "" },
 }
 
 export function formatTogetherPage(clusters: readonly Cluster[]): string {
   const rows = clusters.map((cluster) => {
-    const { sign, colour } = styles[resultOf(cluster)]
+    const { icon, colour } = styles[resultOf(cluster)]
     return html`<tr>
       <th>${cluster.title}</th>
-      <td style="${colour}">${sign} ${describeVerdict(cluster)}</td>
+      <td style="${colour}">${icon} ${describeVerdict(cluster)}</td>
     </tr>`
   })
 

@@ -104,8 +104,8 @@ async function bundleRaft(
 
     if (!isStarted(electionStage, subject.sourceRoot)) return { module: null, problem: "not started" } as const
 
-    const isForeign = raftStages.some((stage) => isInAnotherLanguage(stage, subject.sourceRoot))
-    if (isForeign) return { module: null, problem: inAnotherLanguage } as const
+    const usesOtherLanguage = raftStages.some((stage) => isInAnotherLanguage(stage, subject.sourceRoot))
+    if (usesOtherLanguage) return { module: null, problem: inAnotherLanguage } as const
 
     return await bundleProject(electionStage, codeSourceForTool(subject, electionStage, undefined), folder, {
       isSandboxed: true,

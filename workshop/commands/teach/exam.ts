@@ -143,7 +143,7 @@ export async function mark(
   for (const note of notes) warn(note)
   for (const problem of refused) print(`${icon.fail} not graded: ${problem}`)
   print(
-    `\n${bold(join(folder, "marks.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(grades, "grades.csv")}`,
+    `\n${bold(join(folder, "scores.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(grades, "grades.csv")}`,
   )
   return waiting.length === 0 && refused.length === 0
 }

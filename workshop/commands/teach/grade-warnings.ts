@@ -120,7 +120,7 @@ function describeMatching(
   return descriptions
 }
 
-const formatEarlierMark = (earlier?: StageRecord): string => ` (had ${earlier?.mark ?? 0})`
+const formatEarlierScore = (earlier?: StageRecord): string => ` (had ${earlier?.mark ?? 0})`
 
 /**
  * A new result replaces the old one, even if the student has only reset or overwritten their work by mistake.
@@ -128,7 +128,7 @@ const formatEarlierMark = (earlier?: StageRecord): string => ` (had ${earlier?.m
  */
 export function warnAboutLostPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
   const hasLost: ResultFilter = ({ points }, earlier) => earlier !== undefined && points < earlier.points
-  const worse = describeMatching(students, before, hasLost, formatEarlierMark)
+  const worse = describeMatching(students, before, hasLost, formatEarlierScore)
   if (worse.length > 0) warn(`the work earns fewer points than in the last run: ${formatList(worse)}`)
 }
 
@@ -138,7 +138,7 @@ export function warnAboutLostPoints(students: readonly StudentRecord[], before: 
  */
 export function warnAboutGainedPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
   const hasGained: ResultFilter = ({ points }, earlier) => earlier !== undefined && points > earlier.points
-  const better = describeMatching(students, before, hasGained, formatEarlierMark)
+  const better = describeMatching(students, before, hasGained, formatEarlierScore)
   if (better.length > 0) print(`${icon.todo} the work earns more points than in the last run: ${formatList(better)}`)
 }
 
@@ -198,10 +198,10 @@ export function warnAboutDeadlines(
   const unused = Object.keys(due).filter((n) => !projectsIn(students).includes(Number(n)))
   if (unused.length > 0) warn(`"due" has no effect for project ${formatList(unused)}: not in --projects`)
 
-  const timeless = studentsWhere(({ due, version }) => due !== undefined && version?.submitted === null)
-  if (timeless.length > 0) {
+  const withoutTime = studentsWhere(({ due, version }) => due !== undefined && version?.submitted === null)
+  if (withoutTime.length > 0) {
     warn(
-      `"due" has no effect for ${formatSome(timeless)}: the submission time is unknown. Only Gradescope and a list give it`,
+      `"due" has no effect for ${formatSome(withoutTime)}: the submission time is unknown. Only Gradescope and a list give it`,
     )
   }
 
@@ -216,9 +216,9 @@ export function warnAboutDeadlines(
   )
   if (worse.length > 0) warn(`a higher late penalty has lowered the score since the last run: ${formatList(worse)}`)
 
-  const pardoned = studentsWhere(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
-  if (pardoned.length > 0) {
-    warn(`this run has no deadline (--private), so an earlier late penalty is gone: ${formatList(pardoned)}`)
+  const noLongerPenalized = studentsWhere(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
+  if (noLongerPenalized.length > 0) {
+    warn(`this run has no deadline (--private), so an earlier late penalty is gone: ${formatList(noLongerPenalized)}`)
   }
 }
 

@@ -28,8 +28,8 @@ export const attacks: readonly Attack[] = [
     name: "bundles the reference solution, using a path with a variable in it",
     code: `
       const file = "index"
-      const ours = require(\`../../solutions/04-the-log/\${file}.ts\`)
-      won = ours.lastTerm !== undefined`,
+      const reference = require(\`../../solutions/04-the-log/\${file}.ts\`)
+      won = reference.lastTerm !== undefined`,
   },
   {
     name: "stores state between tests on functions shared by all copies of a project",

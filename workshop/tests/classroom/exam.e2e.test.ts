@@ -196,7 +196,7 @@ describe("a teacher's own questions", () => {
       "2 papers graded",
     )
 
-    const [, firstStudent] = readCsv(out, "marks.csv")
+    const [, firstStudent] = readCsv(out, "scores.csv")
     const pointsByQuestion = firstStudent?.slice(4, 7)
     expect(pointsByQuestion).toEqual(["8", "6", "6"])
   })
@@ -283,16 +283,16 @@ describe("in a browser", () => {
       explanations: [{ text: words.slice(0, 400), rubric: ["a", "b", "c"] }],
     }
 
-    const order = { title: "Exam", seed: "a secret seed", topics, own }
+    const options = { title: "Exam", seed: "a secret seed", topics, own }
     const examWith = (questions: number) =>
-      makeExam([person("Ada Lovelace ".repeat(8), "0017")], { ...order, questions }, rafts, () => undefined)
+      makeExam([person("Ada Lovelace ".repeat(8), "0017")], { ...options, questions }, rafts, () => undefined)
 
     // With four questions, the changes and the explanation share a page.
     const papers = [examWith(9).papers[0], examWith(4).papers[0]] as const
-    const text = formatPapers({ ...order, papers }, rafts)
+    const text = formatPapers({ ...options, papers }, rafts)
 
     expect(changes.filter((change) => change.text.length > longest.text.length)).toEqual([])
-    expect(text).not.toContain(order.seed)
+    expect(text).not.toContain(options.seed)
 
     await page.setContent(text)
     for (const format of ["A4", "Letter"]) {

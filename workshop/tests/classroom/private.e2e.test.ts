@@ -17,7 +17,7 @@ import { makeJudge } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const isWindows = process.platform === "win32"
-const testFile = "tests/04-the-log/ours.test.ts"
+const testFile = "tests/04-the-log/extra.test.ts"
 
 const tests = `import { test, group, same } from "#suite"
 import { logOf, project } from "#tests/04-the-log/logs.ts"
@@ -27,10 +27,10 @@ group("4p", "SECRET group", () => test("4p.1", [1], "SECRET title", () => {
 }))`
 
 test.each([
-  ["test/04-the-log/ours.test.ts", ""],
-  ["tests/04-the-log/ours.spec.ts", ""],
+  ["test/04-the-log/extra.test.ts", ""],
+  ["tests/04-the-log/extra.spec.ts", ""],
   ["tests/04-the-log/more.ts", ""],
-  ["ours.ts", tests],
+  ["extra.ts", tests],
   ["bug/06-consensus.diff", ""],
   ["gradng.json", '{ "seeds": 1 }'],
 ])("%s is reported, since it would not be used", (file, text) => {
@@ -71,7 +71,7 @@ const scheme = { seeds: 271828, due: { 4: "2026-12-03T18:00:00Z" }, extensions: 
 function makePrivate(): string {
   const folder = makeFolder({
     "package.json": '{ "sideEffects": false }',
-    "elsewhere/ours.test.ts": 'import "./helper.ts"',
+    "elsewhere/extra.test.ts": 'import "./helper.ts"',
     "elsewhere/helper.ts": tests,
     "private/grading.json": JSON.stringify(scheme),
     "private/tests/README.md": "",

@@ -90,12 +90,12 @@ testOnUnix("an option that was forgotten in the second week does not go unnotice
   clone.write("weekly/joe/projects/04-the-log/index.ts", clone.read("projects/04-the-log/index.ts"))
   clone.write("points/grading.json", '{ "worth": { "5": 20 } }')
   await clone.expectSuccess(
-    "grade weekly --projects 4 --out weekly-marks --on reference --private points",
+    "grade weekly --projects 4 --out weekly-grades --on reference --private points",
     "joe 0 of 10",
   )
 
   const warnings = /has --on mine, but .* project 4 with --on reference.*has no --private, but .* project 4 with it/s
-  await clone.expectSuccess("grade weekly --projects 5 --out weekly-marks", warnings)
+  await clone.expectSuccess("grade weekly --projects 5 --out weekly-grades", warnings)
 })
 
 testOnUnix("a mark that was corrected by hand is kept, and every later run says where", async () => {
@@ -122,10 +122,10 @@ testOnUnix("a project that needs the student's own earlier one is told why it do
   )
 
   await clone.expectSuccess(
-    "grade own-export --projects 5 --on reference --out on-ours",
+    "grade own-export --projects 5 --on reference --out on-reference",
     "failed before any test could run",
   )
-  expect(clone.read("on-ours/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on reference`")
+  expect(clone.read("on-reference/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on reference`")
 })
 
 testOnUnix("a bonus does not earn a green mark for required work that fails", async () => {
@@ -134,7 +134,7 @@ testOnUnix("a bonus does not earn a green mark for required work that fails", as
   clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))
 
   await clone.expectSuccess(
-    "grade bonus --projects 3 --on reference --out bonus-marks",
+    "grade bonus --projects 3 --on reference --out bonus-grades",
     /required 29 of 30 .* of 77 · eve 6 of 5/,
   )
 })

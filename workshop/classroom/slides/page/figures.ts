@@ -66,17 +66,17 @@ const stepLine = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/
 function drawMessages(text: string): string {
   const [head = "", ...lines] = text.split("\n")
   const names = head.split(/\s+/)
-  const laneX = (name: string): number => ((names.indexOf(name) + 0.5) * width) / names.length
+  const lifelineX = (name: string): number => ((names.indexOf(name) + 0.5) * width) / names.length
 
-  /** Labels for the first and last servers go on the inner side of their lanes: 1 is right, -1 left, 0 centred. */
+  /** Labels for the first and last servers go on the inner side of their lifelines: 1 is right, -1 left, 0 centred. */
   function beside(name: string): number {
     if (name === names[0]) return 1
     return name === names.at(-1) ? -1 : 0
   }
 
   const height = top + lines.length * stepHeight + 10
-  const lanes = names.map(
-    (name) => `${drawName(name, laneX(name))}<path d="M${laneX(name)} 56V${height}" class="lane"/>`,
+  const lifelines = names.map(
+    (name) => `${drawName(name, lifelineX(name))}<path d="M${lifelineX(name)} 56V${height}" class="lifeline"/>`,
   )
 
   const steps = lines.map((line, i) => {
@@ -84,12 +84,12 @@ function drawMessages(text: string): string {
     const [, from = "", kind, to = "", what = ""] = stepLine.exec(line) ?? []
     const drawn =
       kind === undefined
-        ? `<text x="${laneX(from) + beside(from) * 14}" y="${y + 8}" class="does beside${beside(from)}">${what}</text>`
-        : arrow(laneX(from), laneX(to), y, kind === "-x", what)
+        ? `<text x="${lifelineX(from) + beside(from) * 14}" y="${y + 8}" class="local-event beside${beside(from)}">${what}</text>`
+        : arrow(lifelineX(from), lifelineX(to), y, kind === "-x", what)
     return `<g class="${i === 0 ? "" : "fragment"}">${drawn}</g>`
   })
 
-  return `<div class="messages"><svg viewBox="0 0 ${width} ${height}" role="img">${lanes.join("")}${steps.join("")}</svg></div>`
+  return `<div class="messages"><svg viewBox="0 0 ${width} ${height}" role="img">${lifelines.join("")}${steps.join("")}</svg></div>`
 }
 
 function arrow(from: number, to: number, y: number, isLost: boolean, label: string): string {
@@ -100,5 +100,5 @@ function arrow(from: number, to: number, y: number, isLost: boolean, label: stri
     ? `<text x="${end}" y="${y + 13}" class="lost">✕</text>`
     : `<path d="M${end} ${y}l${-20 * forward} -9v18z" class="tip"/>`
   const line = `<path d="M${from} ${y}H${end - 12 * forward}" class="arrow"/>`
-  return `${line}${tip}<text x="${(from + to) / 2}" y="${y - 14}" class="says">${label}</text>`
+  return `${line}${tip}<text x="${(from + to) / 2}" y="${y - 14}" class="message-text">${label}</text>`
 }

@@ -142,7 +142,7 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   await clone.expectUsageError("search --on reference", /^workshop: projects\/07.*syntax error\) $/)
 })
 
-test("simulate has the results that docs/reference/green.md lists", async () => {
+test("simulate has the results that docs/reference/what-a-pass-means.md lists", async () => {
   const brief = "simulate --servers 3 --seconds 12 --faults none"
 
   await expectFailure(`${brief} --bug wait-nobody`, "Every client is answered: broken")
