@@ -14,7 +14,7 @@ import type { Exam, ExamPaper } from "./exam.ts"
 export interface AnswerEntry {
   /** The file and the row, for messages. */
   readonly location: string
-  /** The paper's code, or an empty string. */
+  /** The exam paper's code, or an empty string. */
   readonly code: string
   /** Names, ids and email addresses. */
   readonly who: readonly string[]
@@ -22,7 +22,7 @@ export interface AnswerEntry {
   readonly answers: ExamAnswers
 }
 
-/** What somebody has to type: the students' answers, and a person's points for the explanation. */
+/** What somebody has to type: the students' answers, and the instructor's points for the explanation. */
 export const neededFields = (questions: readonly ExamQuestion[]): readonly string[] =>
   questions.flatMap((question, i) =>
     question.kind === "explain" ? [pointsField(i + 1)] : answerFieldsOf(question, i + 1),

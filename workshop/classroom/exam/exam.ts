@@ -1,6 +1,6 @@
 /**
- * An exam as a whole. Answers are graded against the stored papers, so they do not depend on making the same ones
- * again.
+ * An exam as a whole. Answers are graded against the stored exam papers, so grading does not depend on generating
+ * the same papers again.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -12,7 +12,7 @@ import { question, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatPerson, person, type Person } from "../grade/person.ts"
 
-/** `code` is printed on each page, and says which paper some answers are for. */
+/** `code` is printed on each page, and says which exam paper a set of answers is for. */
 const paper = person.extend({ code: z.string(), questions: z.array(question).readonly() })
 
 const exam = z.object({ title: z.string(), seed: z.string(), papers: z.tuple([paper], paper).readonly() })

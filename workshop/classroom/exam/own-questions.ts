@@ -1,4 +1,7 @@
-/** The file in a private folder in which a teacher chooses the flaws, and adds questions that no student has seen. */
+/**
+ * Reads `questions.json` from a private folder. In it, an instructor chooses which flawed Rafts the students must
+ * break, and adds questions that no student has seen.
+ */
 import { join } from "node:path"
 import * as z from "zod"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -18,7 +21,7 @@ const flaw = z
 const listOf = <Item extends { readonly text: string }>(item: z.ZodType<Item>) =>
   z
     .array(item)
-    .min(1, "expected at least one; to use ours, leave this list out")
+    .min(1, "expected at least one; to use the built-in ones, leave this list out")
     .superRefine((items, context) => {
       const twice = items.findIndex(({ text }, i) => items.slice(0, i).some((other) => other.text === text))
       if (twice >= 0) context.addIssue({ code: "custom", path: [twice], message: "this comes twice: remove one" })

@@ -1,4 +1,4 @@
-/** The pages that a teacher prints: the papers, and the key. */
+/** The pages that an instructor prints: the exam papers, and the answer key. */
 import { flaws } from "../../exam/bank/flaws.ts"
 import { findItem } from "../../exam/bank/topics.ts"
 import { rightAnswers } from "../../exam/grading.ts"

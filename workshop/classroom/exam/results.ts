@@ -40,7 +40,7 @@ export function examTotalOf(result: ExamResult | undefined): number | "not grade
   return roundToHundredths(result.graded.reduce((sum, { points }) => sum + (points ?? 0), 0))
 }
 
-/** What a person should look at, with a line for each answer. */
+/** What the instructor should review, with a line for each answer. */
 export const describeReviewNotes = ({ graded }: ExamResult): readonly string[] =>
   graded
     .filter(({ reviewNotes }) => reviewNotes.length > 0)
@@ -48,7 +48,7 @@ export const describeReviewNotes = ({ graded }: ExamResult): readonly string[] =
 
 export const feedbackFolder = "feedback"
 
-/** `feedback.csv` and `review.html` for the teacher, and a page for each student. */
+/** `scores.csv` and `review.html` for the instructor, and a page for each student. */
 export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: ExamRafts): Files {
   const files: Files = new Map([
     ["scores.csv", formatScores(exam, results)],

@@ -8,8 +8,8 @@ import type { AnswerEntry } from "./answer-files.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
 
 /**
- * A student's answers, and the paper that they are for. That is the student's own, unless papers were handed out
- * wrongly.
+ * A student's answers, and the exam paper that they are for. That is the student's own, unless the papers were
+ * handed out wrongly.
  */
 export interface Sitting {
   readonly paper: ExamPaper
@@ -24,7 +24,7 @@ export interface Sittings {
   readonly byStudent: ReadonlyMap<Student, Sitting>
   /** Answers that are not graded, and why. */
   readonly refused: readonly string[]
-  /** Decisions that the teacher should know of. */
+  /** Decisions that the instructor should know of. */
   readonly notes: readonly string[]
 }
 
@@ -71,7 +71,7 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
 const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly string[] =>
   Object.keys(later).filter((field) => field in earlier && earlier[field] !== later[field])
 
-/** `paper` is the one whose code the entry gives. */
+/** Whose answers an entry has. `paper` is the exam paper whose code the entry gives, if it gives one. */
 type Identified =
   | { readonly student: Student; readonly paper: ExamPaper | undefined; readonly note?: string }
   | { readonly problem: string }

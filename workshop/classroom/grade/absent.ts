@@ -10,7 +10,7 @@ import { formatJson } from "../../lib/text/style.ts"
 import { person, type Person } from "./person.ts"
 import { matchLists } from "./places.ts"
 
-/** The list is kept with the marks, since later runs and `exam mark` write `grades.csv` again. */
+/** The list is kept with the scores, since later runs and `exam mark` write `grades.csv` again. */
 const listFile = (out: string): string => join(out, "class-list.json")
 
 export function saveClassList(out: string, list: readonly Person[]): void {

@@ -52,7 +52,7 @@ function releasedOnMain(clone: string): readonly number[] {
   }
 }
 
-/** A student can push to a classmate's branch by mistake, and the mark would then be for the wrong person's work. */
+/** A student can push to a classmate's branch by mistake, and the score would then be for the wrong person's work. */
 function describeAuthors(clone: string, branches: readonly Branch[]): readonly string[] {
   const authorsByBranch = new Map<string, readonly string[]>()
   const branchesByAuthor = new Map<string, readonly string[]>()
@@ -82,7 +82,7 @@ function describeSeveral(problem: string, lists: ReadonlyMap<string, readonly st
   if (withSeveral.length === 0) return []
 
   const described = withSeveral.map(([name, items]) => oneLine(`${name} (${items.join(", ")})`))
-  return [`${problem}, so check that each mark is for the student's own: ${formatList(described)}`]
+  return [`${problem}, so check that each score is for the student's own: ${formatList(described)}`]
 }
 
 function parseRef(line: string): Branch {

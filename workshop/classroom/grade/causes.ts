@@ -1,4 +1,4 @@
-/** Sorts a project's failed tests by their likely cause, so that the feedback tells each mistake once. */
+/** Sorts a project's failed tests by their likely cause, so that the feedback reports each mistake once. */
 import type { TestRecord, StageRecord } from "./record.ts"
 
 /** A failed test, and the others that seem to fail for the same reason. */
@@ -6,13 +6,14 @@ export type Cause = [TestRecord, ...TestRecord[]]
 
 export const rulesBrokenIn = ({ blame, rules }: TestRecord): readonly number[] => blame?.rules ?? rules
 
-/** The test that `test` would show. Older records do not say which it is. */
+/** The failure that `workshop test` would show first. Older records do not say which it is. */
 export const firstToFix = ({ checks: tests }: StageRecord): TestRecord | undefined =>
   tests.find(({ blame }) => blame?.isFirst) ?? tests.find(({ passed }) => !passed)
 
 /**
  * Whether `test` seems to fail for the same reason as `first`. Errors are compared by where they come from, and wrong
- * results by their rules. A private test is never grouped with a public one, since `test` cannot show it.
+ * results by their rules. A private test is never grouped with a public one, since `workshop test` cannot show
+ * it.
  */
 function isExplainedBy(first: TestRecord, test: TestRecord): boolean {
   if (test.isPrivate !== first.isPrivate) return false

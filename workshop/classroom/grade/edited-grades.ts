@@ -1,4 +1,4 @@
-/** An instructor may correct a mark in `grades.csv`, which every run writes anew. Such a file is moved aside first. */
+/** An instructor may correct a score in `grades.csv`, which every run writes anew. Such a file is moved aside first. */
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../../lib/files.ts"

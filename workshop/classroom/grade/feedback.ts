@@ -27,7 +27,7 @@ const maxAdviceLines = 4
 const maxExplained = 3
 const maxListed = 5
 
-/** As in `test`: if a test cites more rules than this, its failure is not about all of them. */
+/** As in `workshop test`: if a test cites more rules than this, its failure is not about all of them. */
 const maxQuotedRules = 3
 
 export function formatFeedback(student: StudentRecord): string {
@@ -42,7 +42,7 @@ function formatScore(result: StageResult): string {
   return `Project ${formatProjectHeading(result.stage)}: ${mark}`
 }
 
-/** One screen with the marks and each project's first thing to fix, and then the remarks about files. */
+/** One screen with the scores and each project's first thing to fix, and then the remarks about files. */
 export function formatOverview(student: StudentRecord): string {
   const { stages, remarks } = student
   const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / stages.length) - 1)
@@ -91,7 +91,7 @@ const firstSentence = (text: string): string => text.split(/\.(?: |$)/)[0] ?? ""
 /** @param all  the student's results, so that an error that an earlier project shares is not explained twice */
 export function formatStageFeedback(record: StageResult, all: readonly StageResult[] = []): string {
   if (!isGraded(record)) {
-    return `This project has no mark yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
+    return `This project has no score yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
   }
 
   const { points, maxPoints, late, commit, checks: tests } = record
@@ -112,22 +112,25 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   const sections = [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier)]
   const unwritten = tests.filter((test) => test.unwritten).length
   if (unwritten === tests.length) sections.push("Not started.\n")
-  else if (unwritten > 0) sections.push(`Checks for code that is not written yet: ${unwritten}.\n`)
+  else if (unwritten > 0) sections.push(`Tests of code that is not written yet: ${unwritten}.\n`)
   return sections.join("\n")
 }
 
-/** A project may load at home and not here, if it imports something that the student has added to an earlier one. */
+/**
+ * A project may load for the student but not with `--on reference`, if it imports something that the student has added
+ * to an earlier project.
+ */
 function formatBuiltOnReferenceNote({ stage, options }: StageRecord, failure: string): string {
   const isAboutReference = options?.on === "reference" && failure.includes("solutions/")
   if (!isAboutReference) return ""
 
-  const why = "This project was graded on our earlier projects, which lack any exports that you have added to yours."
+  const why = "This project was built on the reference solutions, which lack any exports that you have added to yours."
   return `\n${why} To see the same, run \`npx workshop test ${stage} --on reference\`.\n`
 }
 
 /**
  * One mistake often breaks several rules, so only some causes are explained in full: the first, the first unsafe one,
- * lines that throw, and failures that `test` cannot show. The others are listed.
+ * lines that throw, and failures that `workshop test` cannot show. The others are listed.
  */
 function formatCauses(record: StageRecord, earlier: readonly StageRecord[]): readonly string[] {
   const causes = causesOf(record)

@@ -1,4 +1,4 @@
-/** `grades.csv` has a row for each student, with the marks for projects and for exams. Either may be marked first. */
+/** `grades.csv` has a row for each student, with the scores for projects and for exams. Either may be graded first. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -18,7 +18,7 @@ const examMarks = z.object({
   /** Tells two exams of the same name apart. */
   id: z.string(),
   worth: z.number(),
-  /** A mark is empty if the student has no answers. */
+  /** A score is empty if the student has no answers. */
   marks: z.array(person.extend({ mark: z.union([z.number(), z.enum(["", "not graded"])]) })).readonly(),
 })
 
@@ -42,20 +42,20 @@ export function requireGradesFolder(option: string, out: string): void {
   const names = readdirSync(out)
   if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder)) {
     throw new UsageError(
-      `the folder ${out} contains ${formatSome(names)}, but no earlier marks. Name a new folder, or the one with the marks, with ${option}`,
+      `the folder ${out} contains ${formatSome(names)}, but no earlier grades. Name a new folder, or the one with the grades, with ${option}`,
     )
   }
 }
 
 /**
- * Adds an exam's marks, or replaces its earlier ones.
- * @returns the students who sat it, but match nobody with marks for projects
+ * Adds an exam's scores, or replaces its earlier ones.
+ * @returns the students who sat it, but match nobody with scores for projects
  */
 export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
   const file = join(out, examsFolder, `${exam.name}.json`)
   if (existsSync(file) && examMarks.parse(readJson(file)).id !== exam.id) {
     throw new UsageError(
-      `${out} has the marks of another exam named "${exam.name}". Rename this exam's folder, or delete ${file}`,
+      `${out} has the scores of another exam named "${exam.name}". Rename this exam's folder, or delete ${file}`,
     )
   }
 
@@ -65,13 +65,13 @@ export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
   return examOnly.filter((person) => exam.marks.some(({ student }) => student === person.student))
 }
 
-/** An exam's marks, by the person whose row they are in. */
+/** An exam's scores, by the person whose row they are in. */
 interface ExamColumn {
   readonly byPerson: ReadonlyMap<Person, ExamMarks["marks"][number]>
   readonly worth: number
 }
 
-/** @returns the students who sat an exam, but match nobody with marks for projects */
+/** @returns the students who sat an exam, but match nobody with scores for projects */
 export function writeGradesCsv(out: string, students: readonly StudentRecord[]): readonly Person[] {
   const graded = projectsIn(students)
   const exams = examsIn(out)

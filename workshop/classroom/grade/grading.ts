@@ -1,4 +1,4 @@
-/** Grades a class: decides what has to run, and records each student's results and marks. */
+/** Grades a class: decides what has to run, and records each student's results and scores. */
 import { createHash } from "node:crypto"
 import { isInterrupted, withCleanUp } from "../../lib/clean-up.ts"
 import { inParallel } from "../../lib/concurrency.ts"
@@ -115,7 +115,7 @@ async function gradeStudent(
   const person = personOf(submission)
   const extended = withExtensions(scheme, extensionsOf(submission, submissions, scheme))
 
-  // The marks are always recomputed, since the scheme may have changed.
+  // The scores are always recomputed, since the scheme may have changed.
   const marked = (stage: Stage, run: Run, version: Version) => toStageRecord(stage, run, version, scheme, extended)
 
   const record = readRecord(out, place)

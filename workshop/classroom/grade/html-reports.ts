@@ -36,13 +36,13 @@ export function formatReportPage(
   return formatPage(
     count(students.length, "student"),
     html`<p>
-        <strong>Keep this page to yourself.</strong> It shows everyone's marks, and any private tests and seeds. The
+        <strong>Keep this page to yourself.</strong> It shows everyone's scores, and any private tests and seeds. The
         students' feedback is in <code>students/</code>.
       </p>
       ${formatNotGraded(students)}
       <p>
-        ✔: the project's required work is done. The number is the percentage of the project's points earned, minus the
-        late penalty; optional tests can add to it. Click a name to see what failed.
+        ✔: all of the project's required tests pass. The number is the percentage of the project's points earned, minus
+        the late penalty; optional tests can add to it. Click a name to see what failed.
       </p>
       <div class="scroll">
         <table>
@@ -110,7 +110,7 @@ function formatNotGraded(students: readonly StudentRecord[]): Markup {
   const items = lines.map((line) => html`<li>${line}</li>`)
   return html`<div class="not-graded">
     <h2>Not graded</h2>
-    <p>These projects have no mark. The next run tries again.</p>
+    <p>These projects have no score. The next run tries again.</p>
     <ul>
       ${items}
     </ul>
@@ -123,7 +123,7 @@ function formatLimits(students: readonly StudentRecord[]): Markup {
   )
   if (lines.length === 0) return html``
 
-  return html`<h2>Marks limited for safety</h2>
+  return html`<h2>Scores capped for safety</h2>
     <ul>
       ${lines.map((line) => html`<li>${line}</li>`)}
     </ul>`
@@ -140,7 +140,7 @@ function formatCells(student: StudentRecord, graded: readonly number[]): readonl
     const parts = requiredAndOptionalOf(record)
     const limit = formatLimit(record)
     if (limit !== undefined) {
-      const hue = record.checks.some(({ unsafe }) => unsafe) ? hues.red : hues.orange // however high the limit is
+      const hue = record.checks.some(({ unsafe }) => unsafe) ? hues.red : hues.orange // however high the score cap is
       return html`<td style="--hue:${hue}" title="${formatProgress(parts)}">
         ${Math.round(share * 100)}<small>${limit}</small>
       </td>`
@@ -156,7 +156,7 @@ function formatCell(share: number, title: string, isDone = false): Markup {
   return html`<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
-/** Lists the required tests that the most students fail. Checks for unwritten functions do not count. */
+/** Lists the required tests that the most students fail. Tests of unwritten functions do not count. */
 function formatCommonFailures(title: string, records: readonly StageRecord[]): Markup {
   const counts = new Map<string, number>()
   for (const record of records) {

@@ -1,4 +1,4 @@
-/** The instructor's grading scheme, and how it turns the results of tests into a mark. */
+/** The instructor's grading scheme, and how it turns the results of tests into a score. */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -31,11 +31,11 @@ export type Extension = z.infer<typeof extension>
 
 /** The format of an instructor's `grading.json`, and the defaults. */
 const schema = z.strictObject({
-  /** The points for completing each project's required work, divided among the required tests. */
+  /** The points that each project is worth. They are divided among its required tests. */
   worth: z.partialRecord(project, z.number().nonnegative()).default({}),
   /** The bonus for passing all of a project's optional tests, as a percentage. */
   further: z.number().min(0).max(100).default(20),
-  /** The most that a project can get unless it passes its safety tests, as a percentage. 100 turns the limit off. */
+  /** The score cap for a project that fails a safety test, as a percentage. 100 turns the cap off. */
   unsafe: z.number().min(0).max(100).default(50),
   due: z.partialRecord(project, time).default({}),
   extensions: z.array(extension).default([]),
@@ -82,10 +82,10 @@ function requireLaterDeadlines({ due, extensions }: Scheme, context: z.Refinemen
   }
 }
 
-/** The required work of the warm-up, projects 1 to 3, are about half the work of those that follow. */
+/** By default, projects 1 to 3 are worth less: they are a warm-up, with about half the work of the later ones. */
 export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n] ?? (n <= 3 ? 5 : 10)
 
-/** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
+/** Computes a project's points and score. `submitted` is in milliseconds since 1970, or `null` if unknown. */
 export function markOf(stage: Stage, tests: readonly TestRecord[], submitted: number | null, scheme: Scheme): Marks {
   const worth = worthOf(stage, scheme)
   const late = latePenalty(scheme, stage.n, submitted)

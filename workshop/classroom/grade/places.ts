@@ -3,7 +3,7 @@ import { compareIds, foldCase, formatPerson, hasMoodleId, toFolderName, type Per
 import { allRecords, placesIn } from "./record.ts"
 
 export interface Placed {
-  /** The name of the student's folders in the output folder. */
+  /** The name of the student's folders in `records/` and `students/`, below the output folder. */
   readonly place: string
 }
 

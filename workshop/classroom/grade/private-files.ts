@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "n
 import { dirname, join, relative, resolve } from "node:path"
 import { isWorkshopCode } from "../../run/bundle-suite.ts"
 
-/** Only `exam make` reads it. It is no part of grading, and is not packed for Gradescope. */
+/** Only `exam make` reads it. It plays no part in grading projects, and is not packed for Gradescope. */
 export const questionsFile = "questions.json"
 
 const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)

@@ -11,7 +11,7 @@ import type { TestInfo } from "../../suite/protocol.ts"
 /**
  * Loads each private file of a project on its own.
  * @param publicTests  the project's public tests
- * @throws UsageError if a file adds no test, or one that would distort the marks
+ * @throws UsageError if a file adds no test, or one that would distort the scores
  */
 export async function requireUsefulFiles(
   privateFolder: PrivateFolder,

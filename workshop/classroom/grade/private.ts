@@ -21,13 +21,13 @@ export interface PrivateFolder {
   readonly hasBugs: boolean
   /** The paths of all files that grading may read, including those that the tests import. */
   readonly files: readonly string[]
-  /** SHA-256 of these files except `grading.json`, which only affects marks. */
+  /** SHA-256 of these files except `grading.json`, which only affects scores. */
   readonly digest: string
 }
 
 export const nothingPrivate: PrivateFolder = { folder: "", tests: () => [], hasBugs: false, files: [], digest: "" }
 
-/** The project in which students' tests must find the planted bugs. */
+/** The project whose suite uses the private bugs: the students' own tests must find them. */
 const privateBugsStage: Stage = testingStage
 
 export const addsTests = ({ tests, hasBugs }: PrivateFolder, stage: Stage): boolean =>
@@ -58,6 +58,12 @@ function readFolder(folder: string): PrivateFolder {
   const used = withImports(entryFiles.map(inFolder))
 
   const unused = all.find((file) => !used.has(realOf(file)) && seemsMeantToCount(folder, file))
+  if (unused?.startsWith("checks/")) {
+    throw new Error(
+      'the folder checks/ is now called tests/. Rename it, and import test instead of check from "#suite"',
+    )
+  }
+
   const isEmpty = entryFiles.length === 0 && !all.includes(questionsFile)
   if (unused !== undefined || isEmpty) {
     const what = unused === undefined ? "no usable files" : `${unused} would not be used, and no test imports it`

@@ -22,7 +22,7 @@ const ranks = { projects: 0, other: 1, solutionsOrTests: 2 }
 
 export const describeIgnored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
 
-/** Puts our names in lower case: on a disk that ignores case, `Projects/04-The-Log/Index.ts` is a project too. */
+/** Puts the course's names in lower case, since `Projects/04-The-Log/Index.ts` works on a disk that ignores case. */
 export function withLowerCaseCourseNames(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
   const courseNames = new RegExp(`(?<=^|/)(projects|(${projectNames})(/index\\.ts)?)(?=/|$)`, "gi")
   const taken = new Set(all.map(({ path }) => path))

@@ -67,7 +67,7 @@ export interface SubmittedFiles {
   readonly files: ProjectFiles
   readonly digest: string
   readonly commit: string | null
-  /** Which files were ignored and why, for the feedback. */
+  /** Notes on the files for the feedback, such as which were ignored and why. */
   readonly remarks: readonly string[]
 }
 

@@ -25,12 +25,13 @@ const test = z.object({
   points: z.number(),
   passed: z.boolean(),
   message: z.string().optional(),
+  /** Whether it failed because it needs code that is not written yet. */
   unwritten: z.literal(true).optional(),
   /** Whether the instructor added it. */
   isPrivate: z.literal(true).optional(),
   /** What the student gets in place of a `message` that may have secrets. */
   publicMessage: z.string().optional(),
-  /** Whether it is a safety test that found a danger. */
+  /** Whether it is a safety test that found a safety violation. */
   unsafe: z.literal(true).optional(),
   /**
    * For a failure: the rules that it breaks, what identifies its error if it has one, and whether to fix it first.
@@ -43,13 +44,15 @@ const test = z.object({
 
 const marks = z.object({
   points: z.number(),
-  /** The points for the required work. With the bonus for optional tests, `points` can be higher. */
+  /** The points for the required tests. With the bonus for optional tests, `points` can be higher. */
   maxPoints: z.number(),
   /** Present if a safety test limits `points` to a percentage of `maxPoints`. */
   limit: z.object({ percent: z.number(), pointsWithout: z.number() }).optional(),
+  /** The score that the project gets if all its required tests pass. */
   worth: z.number(),
-  /** A percentage. */
+  /** The late penalty, as a percentage. */
   late: z.number(),
+  /** The project's score: `points` scaled to `worth`, minus the late penalty. */
   mark: z.number(),
 })
 
@@ -59,7 +62,7 @@ const marks = z.object({
  */
 const version = z.object({ submitted: z.number().nullable(), digest: z.string(), failed: z.array(z.string()) })
 
-/** The options of `grade` that change a mark, and that are easy to forget from one week to the next. */
+/** The options of `grade` that change a score, and that are easy to forget from one week to the next. */
 const recordedOptions = z.object({
   // Release 5 wrote "ours" for "reference".
   on: z.enum(["mine", "reference", "ours"]).transform((on) => (on === "mine" ? on : "reference")),
@@ -71,6 +74,7 @@ const stageRecord = marks.extend({
   /** A hash of everything that the result depends on. If it has not changed, the project is not run again. */
   key: z.string(),
   commit: z.string().nullable(),
+  /** The result of each test. */
   checks: z.array(test),
   /** The version whose time counts. */
   version: version.optional(),
@@ -82,7 +86,7 @@ const stageRecord = marks.extend({
   options: recordedOptions.optional(),
 })
 
-/** A project that has no mark, for a reason that is not the submission's fault. The next run tries again. */
+/** A project that has no score, for a reason that is not the submission's fault. The next run tries again. */
 const notGradedRecord = z.object({
   stage: z.number(),
   worth: z.number(),
@@ -136,11 +140,11 @@ export function toTestRecord({ id, title, rules, points, failure }: TestOutcome)
   return record
 }
 
-/** Records a whole run, with what `test` would say about it. */
+/** Records a whole run, with what `workshop test` would say about it. */
 export function toTestRecords(stage: Stage, tests: readonly TestOutcome[]): TestRecord[] {
   const outcome = { stage, subject: "mine", tests }
 
-  // A failure that the student can reproduce with `test` comes first.
+  // A failure that the student can reproduce with `workshop test` comes first.
   const reproducible = { ...outcome, tests: tests.filter(({ failure }) => failure?.summary !== notPublic) }
   const first = nextToFix(passes(reproducible) ? outcome : reproducible)
 
@@ -194,9 +198,9 @@ function withoutPaths(text: string): string {
     relative = relative.replaceAll(`${pathToFileURL(folder).href}/`, "").replaceAll(`${folder}/`, "")
   }
 
-  const scratchTree = /\.workshop\/trees\/[\w-]+\/?/g
+  const tempSourceRoot = /\.workshop\/trees\/[\w-]+\/?/g
   const sandboxFolder = /\/[^\s'"]*workshop-sandbox-\w+/g
-  return relative.replace(scratchTree, "").replace(sandboxFolder, "TMPDIR")
+  return relative.replace(tempSourceRoot, "").replace(sandboxFolder, "TMPDIR")
 }
 
 /** Replaces control characters and limits the length, since the text may come from the submission. */
@@ -208,13 +212,11 @@ function printable(raw: string): string {
 /** The folder with the files that a student may get. */
 export const folderOf = (out: string, place: string): string => join(out, "students", place)
 
-/**
- * A record has everything about the private tests, so it is not in the student's folder.
- */
+/** A record has everything about the private tests, so it is not in the student's folder. */
 const recordFile = (out: string, place: string): string => join(out, "records", place, "result.json")
 
 /**
- * Early releases kept a record in the student's folder. Ignoring such a record would drop its marks from the reports.
+ * Early releases kept a record in the student's folder. Ignoring such a record would drop its scores from the reports.
  * @throws UsageError if `out` has one
  */
 export function refuseOutdatedRecords(out: string): void {

@@ -1,6 +1,6 @@
 /**
- * Our own solutions, as a student would submit them. Grading them shows whether the machine, the sandbox and the suite
- * work.
+ * The reference solutions, as a student would submit them. Grading them shows whether the machine, the sandbox and the
+ * suite work.
  */
 import { cpSync, existsSync } from "node:fs"
 import { join } from "node:path"

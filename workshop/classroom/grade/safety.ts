@@ -1,6 +1,6 @@
 /**
- * The limit on the mark of a Raft that is unsafe, and the words for it. `course/safety.ts` has the tests that decide.
- * See ADR 38.
+ * The score cap for a Raft that is unsafe, and the messages about it. `course/safety.ts` lists the tests that decide
+ * whether it applies. See ADR 38.
  */
 import { isSafetyId, safetyTests } from "../../course/safety.ts"
 import type { TestRecord, Marks, StageRecord, StageResult } from "./record.ts"
@@ -17,7 +17,7 @@ function failedSafetyTests(tests: readonly TestRecord[]) {
 
 /**
  * Limits a project's points, bonus included, unless all its safety tests pass. Why one fails makes no difference.
- * If only unsafe code were limited, a student could raise their mark by deleting it.
+ * If only unsafe code were limited, a student could raise their score by deleting it.
  * @param percent  the limit, as a percentage of `maxPoints`. 100 means that there is none
  */
 export function limitPoints(
@@ -29,8 +29,8 @@ export function limitPoints(
   if (percent === 100 || failedSafetyTests(tests).length === 0) return { points }
 
   const cap = Math.floor(maxPoints * percent) / 100 // rounded down to hundredths
-  const isWorthSaying = points > cap || tests.some(({ unsafe }) => unsafe)
-  if (!isWorthSaying) return { points }
+  const shouldReport = points > cap || tests.some(({ unsafe }) => unsafe)
+  if (!shouldReport) return { points }
 
   return { points: Math.min(points, cap), limit: { percent, pointsWithout: points } }
 }
@@ -40,7 +40,7 @@ export const formatRules = (rules: readonly number[]): string => {
   return formatNumbered("rule", sorted.map(String))
 }
 
-/** `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the mark has no limit. */
+/** `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the score has no cap. */
 export function formatLimit({ limit, checks: tests }: StageRecord): string | undefined {
   if (!limit) return undefined
 
@@ -50,7 +50,7 @@ export function formatLimit({ limit, checks: tests }: StageRecord): string | und
   return `${unsafe.length > 0 ? "unsafe" : "not yet shown to be safe"} (${rules})`
 }
 
-/** A line for each of a student's projects whose mark is limited, with the harm that the first unsafe rule can do. */
+/** A line for each of a student's projects whose score is capped, with the consequence of its first violation. */
 export function describeLimits(results: readonly StageResult[]): readonly string[] {
   return results.flatMap((record) => {
     if ("notGraded" in record || !record.limit) return []
@@ -71,7 +71,7 @@ function formatTests<T extends Pick<TestRecord, "id">>(tests: readonly T[], form
   return lines.map((line) => `${line}\n`).join("")
 }
 
-/** The part of a project's feedback that explains its limit. Empty if it has none. */
+/** The part of a project's feedback that explains its score cap. Empty if it has none. */
 export function formatLimitFeedback(record: StageRecord): readonly string[] {
   const { limit, checks: tests, stage, maxPoints } = record
   if (!limit) return []

@@ -40,7 +40,7 @@ export interface JudgeOptions {
   readonly trust: boolean
 }
 
-/** The sandbox cannot run an interpreter or a compiler. */
+/** A submission in Python or Go needs `--trust`, since the sandbox cannot run an interpreter or a compiler. */
 export class NeedsTrust extends NotGraded {
   constructor(language: string) {
     super(`it uses ${language}, which the instructor grades separately`)
@@ -72,11 +72,11 @@ interface Run {
   readonly language?: string | undefined
 }
 
-/** Runs suites on submissions like `workshop test`, but in a sandbox (the "sandbox"): see ADR 24 and ADR 30. */
+/** Runs suites on submissions like `workshop test`, but in a sandbox: see ADR 24 and ADR 30. */
 export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner
-  /** The tests that our own solution has passed on this machine, with its language. */
+  /** The tests that the reference solution has passed on this machine, with its language. */
   readonly #passedByReference = new Set<string>()
 
   constructor(options: JudgeOptions) {
@@ -106,7 +106,7 @@ export class SubmissionJudge {
 
   /**
    * Runs a project's tests on one submission: either all of them or those selected by `select`.
-   * @throws if there is no result that a mark could be based on. Whatever the submission does wrong is a failed test
+   * @throws if there is no result that a score could be based on. Whatever the submission does wrong is a failed test
    *   instead
    */
   async judge(
@@ -146,7 +146,7 @@ export class SubmissionJudge {
     const wrong = reference.tests.find(({ failure }) => failure)
     if (!wrong) return
 
-    const whose = language === undefined ? "our own solution" : `our own solution in ${language}`
+    const whose = language === undefined ? "the reference solution" : `the reference solution in ${language}`
     throw new NotGraded(`${whose} fails test ${wrong.id} on the grading machine: ${wrong.failure?.summary ?? ""}`)
   }
 

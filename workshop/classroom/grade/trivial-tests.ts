@@ -32,7 +32,7 @@ const readTrivialTests = memoize((stage: Stage) => {
   return schema.parse(json)
 })
 
-/** Returns the tests, with those whose passing proves nothing marked as failed. */
+/** Returns the tests, with those that passed only trivially counted as failed. */
 export function withoutTrivialPasses(stage: Stage, tests: readonly TestRecord[]): readonly TestRecord[] {
   const { passTrivially, countOnlyWithOneOf } = readTrivialTests(stage)
   const passed = tests.filter((test) => test.passed)

@@ -36,7 +36,7 @@ export function commitVersion(kit: string, folder: string, files: Files): string
   return commitTree(kit, tree, [last === "" ? first : last], messages.later)
 }
 
-/** Git is told which files are programs, since Windows does not record that. */
+/** Git is told which files are executable, since Windows does not record that. */
 function addAll(repository: string, folder: string, files: Files, options: { readonly index?: string }): void {
   const programs = [...files].filter(([, content]) => isProgram(content)).map(([path]) => path)
   git(repository, ["--work-tree", folder, "add", "--all"], options)

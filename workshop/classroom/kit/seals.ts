@@ -31,7 +31,7 @@ export async function sealReferences(): Promise<Files> {
   return files
 }
 
-/** Minifies each file separately, since any of its exports can be filled in. */
+/** Minifies each file separately, since any of its exports can be the fallback for a student's unwritten one. */
 async function referenceTexts(stage: Stage): Promise<Texts> {
   const texts: Record<string, string> = {}
   for (const file of sourcesIn(".", join(root, folder("solutions", stage)))) {

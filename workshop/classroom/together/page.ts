@@ -15,12 +15,12 @@ export function resultOf({ verdict }: Cluster): "pass" | "todo" | "fail" {
   return wasNotTried ? "todo" : "fail"
 }
 
-/** `n1 and n2 both led` becomes `ann's n1 and our n2 both led`. */
+/** `n1 and n2 both led` becomes `ann's n1 and the reference's n2 both led`. */
 function withOwners(text: string, { owners }: Cluster): string {
   return text.replace(/\bn(\d)\b/g, (id, n: string) => {
     const owner = owners[Number(n) - 1]
     if (owner === undefined) return id
-    return owner === null ? `our ${id}` : `${owner}'s ${id}`
+    return owner === null ? `the reference's ${id}` : `${owner}'s ${id}`
   })
 }
 
@@ -30,7 +30,7 @@ export function describeVerdict(cluster: Cluster): string {
   return typeof verdict === "string" ? verdict : `${verdict.property}: ${withOwners(verdict.what, cluster)}`
 }
 
-/** Each result has a mark as well as a colour. The hues are those of the other pages. */
+/** Each result has an icon as well as a colour. The hues are those of the other pages. */
 const styles = {
   pass: { icon: "✔", colour: "--hue:130" },
   fail: { icon: "✘", colour: "--hue:0" },

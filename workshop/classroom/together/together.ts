@@ -14,7 +14,7 @@ import { isStarted } from "../../run/progress.ts"
 import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/read-submission.ts"
 import type { ClusterTrial, TrialVerdict } from "./trial.ts"
 
-/** The result for a student's server: a violation, or the reason no search was run. */
+/** The result for a student's server: a violation, or the reason why the fuzzer did not run. */
 export interface StudentOutcome {
   readonly student: string
   readonly verdict: TrialVerdict | "does not finish" | NoSearch
@@ -30,17 +30,17 @@ export interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
   readonly members: readonly string[]
 }
 
-/** The limits for one search: CPU time in seconds, memory in MiB. */
+/** The limits for one run of the fuzzer: CPU time in seconds, memory in MiB. */
 const limits = { seconds: 60, memory: 1024 }
 
 const maxOutputBytes = 2 ** 26
 
-/** The maximum cluster size. More servers make the search slower. */
+/** The maximum cluster size. More servers make the fuzzer slower. */
 const maxServers = 9
 
 /**
- * Tests each student's Raft in a cluster with two of our servers, then combines all those that passed into as few
- * clusters as possible.
+ * Tests each student's Raft in a cluster with two servers that run the reference Raft, then combines all those that
+ * passed into as few clusters as possible.
  */
 export async function tryTogether(
   submissions: readonly Submission[],
@@ -91,7 +91,7 @@ function describeAuthors(submission: Submission, all: readonly Submission[]): st
   return names.join(" & ")
 }
 
-/** Bundles a student's projects 3 to 7 as `grade` does, but fills in all unwritten functions. */
+/** Bundles a student's projects 3 to 7 as `grade` does, but every unwritten function falls back to the reference. */
 async function bundleRaft(
   submission: Submission,
   folder: string,

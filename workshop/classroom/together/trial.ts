@@ -1,6 +1,6 @@
 /**
- * A program that searches a cluster of students' servers for a violation. It runs in the sandbox and prints its verdict
- * as JSON.
+ * A program that runs project 8's fuzzer on a cluster of students' servers, to find a safety violation. It runs in the
+ * sandbox and prints its verdict as JSON.
  */
 import { writeSync } from "node:fs"
 import process from "node:process"

@@ -192,7 +192,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   warnAboutPartners(submissions)
   warnAboutOtherOptions(optionsToRecord(gradeOptions), before)
   warnAboutLostPoints(students, before)
-  if (!watch) warnAboutGainedPoints(students, before) // that is what a watcher expects
+  if (!watch) warnAboutGainedPoints(students, before) // with --watch, gains are expected
   warnAboutReleased(found, stages)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)

@@ -72,8 +72,8 @@ export function addTeachCommands(program: Command): void {
 function addExam(program: Command): void {
   const exam = program
     .command("exam")
-    .summary("make and mark an exam on paper, or practise for one")
-    .description("practise for an exam on paper; for instructors, make and mark one")
+    .summary("make and grade an exam on paper, or practise for one")
+    .description("practise for an exam on paper; for instructors, make and grade one")
   addPractice(exam)
 
   withExamOptions(exam.command("make", { isDefault: true }))
@@ -82,17 +82,17 @@ function addExam(program: Command): void {
     .option("--out <dir>", "a new folder; its name is the exam's in grades.csv", "exam")
     .option("--seed <secret>", "any text; the same seed gives the same exam papers (default: a random one)")
     .option("--title <text>", "the heading of the exam papers", "Raft exam")
-    .option("--private <dir>", "a folder with questions.json: the flaws to ask, and questions of your own")
+    .option("--private <dir>", "a folder with questions.json: the flawed Rafts to ask about, and questions of your own")
     .showHelpAfterError("For the other commands, run: npx workshop exam --help")
     .action(lazyAction(async () => (await import("./exam.ts")).make))
 
   exam
     .command("mark")
-    .description("for instructors: mark the answers by replaying them, and add the scores to grades.csv")
+    .description("for instructors: grade the answers by replaying them, and add the scores to grades.csv")
     .argument("<exam>", "the folder that make wrote")
     .argument("[answers...]", "CSV files, text files, or folders of them (default: the exam's answers.csv)")
     .option("--grades <dir>", "the output folder of grade", "grades")
-    .option("--replace", "forget the answers in files that were marked last time, and are not named now")
+    .option("--replace", "forget the answers in files that were graded last time, and are not named now")
     .action(lazyAction(async () => (await import("./exam.ts")).mark))
 }
 

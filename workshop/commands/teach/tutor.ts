@@ -17,7 +17,7 @@ export function addTutorFiles(sourceRoot: string): boolean {
   const missing = files.filter(([path]) => !existsSync(join(sourceRoot, path)))
   const present = files.filter((file) => !missing.includes(file))
 
-  // A student's own file is fine if it has our text too.
+  // A student's own file is fine if it contains these instructions too.
   const different = present.filter(([path, text]) => {
     const existing = readFileSync(join(sourceRoot, path), "utf8").replaceAll("\r\n", "\n")
     return !existing.includes(text.trim())
@@ -38,6 +38,6 @@ export function addTutorFiles(sourceRoot: string): boolean {
   const result = missing.length === 0 ? "The instructions are already there" : `Wrote ${formatPaths(missing)}`
   print(`${icon.pass} ${result}.`)
   print("They ask a coding assistant to act as a tutor. Start a new session with it, so that it reads them.")
-  print(`To undo this, delete our text from ${formatPaths(files)}, or delete these files.`)
+  print(`To undo this, delete the instructions from ${formatPaths(files)}, or delete these files.`)
   return true
 }

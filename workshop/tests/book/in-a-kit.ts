@@ -32,7 +32,7 @@ export async function expectBookToWork(student: Repository): Promise<void> {
     "private/key.md",
     "private/key.html",
     "kit.json",
-    "lab/raft-solutions.js",
+    "lab/raft-reference.js",
   ])
   if (hasBrowser) await browse(address)
   await first.end()

@@ -1,4 +1,4 @@
-/** Tests that what passes `test` also passes `grade`. */
+/** Tests that what passes `workshop test` on a student's machine also passes `workshop grade`. */
 import { rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"

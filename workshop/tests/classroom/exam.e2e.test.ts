@@ -110,7 +110,7 @@ describe("grading", () => {
     await expectUsageError(`exam make ${list} --out ${out}2 --topics votes`, "expected one or more of log")
   })
 
-  test("text files and forms are read, a slip is reported, and a person can give the points", async () => {
+  test("text files and forms are read, a typo is reported, and a person can give the points", async () => {
     const { out, mark, codes, keys } = await newExam()
 
     // Ada's last move names a server that does not exist.
@@ -160,7 +160,7 @@ describe("grading", () => {
   })
 })
 
-describe("a teacher's own questions", () => {
+describe("an instructor's own questions", () => {
   const change = { text: "A leader waits if 1 < 2.", verdict: "slow", why: "SECRET reason" }
   const explanation = { text: "Why five servers?", rubric: ["SECRET rubric", "b", "c"] }
 
@@ -176,7 +176,7 @@ describe("a teacher's own questions", () => {
     return { folder, out, command }
   }
 
-  test("are on every paper, are no part of grading, and are graded without their file", async () => {
+  test("are on every exam paper, play no part in grading projects, and are graded without their file", async () => {
     const { folder, out, command } = prepareExam({
       flaws: ["two-copies"],
       changes: [change],
@@ -219,8 +219,8 @@ describe("a teacher's own questions", () => {
 })
 
 describe("grades.csv", () => {
-  /** Grades `students`, and gives the exam's `sitters` the marks 1, 2, 3. Returns the rows as "name id: total". */
-  function joinMarks(students: readonly Person[], sitters: readonly Person[], isExamFirst = false) {
+  /** Grades `students`, and gives the `examinees` the scores 1, 2, 3. Returns the rows as "name id: total". */
+  function joinMarks(students: readonly Person[], examinees: readonly Person[], isExamFirst = false) {
     const out = folderWith({})
     const records = students.map((student, i) => ({
       ...student,
@@ -231,7 +231,12 @@ describe("grades.csv", () => {
       stages: [],
     }))
 
-    const exam = { name: "final", id: "X", worth: 9, marks: sitters.map((sitter, i) => ({ ...sitter, mark: i + 1 })) }
+    const exam = {
+      name: "final",
+      id: "X",
+      worth: 9,
+      marks: examinees.map((examinee, i) => ({ ...examinee, mark: i + 1 })),
+    }
 
     if (isExamFirst) addExamMarks(out, exam)
     for (const record of records) writeRecord(out, record)

@@ -56,18 +56,18 @@ test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a
   expect(screen).not.toMatch(/.{81}/)
 })
 
-test("the first thing to fix is the first on the spec's page, and a broken rule is told once", () => {
+test("the first thing to fix is the first on the spec's page, and a broken rule is reported once", () => {
   const student = studentWith(
     resultOf(
       4,
-      { id: "4a.1", rule: 18, failure: wrong("Traces a") },
-      { id: "4d.3", rule: 14, failure: wrong("Traces b") },
-      { id: "4d.5", rule: 14, failure: wrong("Traces c") },
+      { id: "4a.1", rule: 18, failure: wrong("Details a") },
+      { id: "4d.3", rule: 14, failure: wrong("Details b") },
+      { id: "4d.5", rule: 14, failure: wrong("Details c") },
     ),
   )
 
   expect(formatOverview(student)).toContain("Fix first: rule 14 (Only a conflict removes entries). Test 4d.3")
-  expect(formatFeedback(student).match(/Traces ./g)).toEqual(["Traces b"])
+  expect(formatFeedback(student).match(/Details ./g)).toEqual(["Details b"])
   expect(formatFeedback(student)).toMatch(/same reason: 4d.5[^]*- 4a.1 \(rule 18\)/)
 })
 
@@ -77,25 +77,25 @@ test("a result from an earlier release may cite a rule that has been removed", (
   expect(formatFeedback(student)).toContain("Fix first: rule 17. Test 4f.3")
 })
 
-test("each line that throws is told once, whatever the rule or the project", () => {
+test("each line that throws is reported once, whatever the rule or the project", () => {
   const one = { file: "projects/04-the-log/index.ts", line: 7 }
   const other = { file: "projects/04-the-log/index.ts", line: 9 }
   const calledFromProject5 = {
-    ...threw("Traces d", { file: "projects/05-log-replication/index.ts", line: 3 }),
+    ...threw("Details d", { file: "projects/05-log-replication/index.ts", line: 3 }),
     thrownAt: one,
   }
 
   const student = studentWith(
     resultOf(
       4,
-      { id: "4a.1", rule: 1, failure: threw("Traces a", one) },
-      { id: "4a.2", rule: 1, failure: threw("Traces b", other) },
-      { id: "4d.3", rule: 14, failure: threw("Traces c", one) },
+      { id: "4a.1", rule: 1, failure: threw("Details a", one) },
+      { id: "4a.2", rule: 1, failure: threw("Details b", other) },
+      { id: "4d.3", rule: 14, failure: threw("Details c", one) },
     ),
     resultOf(5, { id: "5a.1", rule: 1, failure: calledFromProject5 }),
   )
 
-  expect(formatFeedback(student).match(/Traces ./g)).toEqual(["Traces a", "Traces b"])
+  expect(formatFeedback(student).match(/Details ./g)).toEqual(["Details a", "Details b"])
 })
 
 test("feedback has none of the instructor's paths", () => {

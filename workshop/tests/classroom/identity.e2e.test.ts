@@ -159,7 +159,7 @@ test("an instructor names a student by id, email or name", () => {
 })
 
 test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and mail.sh uses the emails", () => {
-  // This fallback for `mail` prints the recipient and the first line of the message.
+  // This fake `mail` command prints the recipient and the first line of the message.
   const out = makeFolder({ mail: '#!/bin/sh\necho "$3 $(head -n 1)"' })
   chmodSync(join(out, "mail"), 0o755)
 

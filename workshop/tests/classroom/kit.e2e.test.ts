@@ -224,7 +224,7 @@ describe("a student", () => {
       const response = await fetch(address + name)
       expect(await response.text(), name).not.toMatch(raftCode)
     }
-    expect((await fetch(`${address}raft-solutions.js`)).status).toBe(404)
+    expect((await fetch(`${address}raft-reference.js`)).status).toBe(404)
 
     await student.expectSuccess("", /4 The log done ★ challenge won/)
     expect(await student.expectSuccess("test 4", "Project 4 is done")).not.toContain("challenge")
@@ -253,7 +253,7 @@ describe("a student", () => {
   })
 })
 
-describe("a student who runs our code", () => {
+describe("a student who runs the reference solutions", () => {
   test("has no unreleased solution on disk after commands that ran it", async () => {
     const student = newStudent()
     await student.expectSuccess("test 7a --subject reference", "tests pass")

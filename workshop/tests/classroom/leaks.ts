@@ -1,5 +1,6 @@
 /**
- * Searches what students are given for what they must not have: the reference solutions, the suites, and an instructor's files.
+ * Searches what students are given for what they must not have: the reference solutions, the suites, and an
+ * instructor's files.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -79,7 +80,7 @@ interface Copy {
  * pages on the site contain as well, and the number of passages that we have read and accepted.
  */
 const accepted = [
-  // Project 11's given code does in a few places what a project asks for.
+  // Project 11's provided code does in a few places what a project asks for.
   { name: "codec.ts", source: "solutions/03-planning/codec.ts", size: 7 },
   { name: "replies.ts", source: "solutions/10-the-system/replica.ts", size: 1 },
   { name: "start.ts", source: "solutions/10-the-system/start.ts", size: 2 },
@@ -138,7 +139,7 @@ export function secretLines(): ReadonlySet<string> {
   return new Set(lines.filter((line) => line.length >= longLine && !common.has(line)))
 }
 
-/** Lists the places at which one of these lines is published, as `path: line`. */
+/** Lists the locations at which one of these lines is published, as `path: line`. */
 export function findLines(published: Published, wanted: ReadonlySet<string>): readonly string[] {
   return [...published].flatMap(([path, text]) => {
     const found = linesOf(text).filter((line) => wanted.has(line))

@@ -1,4 +1,4 @@
-/** Tests for grading a class, including the instructor's private folder. The "sandbox" is the grader's sandbox. */
+/** Tests for grading a class, including the instructor's private folder. */
 import { cpSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -25,6 +25,12 @@ describe("an instructor's private folder", () => {
     expect(() => open({ "tests/4-the-log/a.test.ts": "" })).toThrow("tests/4-the-log/a.test.ts would not be used")
     expect(() => open({ "bugs/01-kv-server.diff": "" })).toThrow("would not be used")
     expect(() => open({})).toThrow("no usable files")
+  })
+
+  test("the folder checks/ of release 5 gets an error that says what it is called now", () => {
+    const files = { "grading.json": "{}", "checks/04-the-log/a.test.ts": "" }
+
+    expect(() => open(files)).toThrow("checks/ is now called tests/")
   })
 
   test("changing points or deadlines does not invalidate results", () => {
@@ -73,20 +79,23 @@ describe("an instructor's private folder", () => {
   })
 })
 
-test.each(["1", "5"])("in the sandbox, our project %s passes a test from each group", async (n) => {
-  const stage = parseStage(n)
-  const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
-  const tests = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+test.each(["1", "5"])(
+  "in the sandbox, the reference solution to project %s passes a test from each group",
+  async (n) => {
+    const stage = parseStage(n)
+    const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
+    const tests = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
 
-  expect(tests.filter(({ failure }) => failure)).toEqual([])
-})
+    expect(tests.filter(({ failure }) => failure)).toEqual([])
+  },
+)
 
-test("in the sandbox, where built-ins are frozen, our client passes the tests that replace clocks and timers", async () => {
+test("in the sandbox, where built-ins are frozen, the reference client passes the tests that replace clocks and timers", async () => {
   const tests = await makeJudge().judge(parseStage("10"), referenceSubmission(undefined), onlyTests("10e.28", "10e.31"))
   expect(tests.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
-test("in the sandbox, a server that hangs up properly passes the tests that hurry its timers and hold its writes", async () => {
+test("in the sandbox, a server that hangs up properly passes the tests that speed up its timers and block its writes", async () => {
   const tests = await makeJudge().judge(
     parseStage("1"),
     referenceSubmission(undefined),
@@ -100,7 +109,7 @@ test("a suite that loads Rafts works in the sandbox", async () => {
   expect(tests).toMatchObject([{ id: "8g.1", failure: undefined }])
 })
 
-test("in the sandbox, the reference solutions get full marks and skeletons get none; earlier results are kept", async () => {
+test("in the sandbox, the reference solutions get all points and skeletons get none; earlier results are kept", async () => {
   const scratch = makeFolder()
   const submissions = ["solutions", "projects"].map((student) => {
     const folder = join(scratch, "class", student)
@@ -114,7 +123,7 @@ test("in the sandbox, the reference solutions get full marks and skeletons get n
   const out = join(scratch, "grades")
   const wasUnchanged: boolean[] = []
 
-  /** Grades one project, and returns each student's marks in all projects graded so far. */
+  /** Grades one project, and returns each student's scores in all projects graded so far. */
   async function grade(project: string, { worth = 10, students = submissions } = {}) {
     const scheme = { ...readScheme(), worth: { [project]: worth } }
     const options = { ...judgeOptions, submissions: students, out, jobs: 1, scheme, stages: parseStages(project) }
@@ -167,7 +176,7 @@ test("a function that rejects everything earns no points", () => {
   expect(marks("8b.1", "8b.2")).toBe(2)
 })
 
-test("the required work earns full marks, optional rules earn a bonus, and each day late costs marks", () => {
+test("the required tests earn the full score, optional ones earn a bonus, and each day late costs points", () => {
   const planning = parseStage("3")
   const ids = readSpec(planning).rules.map(({ number }) => number)
   const isRequired = (rule: number) => !optionalRules(readSpec(planning)).has(rule)

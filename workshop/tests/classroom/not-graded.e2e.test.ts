@@ -1,5 +1,5 @@
 /**
- * A mark depends only on the submission. What the grader cannot grade is reported as "not graded", but no fault of a
+ * A score depends only on the submission. What the grader cannot grade is reported as "not graded", but no fault of a
  * submission ever leads to that.
  */
 import { readFileSync } from "node:fs"
@@ -22,7 +22,7 @@ const index = "projects/04-the-log/index.ts"
 const solution = String(referenceSubmission(undefined).get(index))
 const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
 
-/** Our project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
+/** The reference solution to project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
 function submissionThatRuns(code: string) {
   const text = solution.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
   return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])
@@ -36,7 +36,7 @@ async function failureKinds(code: string, { trust = false } = {}) {
 
 describe.skipIf(process.platform === "win32")("grading", () => {
   test("time in which a process is held back does not count", async () => {
-    // A stopped process is treated like one that is waiting for a core. It is stopped for five times its limit.
+    // A stopped process is treated like one that is waiting for a CPU core. It is stopped for five times its limit.
     const pause = `if (!globalThis.paused) { globalThis.paused = true
       process.getBuiltinModule("child_process").spawn("sh", ["-c", 'kill -STOP $PPID; sleep 1.5; kill -CONT $PPID; : > "$0"', MARKER])
       while (!fs.existsSync(MARKER)); }`.replaceAll("MARKER", JSON.stringify(join(makeFolder(), "resumed")))
@@ -63,11 +63,11 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     const judge = makeJudge({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
 
     await expect(judge.judge(stage, submissionThatRuns(""), onlyTests("4p.1"))).rejects.toThrow(
-      /our own solution fails test 4p.1.*a mistake/,
+      /the reference solution fails test 4p.1.*a mistake/,
     )
   })
 
-  test("a project cannot avoid its mark by claiming another language", async () => {
+  test("a project cannot avoid being graded by claiming another language", async () => {
     const files = new Map([
       [index, Buffer.from(`/** Given. This project is in python: see projects/python/the_log.py. */`)],
     ])
@@ -117,7 +117,13 @@ test("a result for Classroom 50 has whole numbers, none above its maximum", () =
     passed: true,
   }))
 
-  const record = { stage: 3, key: "", commit: null, checks: tests, ...markOf(parseStage("3"), tests, null, readScheme()) }
+  const record = {
+    stage: 3,
+    key: "",
+    commit: null,
+    checks: tests,
+    ...markOf(parseStage("3"), tests, null, readScheme()),
+  }
   const names = ["CLASSROOM", "ASSIGNMENT", "ASSIGNMENT_TYPE", "OWNER", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"]
   const identity = readIdentity(Object.fromEntries(names.map((name) => [name, name])))
 

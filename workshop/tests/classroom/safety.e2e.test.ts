@@ -1,4 +1,4 @@
-/** Tests for the limit on the mark of an unsafe Raft. `workshop verify` proves which planted bugs it applies to. */
+/** Tests for the score cap for an unsafe Raft. `workshop verify` checks which planted bugs it applies to. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import fc from "fast-check"
@@ -86,7 +86,7 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
   expect(studentRow?.match(redUnsafeCell)).toHaveLength(4)
 })
 
-test("a danger is shrunk to a few steps, the usual three servers and small numbers", async () => {
+test("a safety violation is shrunk to a few steps, the usual three servers and small numbers", async () => {
   const stage = parseStage("7")
   const files = submissionWithBugs("vote-by-remembered-end")
 
@@ -97,7 +97,7 @@ test("a danger is shrunk to a few steps, the usual three servers and small numbe
   expect(scenario).not.toMatch(/\d\d|voters|base/)
 })
 
-test.each(raftStages)("in project $n, passing one more test never lowers the mark", async (stage) => {
+test.each(raftStages)("in project $n, passing one more test never lowers the score", async (stage) => {
   const all = await judge.testsOf(stage)
   const ids = all.map(({ id }) => id)
 
@@ -127,7 +127,7 @@ test.each(raftStages)("in project $n, passing one more test never lowers the mar
   fc.assert(property, { seed: 68, numRuns: 200 })
 })
 
-test("the limit can be changed or turned off, and lateness is deducted after it", async () => {
+test("the score cap can be changed or turned off, and lateness is deducted after it", async () => {
   const due = { 4: "2026-12-03T18:00:00Z" }
 
   async function markWithLimit(percent: number, submitted: number | null = null) {
@@ -142,7 +142,7 @@ test("the limit can be changed or turned off, and lateness is deducted after it"
   expect(await markWithLimit(50, Date.parse("2026-12-04T12:00:00Z"))).toBe(4.5)
 })
 
-test("code that is not written, or only throws, has the same limit but is not called unsafe", async () => {
+test("code that is not written, or only throws, has the same score cap but is not called unsafe", async () => {
   for (const kind of ["not-written", "threw"] as const) {
     const record = await recordOf(parseStage("6"), failOnly("6i.7", kind))
     expect(record.mark).toBe(5)
@@ -156,7 +156,7 @@ test("code that is not written, or only throws, has the same limit but is not ca
   }
 })
 
-test("verify objects to a bug whose mark is limited wrongly, or wrongly not", () => {
+test("verify objects to a bug whose score is capped when it should not be, or the reverse", () => {
   const hasProblem = (line: string, kind?: FailureKind) => {
     const [bug] = parseMutants(`a [1] b\n${line}`, "bugs.diff")
     const test = { ...usualOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
@@ -176,7 +176,7 @@ test("verify objects to a bug whose mark is limited wrongly, or wrongly not", ()
   expect(objections("# too broken to be judged safe")).toEqual({ passed: true, broken: true, threw: false })
 })
 
-test("the suites have every safety test, in the required work and without points, and the guides list them", async () => {
+test("the suites have every safety test, required and without points, and the guides list them", async () => {
   const read = (path: string): string => readFileSync(join(root, path), "utf8")
   const found: string[] = []
 

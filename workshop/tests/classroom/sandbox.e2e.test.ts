@@ -1,4 +1,4 @@
-/** Tests the grader's sandbox, the "sandbox": no submission can gain points by an attack, or make others lose points. */
+/** Tests the grader's sandbox: no submission can gain points by an attack, or make others lose points. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
@@ -90,7 +90,7 @@ describe("attacks", () => {
     expect(failedIds(tests)).toContain("4a.1") // some attacks also make the other test fail
   })
 
-  // As a test of its own, this would prove nothing when it runs first or alone.
+  // As a test of its own, this would show nothing when it runs first or alone.
   afterAll(async () => {
     const tests = await grade(submissionOf(solution))
     expect(failedIds(tests), "the next submission is graded correctly").toEqual([])

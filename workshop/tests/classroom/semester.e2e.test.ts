@@ -16,7 +16,7 @@ function download(folder: string, students: readonly string[], file: string): Ad
   return zip
 }
 
-/** The students' rows of `grades.csv`, without empty cells: name, id, marks, total, and the most possible. */
+/** The students' rows of `grades.csv`, without empty cells: name, id, scores, total, and the most possible. */
 function gradeRows(): readonly string[] {
   const [, ...rows] = clone.read("grades/grades.csv").trim().split("\n")
   return rows.map((row) => row.trim().replace(/,+/g, " "))
@@ -48,7 +48,7 @@ testOnUnix("Moodle's weeks are joined; a late penalty does not go unnoticed", as
 
   await clone.expectUsageError(
     "grade first --projects 4 --on reference --out first/..",
-    "but no earlier marks. Name a new folder",
+    "but no earlier grades. Name a new folder",
   )
   await clone.expectSuccess("grade first --projects 4 --on reference --out moodle", "10 of 10")
 
@@ -68,7 +68,7 @@ testOnUnix("Moodle's weeks are joined; a late penalty does not go unnoticed", as
   )
 })
 
-testOnUnix("a wrong path in a list does not change a mark unnoticed", async () => {
+testOnUnix("a wrong path in a list does not change a score unnoticed", async () => {
   clone.write("repos/hal/index.ts", clone.read("projects/04-the-log/index.ts"))
   clone.write("repos/ida/index.ts", clone.read("solutions/04-the-log/index.ts"))
   const command = "grade list.tsv --projects 4 --on reference --out listed"
@@ -98,7 +98,7 @@ testOnUnix("an option that was forgotten in the second week does not go unnotice
   await clone.expectSuccess("grade weekly --projects 5 --out weekly-grades", warnings)
 })
 
-testOnUnix("a mark that was corrected by hand is kept, and every later run says where", async () => {
+testOnUnix("a score that was corrected by hand is kept, and every later run says where", async () => {
   clone.write("by-hand/kim/notes.txt", "")
   const command = "grade by-hand --projects 4 --out corrected"
   await clone.expectSuccess(command, "kim 0 of 10")
@@ -112,23 +112,26 @@ testOnUnix("a mark that was corrected by hand is kept, and every later run says 
   expect(clone.read("corrected/grades-edited-1.csv")).toBe(corrected)
 })
 
-testOnUnix("a project that needs the student's own earlier one is told why it does not load on ours", async () => {
-  const folder = "own-export/lea/projects"
-  const replication = clone.read("solutions/05-log-replication/index.ts")
-  clone.write(`${folder}/04-the-log/index.ts`, "export const nextFree = () => 1")
-  clone.write(
-    `${folder}/05-log-replication/index.ts`,
-    `${replication}\nimport { nextFree } from "#04-the-log"\nnextFree()`,
-  )
+testOnUnix(
+  "a project that needs the student's own earlier one is told why it does not load when built on the reference",
+  async () => {
+    const folder = "own-export/lea/projects"
+    const replication = clone.read("solutions/05-log-replication/index.ts")
+    clone.write(`${folder}/04-the-log/index.ts`, "export const nextFree = () => 1")
+    clone.write(
+      `${folder}/05-log-replication/index.ts`,
+      `${replication}\nimport { nextFree } from "#04-the-log"\nnextFree()`,
+    )
 
-  await clone.expectSuccess(
-    "grade own-export --projects 5 --on reference --out on-reference",
-    "failed before any test could run",
-  )
-  expect(clone.read("on-reference/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on reference`")
-})
+    await clone.expectSuccess(
+      "grade own-export --projects 5 --on reference --out on-reference",
+      "failed before any test could run",
+    )
+    expect(clone.read("on-reference/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on reference`")
+  },
+)
 
-testOnUnix("a bonus does not earn a green mark for required work that fails", async () => {
+testOnUnix("a bonus does not earn a ✔ while a required test fails", async () => {
   const folder = "bonus/eve/projects/03-planning"
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })
   clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))

@@ -46,7 +46,7 @@ const overflowing = `document.fonts.ready.then(() => {
 /** Goes through a scene's notes as a presenter would. */
 async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   const found = new Array<string>()
-  const next = frame.locator("[data-walk], [data-guess], [data-raft=solutions]").first()
+  const next = frame.locator("[data-walk], [data-guess], [data-raft=reference]").first()
   await next.waitFor()
   await frame.evaluate("document.fonts.ready")
 

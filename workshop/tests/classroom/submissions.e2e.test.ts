@@ -72,7 +72,7 @@ test("comments that point to a source map are removed, since the bundler would o
   expect(String(files.get(index))).toBe("// é\n//# source_map=/etc/passwd")
 })
 
-test("a given file that differs from the course's is reported", () => {
+test("a provided file that differs from the course's is reported", () => {
   const given = "projects/08-testing/given/random.ts"
   const remarks = (text: string) => readProject4(makeFolder({ [given]: text })).remarks
 

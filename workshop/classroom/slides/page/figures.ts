@@ -5,7 +5,7 @@
  *
  *     Events in A give two new states               the step's caption
  *     to visit | B C | from A                       a label, the words in its boxes, and a remark
- *     n1 | A B                                      with a server's name as the label, a row of the board
+ *     n1 | A B                                      with a server's name as the label, that server and its log
  *
  *     n1 n2 n3                                      the servers
  *     n1 -> n2: RequestVote, term 2                 `-x`: the message is lost
@@ -66,9 +66,10 @@ const stepLine = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/
 function drawMessages(text: string): string {
   const [head = "", ...lines] = text.split("\n")
   const names = head.split(/\s+/)
+  // A lifeline is the vertical line below a server's name, as in a sequence diagram.
   const lifelineX = (name: string): number => ((names.indexOf(name) + 0.5) * width) / names.length
 
-  /** Labels for the first and last servers go on the inner side of their lifelines: 1 is right, -1 left, 0 centred. */
+  /** The outermost servers' labels go on the inner side of their lifelines: 1 is right, -1 left, 0 centred. */
   function beside(name: string): number {
     if (name === names[0]) return 1
     return name === names.at(-1) ? -1 : 0
