@@ -22,7 +22,7 @@ body:
   - type: input
     id: required
     attributes:
-      label: Hours for the required work
+      label: Hours for the required rules
       description: From opening the spec until the required tests pass, excluding breaks.
       placeholder: "2.5"
     validations:
@@ -30,7 +30,7 @@ body:
   - type: input
     id: optional
     attributes:
-      label: Hours beyond the required work (and for which parts)
+      label: Hours for optional parts (and for which ones)
   - type: dropdown
     id: where
     attributes:

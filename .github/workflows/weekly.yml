@@ -28,6 +28,7 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run soak -- --project 11 --minutes 30
 
+  # Checks, for each planted bug, that the first failure which `test` shows points to the mistake.
   diagnosis:
     needs: whose
     if: needs.whose.outputs.isCourse == 'true'

@@ -1,3 +1,5 @@
+# Decides whether this is the course's own repository or a student's copy.
+#
 # A student's copy has our workflows too, but they check the course and not the student's work. So they are skipped in a
 # fork, and wherever somebody has written in projects/. They always run for a pull request from another repository, and
 # if the repository has the variable WORKSHOP_CHECKS with the value `always`.

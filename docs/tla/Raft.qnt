@@ -160,7 +160,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 7, the becomeLeader rule.
+  // Project 7, the becomeLeader trigger.
   action BecomeLeader(i: Server): bool = all {
     role.get(i) == "candidate",
     IsQuorum(votesGranted.get(i)),
@@ -200,7 +200,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 5, the sendNewEntries rule, for one follower.
+  // Project 5, the sendNewEntries trigger, for one follower.
   action SendNewEntries(i: Server, j: Server): bool = all {
     i != j,
     role.get(i) == "leader",
@@ -215,7 +215,7 @@ module Raft {
     UnchangedGhost,
   }
 
-  // Project 6, the advanceCommitIndex rule. Here commitIndex may advance to any allowed index, not just the largest.
+  // Project 6, the advanceCommitIndex trigger. Here commitIndex may advance to any allowed index, not just the largest.
   action AdvanceCommitIndex(i: Server, n: Index): bool = all {
     role.get(i) == "leader",
     n > commitIndex.get(i),

@@ -118,7 +118,7 @@ ElectionTimeout(i) ==
             j \in Servers \ {i}})
   /\ UNCHANGED <<logVars, leaderVars, ghostVars>>
 
-\* Project 7, the becomeLeader rule.
+\* Project 7, the becomeLeader trigger.
 BecomeLeader(i) ==
   /\ role[i] = "candidate"
   /\ IsQuorum(votesGranted[i])
@@ -141,7 +141,7 @@ SendEntries(i, j) ==
   /\ Send({EntriesFor(i, j)})
   /\ UNCHANGED <<serverVars, candidateVars, logVars, leaderVars, ghostVars>>
 
-\* Project 5, the sendNewEntries rule, for one follower.
+\* Project 5, the sendNewEntries trigger, for one follower.
 SendNewEntries(i, j) ==
   /\ i # j
   /\ role[i] = "leader"
@@ -151,7 +151,7 @@ SendNewEntries(i, j) ==
   /\ Send({EntriesFor(i, j)})
   /\ UNCHANGED <<matchIndex, serverVars, candidateVars, logVars, ghostVars>>
 
-\* Project 6, the advanceCommitIndex rule. Here commitIndex may advance to any allowed index, not just the largest.
+\* Project 6, the advanceCommitIndex trigger. Here commitIndex may advance to any allowed index, not just the largest.
 AdvanceCommitIndex(i, n) ==
   /\ role[i] = "leader"
   /\ n > commitIndex[i]
