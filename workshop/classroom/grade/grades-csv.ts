@@ -102,8 +102,8 @@ export function writeGradesCsv(out: string, students: readonly StudentRecord[]):
 }
 
 /**
- * Finds the row for each exam mark. `people` has the students, then the absent ones, and then those who appear only in
- * an exam.
+ * Finds the row for each exam score. `people` has the students, then the absent ones, and then those who appear only
+ * in an exam.
  */
 function matchExams(students: readonly Person[], absent: readonly Person[], exams: readonly ExamMarks[]) {
   const people = [...students, ...absent]

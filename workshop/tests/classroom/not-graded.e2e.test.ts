@@ -22,7 +22,7 @@ const index = "projects/04-the-log/index.ts"
 const solution = String(referenceSubmission(undefined).get(index))
 const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
 
-/** The reference solution to project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
+/** The reference's project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
 function submissionThatRuns(code: string) {
   const text = solution.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
   return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Emails each student their feedback. It needs a working `mail` command.
-# Usage: sh mail.sh GRADES [ADDRESSES], where each line of the file ADDRESSES has the name of a folder in GRADES/students, a tab, and an
-# email address. The default is GRADES/addresses.tsv. If addresses are missing there, fill in a copy of it.
+# Usage: sh mail.sh GRADES [ADDRESSES], where each line of the file ADDRESSES has the name of a folder in
+# GRADES/students, a tab, and an email address. The default is GRADES/addresses.tsv. If addresses are missing there,
+# fill in a copy of it.
 set -eu
 grades=${1:?expected the folder with the grades}
 addresses=${2:-$grades/addresses.tsv}

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Pushes each student's feedback to the branch `feedback` of their own repository. In a shared repository, everyone could read it.
+# Pushes each student's feedback to the branch `feedback` of their own repository. In a shared repository, everyone
+# could read it.
 # Usage: sh push.sh GRADES SUBMISSIONS, where the folder SUBMISSIONS has a clone for each student.
 set -eu
 grades=${1:?expected the folder with the grades}

@@ -1,6 +1,7 @@
 # Grades a student's work on every push, and shows the feedback in the run's summary. See docs/teach/grading.md.
-# Add this file to the student's repository as .github/workflows/grade.yml, and set the variable WORKSHOP_REPOSITORY to a public copy
-# of the whole workshop (OWNER/NAME). It uses no secrets, since anyone who can push can print whatever a workflow receives.
+# Add this file to the student's repository as .github/workflows/grade.yml, and set the variable WORKSHOP_REPOSITORY
+# to a public copy of the whole workshop (OWNER/NAME). It uses no secrets, since anyone who can push can print
+# whatever a workflow receives.
 name: Grade
 on: [push, workflow_dispatch]
 permissions:
@@ -31,7 +32,8 @@ jobs:
         working-directory: workshop
       - name: Grade
         working-directory: workshop
-        # Python and Go need --trust, and this machine is the student's own. The step fails only if something could not be graded.
+        # Python and Go need --trust, and this machine is the student's own.
+        # The step fails only if something could not be graded.
         run: |
           trust=""
           if [ -d ../submissions/student/projects/python ] || [ -d ../submissions/student/projects/go ]; then trust=--trust; fi
