@@ -115,8 +115,9 @@ function toEntry(location: string, cells: readonly Cell[]): AnswerEntry {
     } else if (label.kind === "who") {
       who.push(value)
     } else if (label.kind === "field") {
-      if (label.field in answers)
+      if (label.field in answers) {
         throw new UsageError(`${location}: there are two answers for ${label.field}; keep one`)
+      }
       answers[label.field] = value
     }
   }
