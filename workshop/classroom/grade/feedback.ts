@@ -27,22 +27,22 @@ const maxAdviceLines = 4
 const maxExplained = 3
 const maxListed = 5
 
-/** As in `test`: if a test cites more rules than this, its failure is not about all of them. */
+/** As in `workshop test`: if a test cites more rules than this, its failure is not about all of them. */
 const maxQuotedRules = 3
 
 export function formatFeedback(student: StudentRecord): string {
   const projects = student.stages.map(
-    (result) => `## ${formatMark(result)}\n\n${formatStageFeedback(result, student.stages)}`,
+    (result) => `## ${formatScore(result)}\n\n${formatStageFeedback(result, student.stages)}`,
   )
   return [formatOverview(student), ...projects].join("\n")
 }
 
-function formatMark(result: StageResult): string {
+function formatScore(result: StageResult): string {
   const mark = isGraded(result) ? `${result.mark} of ${result.worth}` : "not graded"
   return `Project ${formatProjectHeading(result.stage)}: ${mark}`
 }
 
-/** One screen with the marks and each project's first thing to fix, and then the remarks about files. */
+/** One screen with the scores and each project's first thing to fix, and then the remarks about files. */
 export function formatOverview(student: StudentRecord): string {
   const { stages, remarks } = student
   const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / stages.length) - 1)
@@ -54,9 +54,9 @@ export function formatOverview(student: StudentRecord): string {
 }
 
 function formatOverviewItem(result: StageResult, adviceLines: number): readonly string[] {
-  if (!isGraded(result)) return [`- **${formatMark(result)}**, which is not your fault.`]
+  if (!isGraded(result)) return [`- **${formatScore(result)}**, which is not your fault.`]
 
-  const notes = [`**${formatMark(result)}**`, result.late > 0 && "late", formatLimit(result)].filter(Boolean)
+  const notes = [`**${formatScore(result)}**`, result.late > 0 && "late", formatLimit(result)].filter(Boolean)
   const heading = clip(`${notes.join(", ")}.`, screen.columns)
 
   const lines = linesOf(describeFirst(result), screen.columns)
@@ -91,7 +91,7 @@ const firstSentence = (text: string): string => text.split(/\.(?: |$)/)[0] ?? ""
 /** @param all  the student's results, so that an error that an earlier project shares is not explained twice */
 export function formatStageFeedback(record: StageResult, all: readonly StageResult[] = []): string {
   if (!isGraded(record)) {
-    return `This project has no mark yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
+    return `This project has no score yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
   }
 
   const { points, maxPoints, late, commit, checks: tests } = record
@@ -106,34 +106,37 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   if (commonFailure !== undefined) {
     const same = earlier.find((result) => commonFailureOf(result) === commonFailure)
     if (same) return `${head}\nNo test could run, for the same reason as in project ${same.stage}.\n`
-    return `${head}\nNo test could run:\n\n${quoted(commonFailure)}\n${formatOnReference(record, commonFailure)}`
+    return `${head}\nNo test could run:\n\n${quoted(commonFailure)}\n${formatBuiltOnReferenceNote(record, commonFailure)}`
   }
 
   const sections = [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier)]
   const unwritten = tests.filter((test) => test.unwritten).length
   if (unwritten === tests.length) sections.push("Not started.\n")
-  else if (unwritten > 0) sections.push(`Checks for code that is not written yet: ${unwritten}.\n`)
+  else if (unwritten > 0) sections.push(`Tests of code that is not written yet: ${unwritten}.\n`)
   return sections.join("\n")
 }
 
-/** A project may load at home and not here, if it imports something that the student has added to an earlier one. */
-function formatOnReference({ stage, options }: StageRecord, failure: string): string {
+/**
+ * A project may load for the student but not with `--on reference`, if it imports something that the student has added
+ * to an earlier project.
+ */
+function formatBuiltOnReferenceNote({ stage, options }: StageRecord, failure: string): string {
   const isAboutReference = options?.on === "reference" && failure.includes("solutions/")
   if (!isAboutReference) return ""
 
-  const why = "This project was graded on our earlier projects, which lack any exports that you have added to yours."
+  const why = "This project was built on the reference solutions, which lack any exports that you have added to yours."
   return `\n${why} To see the same, run \`npx workshop test ${stage} --on reference\`.\n`
 }
 
 /**
  * One mistake often breaks several rules, so only some causes are explained in full: the first, the first unsafe one,
- * lines that throw, and failures that `test` cannot show. The others are listed.
+ * lines that throw, and failures that `workshop test` cannot show. The others are listed.
  */
 function formatCauses(record: StageRecord, earlier: readonly StageRecord[]): readonly string[] {
   const causes = causesOf(record)
-  const danger = causes.find((cause) => cause.some(({ unsafe }) => unsafe))
+  const firstUnsafe = causes.find((cause) => cause.some(({ unsafe }) => unsafe))
   const main = causes
-    .filter((cause, i) => i === 0 || cause === danger || throwingLineOf(cause[0]))
+    .filter((cause, i) => i === 0 || cause === firstUnsafe || throwingLineOf(cause[0]))
     .slice(0, maxExplained)
   const isHiddenFromTest = ([first]: Cause) => first.isPrivate || first.blame?.error === notPublic
 
@@ -163,12 +166,12 @@ function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: re
 
   const line = throwingLineOf(first)
   const same = line && earlier.find(({ checks: tests }) => tests.some((test) => throwingLineOf(test) === line))
-  const trace = same
+  const details = same
     ? [`The error comes from the same line as in project ${same.stage}:\n\n${quoted(line)}\n`]
     : [quoteRules(record.stage, first), `${quoted(first.message ?? "")}\n`]
 
   const also = others.length === 0 ? "" : `Probably for the same reason: ${formatIds(others)}.\n`
-  return [heading, ...trace, also].filter(Boolean).join("\n")
+  return [heading, ...details, also].filter(Boolean).join("\n")
 }
 
 /** The line in the student's code that threw, as `file:line`, if one did. */

@@ -15,12 +15,12 @@ export function resultOf({ verdict }: Cluster): "pass" | "todo" | "fail" {
   return wasNotTried ? "todo" : "fail"
 }
 
-/** `n1 and n2 both led` becomes `ann's n1 and our n2 both led`. */
+/** `n1 and n2 both led` becomes `ann's n1 and the reference's n2 both led`. */
 function withOwners(text: string, { owners }: Cluster): string {
   return text.replace(/\bn(\d)\b/g, (id, n: string) => {
     const owner = owners[Number(n) - 1]
     if (owner === undefined) return id
-    return owner === null ? `our ${id}` : `${owner}'s ${id}`
+    return owner === null ? `the reference's ${id}` : `${owner}'s ${id}`
   })
 }
 
@@ -30,19 +30,19 @@ export function describeVerdict(cluster: Cluster): string {
   return typeof verdict === "string" ? verdict : `${verdict.property}: ${withOwners(verdict.what, cluster)}`
 }
 
-/** Each result has a mark as well as a colour. The hues are those of the other pages. */
+/** Each result has an icon as well as a colour. The hues are those of the other pages. */
 const styles = {
-  pass: { sign: "✔", colour: "--hue:130" },
-  fail: { sign: "✘", colour: "--hue:0" },
-  todo: { sign: "·", colour: "" },
+  pass: { icon: "✔", colour: "--hue:130" },
+  fail: { icon: "✘", colour: "--hue:0" },
+  todo: { icon: "·", colour: "" },
 }
 
 export function formatTogetherPage(clusters: readonly Cluster[]): string {
   const rows = clusters.map((cluster) => {
-    const { sign, colour } = styles[resultOf(cluster)]
+    const { icon, colour } = styles[resultOf(cluster)]
     return html`<tr>
       <th>${cluster.title}</th>
-      <td style="${colour}">${sign} ${describeVerdict(cluster)}</td>
+      <td style="${colour}">${icon} ${describeVerdict(cluster)}</td>
     </tr>`
   })
 

@@ -110,7 +110,7 @@ describe("grading", () => {
     await expectUsageError(`exam make ${list} --out ${out}2 --topics votes`, "expected one or more of log")
   })
 
-  test("text files and forms are read, a slip is reported, and a person can give the points", async () => {
+  test("text files and forms are read, a typo is reported, and a person can give the points", async () => {
     const { out, mark, codes, keys } = await newExam()
 
     // Ada's last move names a server that does not exist.
@@ -160,7 +160,7 @@ describe("grading", () => {
   })
 })
 
-describe("a teacher's own questions", () => {
+describe("an instructor's own questions", () => {
   const change = { text: "A leader waits if 1 < 2.", verdict: "slow", why: "SECRET reason" }
   const explanation = { text: "Why five servers?", rubric: ["SECRET rubric", "b", "c"] }
 
@@ -176,7 +176,7 @@ describe("a teacher's own questions", () => {
     return { folder, out, command }
   }
 
-  test("are on every paper, are no part of grading, and are graded without their file", async () => {
+  test("are on every exam paper, play no part in grading projects, and are graded without their file", async () => {
     const { folder, out, command } = prepareExam({
       flaws: ["two-copies"],
       changes: [change],
@@ -196,7 +196,7 @@ describe("a teacher's own questions", () => {
       "2 papers graded",
     )
 
-    const [, firstStudent] = readCsv(out, "marks.csv")
+    const [, firstStudent] = readCsv(out, "scores.csv")
     const pointsByQuestion = firstStudent?.slice(4, 7)
     expect(pointsByQuestion).toEqual(["8", "6", "6"])
   })
@@ -219,8 +219,8 @@ describe("a teacher's own questions", () => {
 })
 
 describe("grades.csv", () => {
-  /** Grades `students`, and gives the exam's `sitters` the marks 1, 2, 3. Returns the rows as "name id: total". */
-  function joinMarks(students: readonly Person[], sitters: readonly Person[], isExamFirst = false) {
+  /** Grades `students`, and gives the `examinees` the scores 1, 2, 3. Returns the rows as "name id: total". */
+  function joinMarks(students: readonly Person[], examinees: readonly Person[], isExamFirst = false) {
     const out = folderWith({})
     const records = students.map((student, i) => ({
       ...student,
@@ -231,7 +231,12 @@ describe("grades.csv", () => {
       stages: [],
     }))
 
-    const exam = { name: "final", id: "X", worth: 9, marks: sitters.map((sitter, i) => ({ ...sitter, mark: i + 1 })) }
+    const exam = {
+      name: "final",
+      id: "X",
+      worth: 9,
+      marks: examinees.map((examinee, i) => ({ ...examinee, mark: i + 1 })),
+    }
 
     if (isExamFirst) addExamMarks(out, exam)
     for (const record of records) writeRecord(out, record)
@@ -283,16 +288,16 @@ describe("in a browser", () => {
       explanations: [{ text: words.slice(0, 400), rubric: ["a", "b", "c"] }],
     }
 
-    const order = { title: "Exam", seed: "a secret seed", topics, own }
+    const options = { title: "Exam", seed: "a secret seed", topics, own }
     const examWith = (questions: number) =>
-      makeExam([person("Ada Lovelace ".repeat(8), "0017")], { ...order, questions }, rafts, () => undefined)
+      makeExam([person("Ada Lovelace ".repeat(8), "0017")], { ...options, questions }, rafts, () => undefined)
 
     // With four questions, the changes and the explanation share a page.
     const papers = [examWith(9).papers[0], examWith(4).papers[0]] as const
-    const text = formatPapers({ ...order, papers }, rafts)
+    const text = formatPapers({ ...options, papers }, rafts)
 
     expect(changes.filter((change) => change.text.length > longest.text.length)).toEqual([])
-    expect(text).not.toContain(order.seed)
+    expect(text).not.toContain(options.seed)
 
     await page.setContent(text)
     for (const format of ["A4", "Letter"]) {
