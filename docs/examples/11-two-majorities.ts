@@ -1,10 +1,10 @@
 import { initialNode, isQuorum } from "#03-planning"
 
-const oldList = ["n1", "n2", "n3"]
-const newList = ["n1", "n2", "n3", "n4", "n5"]
+const oldVoters = ["n1", "n2", "n3"]
+const newVoters = ["n1", "n2", "n3", "n4", "n5"]
 
-const wins = (candidate: string, list: string[], votes: string[]): boolean =>
-  isQuorum(initialNode(candidate, list), (id) => votes.includes(id))
+const wins = (candidate: string, voters: string[], votes: string[]): boolean =>
+  isQuorum(initialNode(candidate, voters), (id) => votes.includes(id))
 
-console.log("n1, with the old list, wins:", wins("n1", oldList, ["n1", "n2"]))
-console.log("n3, with the new list, wins:", wins("n3", newList, ["n3", "n4", "n5"]))
+console.log("n1, with the old configuration, wins:", wins("n1", oldVoters, ["n1", "n2"]))
+console.log("n3, with the new configuration, wins:", wins("n3", newVoters, ["n3", "n4", "n5"]))
