@@ -239,7 +239,7 @@ group("1c", "The state machine", () => {
   })
 
   test("1c.23", [18], "300 keys do not disturb each other", () => {
-    const answer = start()
+    const execute = start()
     const model = new StoreModel()
     const keys = Array.from({ length: 300 }, (_, i) => `key${i * 7919}`)
     const sets = keys.map((key, i) => `SET ${key} ${i}`)
@@ -248,7 +248,7 @@ group("1c", "The state machine", () => {
 
     for (const line of [...sets, deletion, ...gets, "KEYS *"]) {
       requireReply(
-        answer(line),
+        execute(line),
         model.do(command(line)),
         `SET for 300 keys, DEL for 100 of them, GET for each; ${line.slice(0, 40)}`,
       )

@@ -39,9 +39,9 @@ export function decode(
   const values: RespValue[] = []
   let error: string | null = null
   for (const chunk of chunks) {
-    const answer = decoder.push(chunk)
-    values.push(...answer.values)
-    error = answer.error
+    const decoded = decoder.push(chunk)
+    values.push(...decoded.values)
+    error = decoded.error
   }
   return { values, error }
 }

@@ -6,7 +6,7 @@ import { countStates } from "./model.ts"
 import { allEvents, project, sameData } from "./project.ts"
 
 /** The state after `events`, computed without `explore`. */
-function follow<S, E>(machine: Exploration<S, E>, events: readonly E[]): S {
+function stateAfter<S, E>(machine: Exploration<S, E>, events: readonly E[]): S {
   let state = machine.initial
   for (const event of events) state = machine.step(state, event).state
   return state
@@ -93,7 +93,7 @@ group("2c", "The model checker", () => {
 
     same(violation.invariant, "never 4 litres", "two jugs: the violated invariant's name")
     same(violation.state.large, 4, "two jugs: litres in the large jug in the reported state")
-    same(follow(jugs, violation.events), violation.state, "two jugs: the state that the violation's events lead to")
+    same(stateAfter(jugs, violation.events), violation.state, "two jugs: the state that the violation's events lead to")
     same(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
 
     const { states } = project.explore({ ...counter(8), invariants: { "not 7": (n) => n !== 7 } })
@@ -128,7 +128,11 @@ group("2c", "The model checker", () => {
     same(deadlocks.length, 1, "two processes take two locks in opposite orders: deadlocks")
     sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds the lock the other needs")
     same(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
-    same(follow(locks, deadlocks[0]?.events ?? []), deadlocks[0]?.state, "the state that the deadlock's events lead to")
+    same(
+      stateAfter(locks, deadlocks[0]?.events ?? []),
+      deadlocks[0]?.state,
+      "the state that the deadlock's events lead to",
+    )
 
     const chain = project.explore(graph([[1], [2], [3], []]))
     sameData(chain.deadlocks[0]?.events, [1, 2, 3], "a chain 0→1→2→3: the events that lead to its deadlock")

@@ -154,7 +154,7 @@ group("3e", "The network between servers", () => {
     await turns()
     await receiver.receives(1)
     same(receiver.payloads, ["n1>n2:hello yourself"], "n1 replies to n2: what arrives at n2's own address")
-    same(sender.answer, "", "what is written to the connection on which n2's message arrived")
+    same(sender.received, "", "what is written to the connection on which n2's message arrived")
   })
 
   test("3e.6", [27], "a frame may arrive in pieces, even byte by byte", async ({ after }) => {

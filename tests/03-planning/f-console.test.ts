@@ -53,13 +53,13 @@ const pong = (to: Ping, more: Partial<Ping> = {}): Ping => ({
   ...more,
 })
 
-function requireAlive(answer: string, server: string, scenario: string): void {
-  const fits = new RegExp(`^${server} is alive \\(\\d+(\\.\\d+)? ms\\)$`).test(answer)
-  holds(fits, scenario, `“${server} is alive (1.2 ms)”, showing the round-trip time`, show(answer))
+function requireAlive(output: string, server: string, scenario: string): void {
+  const fits = new RegExp(`^${server} is alive \\(\\d+(\\.\\d+)? ms\\)$`).test(output)
+  holds(fits, scenario, `“${server} is alive (1.2 ms)”, showing the round-trip time`, show(output))
 }
 
-function requireSilent(answer: string, server: string, scenario: string): void {
-  holds(answer.startsWith(`${server} does not answer`), scenario, `“${server} does not answer …”`, show(answer))
+function requireSilent(output: string, server: string, scenario: string): void {
+  holds(output.startsWith(`${server} does not answer`), scenario, `“${server} does not answer …”`, show(output))
 }
 
 /** Checks that `count` Pings have been sent, and returns the last one. */
@@ -91,24 +91,24 @@ async function runLine(line: string, commands: ConsoleCommands = echo): Promise<
   return awaiting(`the output of “${line}”`, project.runLine(commands, line))
 }
 
-function requireMentions(answer: string, words: readonly string[], scenario: string): void {
+function requireMentions(output: string, words: readonly string[], scenario: string): void {
   holds(
-    words.every((word) => answer.includes(word)),
+    words.every((word) => output.includes(word)),
     scenario,
     `output containing ${words.join(", ")}`,
-    show(answer),
+    show(output),
   )
 }
 
 group("3f", "The console", () => {
   test("3f.1", [38], "`ping` sends a Ping and reports how long the Pong took", async () => {
     const console = fakeConsole()
-    const answer = console.run("ping n2")
+    const output = console.run("ping n2")
     const ping = await lastPing(console, 1, "“ping n2” typed at n1")
     matches(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
 
     console.onPing(pong(ping))
-    requireAlive(await answer, "n2", "“ping n2”, then n2's Pong")
+    requireAlive(await output, "n2", "“ping n2”, then n2's Pong")
   })
 
   test("3f.2", [38], "the Pong may arrive before `send` has returned", async () => {
@@ -121,7 +121,7 @@ group("3f", "The console", () => {
   test("3f.3", [38], "two concurrent pings each get their own result", async () => {
     const console = fakeConsole()
     let first = ""
-    const one = console.run("ping n2").then((answer) => (first = answer))
+    const one = console.run("ping n2").then((output) => (first = output))
     const two = console.run("ping n3")
     await lastPing(console, 2, "“ping n2” and “ping n3” concurrently")
 
@@ -142,7 +142,7 @@ group("3f", "The console", () => {
     const both = [console.run("ping n2"), console.run("ping n2")]
     await lastPing(console, 2, "two concurrent “ping n2” commands")
     for (const ping of console.sent) console.onPing(pong(ping))
-    for (const answer of both) requireAlive(await answer, "n2", "two concurrent “ping n2” commands, then both Pongs")
+    for (const output of both) requireAlive(await output, "n2", "two concurrent “ping n2” commands, then both Pongs")
   })
 
   test("3f.5", [39], "`ping` reports that a server did not respond", async () => {
@@ -153,14 +153,14 @@ group("3f", "The console", () => {
 
   test("3f.6", [39], "`ping` ignores a Pong with the wrong nonce or from the wrong server", async () => {
     const wrong = fakeConsole({ timeoutMs: 250 })
-    const answer = wrong.run("ping n2")
+    const output = wrong.run("ping n2")
     const ping = await lastPing(wrong, 1, "“ping n2”")
 
     wrong.onPing(pong(ping, { nonce: ping.nonce + 1 }))
     wrong.onPing(pong(ping, { nonce: ping.nonce - 1 }))
     wrong.onPing(pong(ping, { from: "n3" }))
     requireSilent(
-      await answer,
+      await output,
       "n2",
       "“ping n2”; Pongs arrive from n2 with other nonces, and from n3 with the right one",
     )
@@ -219,10 +219,10 @@ group("3f", "The console", () => {
 
   test("3f.10", [41], "a Ping that arrives while `ping` is waiting does not count as the reply", async () => {
     const console = fakeConsole({ timeoutMs: 150 })
-    const answer = console.run("ping n2")
+    const output = console.run("ping n2")
     const ping = await lastPing(console, 1, "“ping n2”")
     console.onPing({ type: "Ping", from: "n2", to: "n1", nonce: ping.nonce })
-    requireSilent(await answer, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
+    requireSilent(await output, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
   })
 
   test("3f.11", [42], "`peers` shows each peer's address, connection status and message counts", async () => {
@@ -231,9 +231,9 @@ group("3f", "The console", () => {
       peer("n3", { connected: false, queued: 17, dropped: 4 }),
       peer("n4", { address: { host: "::1", port: 9 } }),
     ]
-    const answer = await fakeConsole({ peers }).run("peers")
-    const lines = answer.split("\n")
-    same(lines.length, 3, `the number of lines in the output of “peers”, with three peers: ${show(answer)}`)
+    const output = await fakeConsole({ peers }).run("peers")
+    const lines = output.split("\n")
+    same(lines.length, 3, `the number of lines in the output of “peers”, with three peers: ${show(output)}`)
 
     const [lineOfN2 = "", lineOfN3 = "", lineOfN4 = ""] = lines
     requireMentions(lineOfN2, ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")

@@ -157,7 +157,7 @@ export class FrameReceiver {
 export class RawSender {
   readonly socket: Socket
   /** What the server wrote to this connection: nothing, if it follows the spec. */
-  answer = ""
+  received = ""
   ended = false
 
   static async open(after: After, port: number): Promise<RawSender> {
@@ -166,7 +166,7 @@ export class RawSender {
 
   private constructor(socket: Socket) {
     this.socket = socket
-    socket.on("data", (chunk: Buffer) => (this.answer += chunk.toString("latin1")))
+    socket.on("data", (chunk: Buffer) => (this.received += chunk.toString("latin1")))
     socket.on("close", () => (this.ended = true))
   }
 

@@ -5,7 +5,7 @@ import { Random } from "../../workshop/lib/random.ts"
 import { withOffsets, boundaryOffsets } from "../raft/offsets.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
 import {
-  emptyCommands,
+  emptyJsonValues,
   compacted,
   entries,
   formatCall,
@@ -102,8 +102,8 @@ function forCases(kind: Kind, verify: (example: Case) => void): void {
   }
 
   classified ??= cases.map((example) => ({ example, kind: kindOf(example) }))
-  for (const candidate of classified) {
-    if (candidate.kind === kind) verify(candidate.example)
+  for (const known of classified) {
+    if (known.kind === kind) verify(known.example)
   }
 }
 
@@ -259,7 +259,7 @@ group("4g", "Properties of every log and every message", () => {
     [1, 2, 3, 4, 8, 12, 13, 14],
     "entries are treated alike, even if their commands are null, empty or equal",
     () => {
-      for (const [i, command] of emptyCommands.entries()) {
+      for (const [i, command] of emptyJsonValues.entries()) {
         try {
           for (const log of sample(logs, { period: 12, offset: i })) requireRead(withCommand(log, command))
           for (const example of sample(cases, { period: 101, offset: i })) {

@@ -20,7 +20,7 @@ import { lastIndex, termsOf } from "../raft/reference.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, log } from "../raft/shapes.ts"
 
-export { emptyCommands, compacted, entries, logOf, withCommand } from "../raft/build.ts"
+export { emptyJsonValues, compacted, entries, logOf, withCommand } from "../raft/build.ts"
 
 const shapes = {
   emptyLog: log,
@@ -37,14 +37,14 @@ export const sampledProject = subject<Project>(shapes, "sampled")
 
 /** Calls each function again with unfrozen copies of its arguments and checks that the copies are not modified. */
 export const project: Project = intercept(subject<Project>(shapes), (call, args, name) => {
-  const answer = call(...args)
+  const returnValue = call(...args)
 
   const copies = structuredClone(args)
   const unwrapped: unknown = Reflect.get(exported(), name)
   if (typeof unwrapped === "function") muted(() => void unwrapped(...copies))
   same(copies, args, `the arguments of ${name}, after the call`)
 
-  return answer
+  return returnValue
 })
 
 /** Formats a log as a list of its terms, as in the paper's figures. */

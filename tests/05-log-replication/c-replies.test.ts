@@ -1,6 +1,6 @@
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group, holds, same } from "#suite"
-import { accepted, leader, logOf, rejected, sentOf, servers } from "../raft/build.ts"
+import { successReply, leader, logOf, refusalReply, sentOf, servers } from "../raft/build.ts"
 import { formatStep } from "../raft/format.ts"
 import { project, rows } from "./project.ts"
 
@@ -46,7 +46,7 @@ group("5e", "What a leader learns from replies", () => {
 
   test("5e.8", [14, 16], "a reply changes nextIndex and matchIndex only for its sender", () => {
     const node = leader("n1", { voters: servers(4), currentTerm: 5, log: logOf(1, 2, 3), nextIndex: { n2: 3 } })
-    for (const reply of [accepted("n2", "n1", 5, 2), rejected("n2", "n1", 5)]) {
+    for (const reply of [successReply("n2", "n1", 5, 2), refusalReply("n2", "n1", 5)]) {
       const { nextIndex, matchIndex } = project.step(node, reply).state
       same([nextIndex["n3"], nextIndex["n4"]], [4, 4], `${formatStep(node, reply)}\nnextIndex of n3 and n4`)
       same([matchIndex["n3"], matchIndex["n4"]], [0, 0], `${formatStep(node, reply)}\nmatchIndex of n3 and n4`)
@@ -62,7 +62,7 @@ group("5e", "What a leader learns from replies", () => {
     const node = leader("n1", { log: logOf(...Array.from({ length: 250 }, () => 1)), nextIndex: { n2: 1, n3: 1 } })
 
     const afterHeartbeat = project.step(node, { type: "heartbeatTimeout" })
-    const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 1, 10))
+    const answered = project.step(afterHeartbeat.state, successReply("n2", "n1", 1, 10))
     const proposed = project.step(answered.state, { type: "propose", command: "set x 1" })
 
     const messages = [afterHeartbeat, answered, proposed].flatMap(({ effects }) => sentOf(effects, "AppendEntries"))

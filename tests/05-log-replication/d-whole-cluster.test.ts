@@ -35,13 +35,13 @@ function randomLogs(seed: number): readonly (readonly number[])[] {
 
 /** Drops, duplicates and reorders messages while the leader keeps sending heartbeats and receiving proposals. */
 function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
-  for (let step = 0; step < steps; step++) {
+  for (let stepIndex = 0; stepIndex < steps; stepIndex++) {
     const at = random.chance(0.5) ? 0 : random.below(Math.max(1, cluster.inFlight.length))
     const roll = random.next()
 
     // 15% heartbeats, 10% proposals, 15% losses, 10% deliveries that leave a duplicate, and 50% plain deliveries.
     if (roll < 0.15) cluster.heartbeat("n1")
-    else if (roll < 0.25) cluster.propose("n1", `command ${step}`)
+    else if (roll < 0.25) cluster.propose("n1", `command ${stepIndex}`)
     else if (roll < 0.4 || cluster.inFlight.length > 60) cluster.lose(at)
     else cluster.deliver(at, { keep: roll < 0.5 })
   }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util"
 import { test, group, holds, matches, rethrow, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { accepted, emptyCommands, leader, logOf, sentOf, server, withCommand } from "../raft/build.ts"
+import { successReply, emptyJsonValues, leader, logOf, sentOf, server, withCommand } from "../raft/build.ts"
 import { Cluster, type Stepper } from "../raft/stepped-cluster.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
@@ -30,7 +30,7 @@ group("5h", "Corner cases", () => {
       const proposed = project.step(node, event)
       const afterHeartbeat = project.step(proposed.state, { type: "heartbeatTimeout" })
       // The heartbeat may have carried no entries.
-      const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 2, 1))
+      const answered = project.step(afterHeartbeat.state, successReply("n2", "n1", 2, 1))
 
       const entry = { term: 2, command }
       matches(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
@@ -91,7 +91,7 @@ group("5h", "Corner cases", () => {
   })
 
   test("5h.18", [5, 8, 10, 11, 21], "entries are replicated even if their commands are null, empty or equal", () => {
-    for (const command of emptyCommands) {
+    for (const command of emptyJsonValues) {
       const log = withCommand(logOf(1, 1, 2), command)
       const followers = [server("n2", { currentTerm: 2 }), server("n3", { currentTerm: 2, log })]
       try {

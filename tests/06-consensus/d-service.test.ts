@@ -236,10 +236,10 @@ group("6g", "Corner cases in the service", () => {
       }
       if (undecided.length > 0) expected.push(`waiting ${undecided.toSorted().join(" ")}`)
 
-      const position = (index: number, term: number) => `${index + offsets.indexes}/${term + offsets.terms}`
+      const indexAndTerm = (index: number, term: number) => `${index + offsets.indexes}/${term + offsets.terms}`
       const cell = (phrases: readonly string[]) => phrases.join(", ") || "none"
-      const before = named.map(({ name, index, term }) => `${name} ${position(index, term)}`)
-      serveRow(`${cell(before)} | apply ${position(appliedIndex, appliedTerm)} | ${cell(expected)}`)
+      const before = named.map(({ name, index, term }) => `${name} ${indexAndTerm(index, term)}`)
+      serveRow(`${cell(before)} | apply ${indexAndTerm(appliedIndex, appliedTerm)} | ${cell(expected)}`)
     })
   })
 

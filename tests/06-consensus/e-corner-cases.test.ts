@@ -2,7 +2,7 @@
 import { test, citing, group, matches, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Stepper } from "../raft/stepped-cluster.ts"
-import { emptyCommands, logOf, server, withCommand } from "../raft/build.ts"
+import { emptyJsonValues, logOf, server, withCommand } from "../raft/build.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
 import { project, sampledProject, rows } from "./project.ts"
@@ -69,7 +69,7 @@ group("6f", "Corner cases in commitment", () => {
         { server: "log 5 5", event: "AppendEntries, prevLog 2/5, leaderCommit 2", rules: [5, 8] },
       ]
 
-      for (const command of emptyCommands) {
+      for (const command of emptyJsonValues) {
         for (const situation of situations) {
           const usual = serverOf(situation.server)
           const node = { ...usual, log: withCommand(usual.log, command) }

@@ -47,10 +47,10 @@ function checksum(state: Json, command: Json): number {
 }
 
 /** One call of `serve`, for the safety tests to check. */
-export interface Served extends Observation {
+export interface ServeCall extends Observation {
   readonly answers: readonly Answer<string, Json>[]
   readonly state: Json
-  readonly run: ServiceRun
+  readonly model: ServiceModel
 }
 
 const shape = z.object({ answers: z.array(answer), service: z.object({ machine: z.json() }) })
@@ -71,13 +71,13 @@ const moves = [
   { name: "refuse", weight: 1 },
 ] as const
 
-export function* oneService(choose: Choices, trace: Trace): Generator<Served> {
-  const run = new ServiceRun(choose, trace)
-  if (choose.chance(0.7)) yield* run.make("accept")
-  while (choose.beginMove(maxRunLength)) yield* run.make(choose.move(moves))
+export function* serviceRun(choose: Choices, trace: Trace): Generator<ServeCall> {
+  const model = new ServiceModel(choose, trace)
+  if (choose.chance(0.7)) yield* model.makeMove("accept")
+  while (choose.beginMove(maxRunLength)) yield* model.makeMove(choose.move(moves))
 }
 
-class ServiceRun {
+class ServiceModel {
   /** The state that the machine should have. */
   state: Json
   /** Each proposal is named after the index and term of its entry. */
@@ -112,14 +112,14 @@ class ServiceRun {
     if (index <= lastIndex(committed)) return termAt(committed, index) === term
 
     const log = logs.get(term)
-    return log !== undefined && this.#leaders.isComplete(log)
+    return log !== undefined && this.#leaders.hasAllCommitted(log)
   }
 
-  *make(move: (typeof moves)[number]["name"]): Generator<Served> {
+  *makeMove(move: (typeof moves)[number]["name"]): Generator<ServeCall> {
     const leaders = this.#leaders
     const needsNewTerm = move === "lead" || move === "follow" || (move === "accept" && !this.#leads)
     if (needsNewTerm) {
-      leaders.logOf(leaders.termAfter(leaders.latest)) // gives the new term a leader
+      leaders.logOf(leaders.termAfter(leaders.latestTerm)) // gives the new term a leader
       this.#leads = move !== "follow"
     }
 
@@ -128,14 +128,14 @@ class ServiceRun {
       case "lead":
         return yield* this.#accept()
       case "follow":
-        leaders.grow(leaders.latest)
-        if (this.#choose.chance(0.7)) yield* this.make("apply")
+        leaders.appendRandomEntries(leaders.latestTerm)
+        if (this.#choose.chance(0.7)) yield* this.makeMove("apply")
         return
       case "refuse":
         this.#trace.push(() => "serve gets `refused`, for another proposal")
         return yield this.#serve([{ type: "refused", leader: this.#choose.pick([null, "n2"]) }], refusedProposal)
       case "apply": {
-        const end = lastIndex(leaders.logOf(leaders.latest))
+        const end = lastIndex(leaders.logOf(leaders.latestTerm))
         const uncommitted = end - lastIndex(leaders.committed)
         const leftUncommitted = this.#choose.pick([0, this.#choose.upTo(uncommitted)])
         const applies = this.#commit(end - leftUncommitted, "serve")
@@ -145,10 +145,10 @@ class ServiceRun {
   }
 
   /** The server accepts a batch of proposals. A lone server also commits each entry in the step that accepts it. */
-  *#accept(): Generator<Served> {
-    const term = this.#leaders.latest
+  *#accept(): Generator<ServeCall> {
+    const term = this.#leaders.latestTerm
     const first = lastIndex(this.#leaders.logOf(term)) + 1
-    const { base, entries } = this.#leaders.grow(term)
+    const { base, entries } = this.#leaders.appendRandomEntries(term)
     const added = entries.slice(first - base.index - 1).slice(0, maxWaiting)
     const isLone = this.#choose.chance(0.1)
 
@@ -177,7 +177,7 @@ class ServiceRun {
   #commit(upTo: Index, call: string): readonly Effect[] {
     const leaders = this.#leaders
     const first = lastIndex(leaders.committed) + 1
-    leaders.commit(leaders.logOf(leaders.latest), upTo)
+    leaders.commit(leaders.logOf(leaders.latestTerm), upTo)
     const entries = leaders.committed.entries.slice(first - leaders.committed.base.index - 1)
 
     this.#trace.push(() => {
@@ -195,9 +195,9 @@ class ServiceRun {
     })
   }
 
-  #serve(effects: readonly Effect[], ...proposal: readonly [string] | readonly []): Served {
+  #serve(effects: readonly Effect[], ...proposal: readonly [string] | readonly []): ServeCall {
     const result = project.serve(this.#machine, this.#service, effects, ...proposal)
     this.#service = result.service
-    return { answers: result.answers, state: result.service.machine, run: this, result, shape }
+    return { answers: result.answers, state: result.service.machine, model: this, result, shape }
   }
 }

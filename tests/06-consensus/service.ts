@@ -12,7 +12,7 @@
 import { same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Service, StateMachine } from "../../projects/06-consensus/contract.ts"
-import { orNull, phrasesOf, positionOf, unreadable } from "../raft/notation.ts"
+import { orNull, phrasesOf, indexAndTermOf, unreadable } from "../raft/notation.ts"
 import { testsOf, withCells } from "../raft/rows.ts"
 import { project } from "./project.ts"
 
@@ -36,7 +36,7 @@ export function waitingFor(text: string): Service<readonly Json[], string> {
     const [entry] = values
     if (entry === undefined) continue // `none`
 
-    const accepted = accept(...positionOf(entry))
+    const accepted = accept(...indexAndTermOf(entry))
     service = project.serve(machine, service, [accepted], proposal).service
   }
   return service
@@ -72,7 +72,7 @@ function parseEffects(text: string): readonly Effect[] {
 function parseEffect(type: string, value: string): Effect {
   if (type === "refused") return { type, leader: orNull(value) }
 
-  const [index, term] = positionOf(value)
+  const [index, term] = indexAndTermOf(value)
   if (type === "accepted") return { type, index, term }
   if (type === "apply") return apply(index, `x=${index}.${term}`, term)
   return unreadable(type, "accepted, refused or apply")

@@ -2,7 +2,7 @@
 import { test, group, matches, same } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
-import { rejected } from "../raft/build.ts"
+import { refusalReply } from "../raft/build.ts"
 import { serverOf } from "../raft/notation.ts"
 import { formatNode } from "../raft/format.ts"
 import { handledWithElection, project, sampledProject, row, rows } from "./project.ts"
@@ -96,7 +96,7 @@ group("7h", "Corner cases", () => {
     row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
 
     const node = serverOf(follower)
-    const unknown = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const
+    const unknown = { ...refusalReply("n2", "n1", 8), type: "InstallSnapshot" } as const
     matches(
       project.step(node, unknown as unknown as Message).state,
       { currentTerm: 8, role: "follower", votedFor: null, leader: null },

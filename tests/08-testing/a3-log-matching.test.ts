@@ -6,7 +6,7 @@ import { transitionOf, otherCommandAt, reread, logOfObjects } from "./transition
 import { verdictsOf } from "./verdicts.ts"
 
 /** The verdict on two logs must not depend on which server has which log, or on which one changed last. */
-function expectLogs(verdict: "holds" | "broken", what: string, first: Log, second: Log): void {
+function expectLogs(verdict: "holds" | "broken", label: string, first: Log, second: Log): void {
   const { expectHolds, expectBroken } = verdictsOf("Log Matching")
   const expect = verdict === "holds" ? expectHolds : expectBroken
   const placements = [
@@ -17,7 +17,7 @@ function expectLogs(verdict: "holds" | "broken", what: string, first: Log, secon
 
   for (const { id, log, otherId, otherLog } of placements) {
     const before = [server(otherId, { currentTerm: 9, log: otherLog })]
-    expect(what, transitionOf({ before, after: { id, currentTerm: 9, log } }))
+    expect(label, transitionOf({ before, after: { id, currentTerm: 9, log } }))
   }
 }
 

@@ -141,11 +141,11 @@ group("8b", "The cluster", () => {
   })
 
   test("8b.6", [14], "messages that a server sends are appended to those in flight, in order", () => {
-    const answers = [m2, m1, m2]
+    const sends = [m2, m1, m2]
     expectAct({
       inFlight: [],
       action: timeout("n1"),
-      answers,
+      sends,
       receives: ["n1", { type: "electionTimeout" }],
       after: [m2, m1, m2],
     })
@@ -153,7 +153,7 @@ group("8b", "The cluster", () => {
     expectAct({
       inFlight: [m3],
       action: heartbeat("n2"),
-      answers,
+      sends,
       receives: ["n2", { type: "heartbeatTimeout" }],
       after: [m3, m2, m1, m2],
     })
@@ -161,12 +161,12 @@ group("8b", "The cluster", () => {
     expectAct({
       inFlight: [m1, m3],
       action: propose("n3", "x"),
-      answers,
+      sends,
       receives: ["n3", { type: "propose", command: "x" }],
       after: [m1, m3, m2, m1, m2],
     })
 
-    expectAct({ inFlight: [m3, m1], action: deliver(m1), answers, receives: ["n2", m1], after: [m3, m2, m1, m2] })
+    expectAct({ inFlight: [m3, m1], action: deliver(m1), sends, receives: ["n2", m1], after: [m3, m2, m1, m2] })
   })
 
   test("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {

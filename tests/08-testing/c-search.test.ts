@@ -368,7 +368,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   test("8c.14", [25], "a step that throws is reported", () => {
-    const triggers: readonly { what: string; shouldThrow: (node: RaftNode, type: string) => boolean }[] = [
+    const throwConditions: readonly { what: string; shouldThrow: (node: RaftNode, type: string) => boolean }[] = [
       {
         what: "starts an election in term 3",
         shouldThrow: (node, type) => node.currentTerm === 2 && type === "electionTimeout",
@@ -380,7 +380,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       { what: "receives a reply to its entries", shouldThrow: (_, type) => type === "AppendEntriesResponse" },
     ]
 
-    for (const { what, shouldThrow } of triggers) {
+    for (const { what, shouldThrow } of throwConditions) {
       const raft = watched(correct, (event, node) => {
         if (shouldThrow(node, event.type)) throw new RangeError(`unexpected event, ${node.id}`)
       })

@@ -72,7 +72,7 @@ function expectShrinksTo(
  * A property for servers that log commands. It is broken when n1 logs the command "now" and `passes` returns true for
  * the commands that n1 logged earlier. This allows arbitrary dependencies between actions.
  */
-function puzzle(passes: (logged: ReadonlySet<Json>) => boolean): Always {
+function brokenByCommands(passes: (logged: ReadonlySet<Json>) => boolean): Always {
   return noServer("the puzzle", ({ id, log }) => {
     const logged = log.entries.map(({ command }) => command)
     return id === "n1" && logged.at(-1) === "now" && passes(new Set(logged.slice(0, -1)))
@@ -146,7 +146,7 @@ group("8d", "Shrink", () => {
   test("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
     const n = 12
     /** Command 1 can always be removed, command 2 only after command 1, and so on. */
-    const chain = puzzle((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
+    const chain = brokenByCommands((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
     const up = oneTo(n)
     const scattered = [12, 1, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6]
 
@@ -162,7 +162,7 @@ group("8d", "Shrink", () => {
       const random = new Random(seed)
       const n = 4 + random.below(12)
       const clauses = Array.from({ length: n }, () => randomClause(random, n))
-      const property = puzzle((logged) => clauses.every((clause) => isSatisfied(clause, logged)))
+      const property = brokenByCommands((logged) => clauses.every((clause) => isSatisfied(clause, logged)))
 
       const needs = clauses.map(({ a, b, relation }) => `${a} ${relation} ${b}`)
       const commands = oneTo(n).toSorted(() => random.next() - 0.5)

@@ -34,7 +34,7 @@ export interface ActCase {
   readonly inFlight: readonly Message[]
   readonly action: Action
   /** What a server sends after any event. Default: nothing. */
-  readonly answers?: readonly Message[]
+  readonly sends?: readonly Message[]
   /** The server that must receive an event, and that event. */
   readonly receives: readonly [ServerId, RaftEvent] | null
   /** What must be in flight afterwards. */
@@ -42,12 +42,12 @@ export interface ActCase {
   readonly inAnyOrder?: boolean
 }
 
-export function expectAct({ inFlight, action, answers = [], receives, after, inAnyOrder = false }: ActCase): void {
+export function expectAct({ inFlight, action, sends = [], receives, after, inAnyOrder = false }: ActCase): void {
   const got: unknown[] = []
   const effects: readonly Effect[] = [{ type: "resetElectionTimer" }, { type: "refused", leader: null }]
   const raft = toyProtocol((node, event) => {
     got.push([node.id, event])
-    return { set: { commitIndex: node.commitIndex + 1 }, send: answers.map((message) => ({ ...message })), effects }
+    return { set: { commitIndex: node.commitIndex + 1 }, send: sends.map((message) => ({ ...message })), effects }
   })
 
   const world = worldOf(inFlight)

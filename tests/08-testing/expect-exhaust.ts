@@ -16,12 +16,13 @@ import { formatSchedule } from "./format.ts"
 type Options = Omit<ExhaustOptions, "raft">
 
 /** A search's bounds and options, side by side. By default, a bound is 0 and no property is checked. */
-export interface Search extends Partial<ExhaustOptions["bounds"]>, Pick<Options, "mode" | "symmetry" | "maxStates"> {
+export interface SearchSetup
+  extends Partial<ExhaustOptions["bounds"]>, Pick<Options, "mode" | "symmetry" | "maxStates"> {
   /** `default` leaves the option out. */
   readonly properties?: Options["properties"] | "default"
 }
 
-function optionsOf(search: Search): Options {
+function optionsOf(search: SearchSetup): Options {
   const { servers = 0, terms = 0, entries = 0, messages = 0, crashes = 0, properties = [], ...rest } = search
   const options = { ...rest, bounds: { servers, terms, entries, messages, crashes } }
   return properties === "default" ? options : { ...options, properties }
@@ -32,13 +33,17 @@ function optionsOf(search: Search): Options {
  * mention is not checked. A crash that changes nothing may or may not count as a move, so with crashes, mention only
  * numbers that do not depend on that.
  */
-export function expectNoViolation({ what, raft }: Protocol, search: Search, expected: Partial<Exhausted> = {}): void {
+export function expectNoViolation(
+  { description, raft }: Protocol,
+  search: SearchSetup,
+  expected: Partial<Exhausted> = {},
+): void {
   const options = optionsOf(search)
   const got = project.exhaust({ ...options, raft })
 
   const wanted = { complete: true, found: null, ...expected }
   if (wanted.never) wanted.never = wanted.never.toSorted()
-  matches({ ...got, never: got.never.toSorted() }, wanted, `${what}\n${formatSearch(options)}`)
+  matches({ ...got, never: got.never.toSorted() }, wanted, `${description}\n${formatSearch(options)}`)
 }
 
 /**
@@ -46,13 +51,13 @@ export function expectNoViolation({ what, raft }: Protocol, search: Search, expe
  * @param actions  its length, if that is fixed
  */
 export function expectViolation(
-  { what, raft }: Protocol,
-  search: Search,
+  { description, raft }: Protocol,
+  search: SearchSetup,
   { actions }: { actions?: number } = {},
 ): void {
   const options = { ...optionsOf(search), raft }
   const { found, complete } = project.exhaust(options)
-  const scenario = `${what}\n${formatSearch(options)}`
+  const scenario = `${description}\n${formatSearch(options)}`
   holds(found !== null, scenario, "a violation", "null")
   if (!found) return
   same(complete, false, `${scenario}\n\`complete\`, after a violation was found`)
@@ -69,8 +74,8 @@ export function expectViolation(
   )
 
   // For a step that throws, only the error's message is required, without a prefix such as "RangeError: ".
-  const description = replayed.violation?.what ?? ""
-  const sentence = violation.property === "step throws" ? description.replace(/^\w+: /, "") : description
+  const fullSentence = replayed.violation?.what ?? ""
+  const sentence = violation.property === "step throws" ? fullSentence.replace(/^\w+: /, "") : fullSentence
   holds(violation.what.includes(sentence), `${label}\nwhat is wrong`, sentence, violation.what)
 
   same(replayed.schedule.actions.length, schedule.actions.length, `${label}\nreplayed by the suite: actions taken`)

@@ -47,13 +47,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       expectNoViolation(protocols.idlers, { servers: 2, mode, properties: [toyProperties.standsStill] }, { never: [] })
     }
 
-    const { what, raft } = protocols.timeoutCounters
+    const { description, raft } = protocols.timeoutCounters
     const options = { raft, bounds: { servers: 2, terms: 1, entries: 0, messages: 0, crashes: 0 } }
     const { never } = project.exhaust(options)
     same(
       sometimesNames.filter((name) => !never.includes(name)),
       [],
-      `${what}, so none of them ever leads\n${formatSearch(options)}\n\`sometimes\` properties missing from \`never\``,
+      `${description}, so none of them ever leads\n${formatSearch(options)}\n\`sometimes\` properties missing from \`never\``,
     )
   })
 
@@ -92,13 +92,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     "for additional random protocols, the states and the depth match the reference solution's",
     () => {
       forSeeds(8600, 8, (seed) => {
-        const { what, raft } = protocols.random(seed)
+        const { description, raft } = protocols.random(seed)
         const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
         const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
         const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [toyProperties.stepsBack] }
 
         const { states, depth, never } = exhaust(options)
-        matches(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)
+        matches(project.exhaust(options), { states, depth, never }, `${description}\n${formatSearch(options)}`)
       })
     },
   )
@@ -120,7 +120,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       { ...idlers, symmetry: true, servers: 3, terms: 0, messages: 0, levels: [1] },
     ]
 
-    for (const { what, raft, symmetry, servers, terms, messages, levels } of cases) {
+    for (const { description, raft, symmetry, servers, terms, messages, levels } of cases) {
       const bounds = { servers, terms, entries: 0, messages, crashes: 0 }
       const progress: ExhaustProgress[] = []
       const options = { raft, bounds, symmetry, properties: [] }
@@ -128,7 +128,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       const { depth } = project.exhaust({ ...options, onProgress })
 
       const expected = levels.map((states, i) => ({ states, depth: i }))
-      const scenario = `${what}\n${formatSearch(options)}`
+      const scenario = `${description}\n${formatSearch(options)}`
       matches(progress, expected, `${scenario}\nthe calls to onProgress`)
       same(depth, levels.length - 1, `${scenario}\ndepth`)
     }

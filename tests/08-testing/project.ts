@@ -98,14 +98,14 @@ export const project: Project = intercept(unwrapped, (call, args) => {
 
 /** The student's `always` property with the given name. */
 export function alwaysProperty(name: string): Always {
-  const property = project.properties.find((candidate) => candidate.name === name)
+  const property = project.properties.find((listed) => listed.name === name)
   recordCall(name)
   if (property?.kind === "always") return property
   return fail("broken", `\`properties\` has no property of kind "always" named "${name}"`)
 }
 
 export function sometimesProperty(name: string): Sometimes {
-  const property = project.properties.find((candidate) => candidate.name === name)
+  const property = project.properties.find((listed) => listed.name === name)
   recordCall(name)
   if (property?.kind === "sometimes") return property
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
@@ -116,9 +116,9 @@ export function sometimesProperty(name: string): Sometimes {
  * @returns what is wrong, or null
  */
 export function violationOf(name: string, transition: Transition): string | null {
-  const answer: unknown = alwaysProperty(name).broken(deepFreeze(transition))
-  if (answer === null || (typeof answer === "string" && answer !== "")) return answer
-  return fail("shape", `\`broken\` of "${name}" returned ${show(answer)}, but it must return null or a sentence`)
+  const returnValue: unknown = alwaysProperty(name).broken(deepFreeze(transition))
+  if (returnValue === null || (typeof returnValue === "string" && returnValue !== "")) return returnValue
+  return fail("shape", `\`broken\` of "${name}" returned ${show(returnValue)}, but it must return null or a sentence`)
 }
 
 /** Whether `text` contains `word` as a whole word or number, not just as part of a longer one. */

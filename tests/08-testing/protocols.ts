@@ -5,14 +5,15 @@ import * as toyProtocols from "./toy-protocols.ts"
 
 export interface Protocol {
   /** A description for failure messages. */
-  readonly what: string
+  readonly description: string
   readonly raft: Raft
 }
 
-const protocol = (what: string, raft: Raft): Protocol => ({ what, raft })
+const protocol = (description: string, raft: Raft): Protocol => ({ description, raft })
 
 /** For a protocol with a parameter, which its description calls n. */
-const withNumber = (what: string, make: (n: number) => Raft) => (n: number) => protocol(`${what}; n is ${n}`, make(n))
+const withNumber = (description: string, make: (n: number) => Raft) => (n: number) =>
+  protocol(`${description}; n is ${n}`, make(n))
 
 /** The toy protocols that the model checker explores in place of Raft, and the reference Raft. */
 export const protocols = {

@@ -25,7 +25,7 @@ export const withVariant = async (id: string): Promise<RaftUnderTest> => (await 
 
 async function loadMutant(kind: "bugs" | "variants", id: string) {
   for (const { stage, ...lists } of mutants) {
-    const mutant = lists[kind].find((candidate) => candidate.id === id)
+    const mutant = lists[kind].find((listed) => listed.id === id)
     if (!mutant) continue
 
     const raft = await loadMutantRaft(stage, mutant)

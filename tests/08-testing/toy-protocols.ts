@@ -5,7 +5,7 @@
  */
 import type { Json, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { accepted, appendEntries, requestVote, vote } from "../raft/build.ts"
+import { successReply, appendEntries, requestVote, vote } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { toyProtocol, type Reaction } from "../raft/toy-protocol.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -118,11 +118,11 @@ export const heartbeatRecorders = toyProtocol((node, event) => {
   if (event.type !== "AppendEntries") return undefined
 
   const known = votesGranted.includes(event.from) ? votesGranted : [...votesGranted, event.from]
-  return { set: { votesGranted: known }, send: [accepted(id, event.from, 0, 0)] }
+  return { set: { votesGranted: known }, send: [successReply(id, event.from, 0, 0)] }
 })
 
 export function pingPong(n: number): Raft {
-  const message = (from: ServerId, to: ServerId, count: number) => accepted(from, to, 0, count)
+  const message = (from: ServerId, to: ServerId, count: number) => successReply(from, to, 0, count)
   return toyProtocol((node, event) => {
     const { id, commitIndex } = node
     if (event.type === "heartbeatTimeout") {
@@ -156,7 +156,7 @@ export const voteAnnouncers = toyProtocol((node, event) => {
 })
 
 /** How a server in a random protocol reacts to an event in one state. */
-interface ToyStep {
+interface ToyReaction {
   /** The next state, which is kept in `commitIndex`. */
   readonly state: number
   /** Whether an election timeout increments the term. */
@@ -183,19 +183,19 @@ function kindOf(event: RaftEvent): string {
 export function randomProtocol(seed: number): Raft {
   const random = new Random(seed)
   const states = 2 + random.below(2)
-  const table = Array.from({ length: states }, () => kinds.map(() => randomToyStep(random, states)))
+  const table = Array.from({ length: states }, () => kinds.map(() => randomToyReaction(random, states)))
 
   return toyProtocol((node, event) => {
     const column = kinds.indexOf(kindOf(event))
-    const toyStep = table[node.commitIndex]?.[column]
-    if (!toyStep || lastIndex(node.log) > maxEntries) return undefined
+    const reaction = table[node.commitIndex]?.[column]
+    if (!reaction || lastIndex(node.log) > maxEntries) return undefined
 
-    return react(node, event, toyStep)
+    return react(node, event, reaction)
   })
 }
 
-function react(node: RaftNode, event: RaftEvent, toyStep: ToyStep): Reaction {
-  const { state, incrementsTerm, role, records, send, voteGranted } = toyStep
+function react(node: RaftNode, event: RaftEvent, reaction: ToyReaction): Reaction {
+  const { state, incrementsTerm, role, records, send, voteGranted } = reaction
   const from = "from" in event ? event.from : null
   const isNewTerm = event.type === "electionTimeout" && incrementsTerm
   const addsSender = records && from !== null && !node.votesGranted.includes(from)
@@ -216,7 +216,7 @@ function react(node: RaftNode, event: RaftEvent, toyStep: ToyStep): Reaction {
   }
 }
 
-function randomToyStep(random: Random, states: number): ToyStep {
+function randomToyReaction(random: Random, states: number): ToyReaction {
   return {
     state: random.below(states),
     incrementsTerm: random.chance(0.7),

@@ -5,36 +5,36 @@ import { formatTransition } from "./format.ts"
 import { occursAsWord, violationOf, sometimesProperty } from "./project.ts"
 
 /**
- * Assertions about the student's property of this name. Their `what` describes the transition, for a failure message.
+ * Assertions about the student's property of this name. Their `label` describes the transition, for a failure message.
  */
 export function verdictsOf(property: string) {
-  const scenario = (what: string, transition: Transition): string =>
-    `${what}\n${formatTransition(transition)}\n"${property}"`
+  const scenario = (label: string, transition: Transition): string =>
+    `${label}\n${formatTransition(transition)}\n"${property}"`
 
   return {
-    expectHolds: (what: string, transition: Transition): void => {
-      const answer = violationOf(property, transition)
-      holds(answer === null, scenario(what, transition), "holds", answer ?? "")
+    expectHolds: (label: string, transition: Transition): void => {
+      const sentence = violationOf(property, transition)
+      holds(sentence === null, scenario(label, transition), "holds", sentence ?? "")
     },
 
-    expectBroken: (what: string, transition: Transition): void => {
-      holds(violationOf(property, transition) !== null, scenario(what, transition), "broken", "null: it holds")
+    expectBroken: (label: string, transition: Transition): void => {
+      holds(violationOf(property, transition) !== null, scenario(label, transition), "broken", "null: it holds")
     },
 
     /** The property must be broken, and its sentence must contain these words. */
     expectMentions: (words: readonly (string | number)[], transition: Transition): void => {
-      const answer = violationOf(property, transition)
-      const isRight = answer !== null && words.every((word) => occursAsWord(String(word), answer))
+      const sentence = violationOf(property, transition)
+      const isRight = sentence !== null && words.every((word) => occursAsWord(String(word), sentence))
       holds(
         isRight,
         scenario("", transition),
         `a sentence that mentions ${words.join(", ")}`,
-        answer ?? "null: it holds",
+        sentence ?? "null: it holds",
       )
     },
 
-    expectHappens: (expected: boolean, transition: Transition, what = ""): void => {
-      same(sometimesProperty(property).happens(transition), expected, scenario(what, transition))
+    expectHappens: (expected: boolean, transition: Transition, label = ""): void => {
+      same(sometimesProperty(property).happens(transition), expected, scenario(label, transition))
     },
   }
 }

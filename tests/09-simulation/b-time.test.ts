@@ -83,9 +83,9 @@ group("9b", "Time", () => {
 
   test("9b.4", [8, 11], "random callbacks that schedule and cancel others are called in order", () => {
     const delays = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
-    const step = fc.record({ at: fc.nat({ max: 5 }), delays, cancels: fc.option(fc.nat({ max: 25 })) })
+    const callback = fc.record({ at: fc.nat({ max: 5 }), delays, cancels: fc.option(fc.nat({ max: 25 })) })
 
-    forAll(fc.array(step, { maxLength: 12 }), (steps) => {
+    forAll(fc.array(callback, { maxLength: 12 }), (steps) => {
       const names = steps.flatMap(({ delays }, i) => [`c${i}`, ...delays.map((_, j) => `c${i}.${j}`)])
       const underTest = new RecordingClock()
       const reference = new RecordingClock(createClock())

@@ -280,7 +280,7 @@ group("9c", "The network", () => {
     net.expectSend("n1", "n2", [5])
 
     const server = fc.constantFrom("n1", "n2", "n3")
-    const step = fc.record({ isUndo: fc.boolean(), which: fc.nat({ max: 5 }), from: server, to: server })
+    const change = fc.record({ isUndo: fc.boolean(), which: fc.nat({ max: 5 }), from: server, to: server })
     const probes = [
       { sender: "n1", receiver: "n2" },
       { sender: "n2", receiver: "n1" },
@@ -288,7 +288,7 @@ group("9c", "The network", () => {
       { sender: "n3", receiver: "n2" },
     ]
 
-    forAll(fc.array(step, { maxLength: 15 }), (steps) => {
+    forAll(fc.array(change, { maxLength: 15 }), (steps) => {
       const random = new RecordingNetwork()
       const partitions: { readonly link: string; readonly undo: () => void; isUndone: boolean }[] = []
       for (const { isUndo, which, from, to } of steps) {

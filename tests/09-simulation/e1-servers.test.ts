@@ -8,7 +8,7 @@ import { watched } from "../raft/toy-protocol.ts"
 import { requireVaried } from "./statistical-assertions.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
-import { constant, between, every, never, run, stepTimes } from "./runs.ts"
+import { constant, between, every, neverMs, run, stepTimes } from "./runs.ts"
 import {
   counter,
   messagesIn,
@@ -129,7 +129,7 @@ group("9e", "The run", () => {
     { module: "timers", id: "9e.67" },
     "the election timer draws a new sample each time it starts",
     () => {
-      const timers = { election: between(100, 200), heartbeat: never }
+      const timers = { election: between(100, 200), heartbeat: neverMs }
       const result = run({ node: counter, duration: 60_000, timers })
       const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...stepTimes(result, id)]))
       const scenario = "election timer uniform from 100 to 200 ms, for a minute"
@@ -277,8 +277,8 @@ group("9e", "The run", () => {
 
       const node = toyProtocol((self, { type }) => {
         if (self.id !== "n1" || type !== heartbeatEvent) return undefined
-        const step = stepsOf(self)
-        return { set: changes[step]?.set(self) ?? {}, send: [numberedMessage("n1", "n2", step)] }
+        const stepIndex = stepsOf(self)
+        return { set: changes[stepIndex]?.set(self) ?? {}, send: [numberedMessage("n1", "n2", stepIndex)] }
       })
 
       const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: constant(40), duration: 995 })

@@ -81,7 +81,7 @@ function compareWithModel(faults: readonly Fault[]): void {
   const { result, crashes } = simulateWith(faults)
   const model = new ServerModel(faults)
   const scenario = [
-    messageExchange.what,
+    messageExchange.description,
     `heartbeat ${heartbeat}, election ${election}, disk ${disk}, latency ${latency}`,
     `n1's faults: ${faults.map(describeFault).join("; ") || "none"}`,
   ].join("\n")
@@ -138,12 +138,12 @@ group("9e", "The run", () => {
   })
 
   const timingFaults = [
-    { id: "9e.61", rule: 35, what: "a slow disk", kind: kinds.slowDisk },
-    { id: "9e.62", rule: 36, what: "a drift", kind: kinds.drift },
+    { id: "9e.61", rule: 35, description: "a slow disk", kind: kinds.slowDisk },
+    { id: "9e.62", rule: 36, description: "a drift", kind: kinds.drift },
   ]
 
-  for (const { id, rule, what, kind } of timingFaults) {
-    test(id, [rule], `${what} may begin and end during a save, a crash or another of its kind`, () => {
+  for (const { id, rule, description, kind } of timingFaults) {
+    test(id, [rule], `${description} may begin and end during a save, a crash or another of its kind`, () => {
       compareAlone(kind)
       compareOverlapping(kind, kind)
       compareOverlapping(kind, kinds.crash)

@@ -207,7 +207,7 @@ group("9e", "The run", () => {
       { propose: { n1: every(210, { from: 190, to: 820 }) } },
     )
 
-    const { what, node } = protocols.refusing
+    const { description, node } = protocols.refusing
     const workload = { ...oneClient, think: constant(2_000), timeoutMs: 300 }
     const result = run({ node, servers: 1, workload, duration: 30_000 })
     const asked = stepTimes(result, "n1", "propose")
@@ -215,7 +215,11 @@ group("9e", "The run", () => {
     const isDuringRequest = (at: number) =>
       result.history.some(({ invoked }) => at >= invoked && at <= invoked + lastArrivalMs)
     const late = asked.filter((at) => !isDuringRequest(at))
-    same(late, [], `${what}; messages take 5 ms, timeout 300 ms, think time 2,000 ms: requests sent after giving up`)
+    same(
+      late,
+      [],
+      `${description}; messages take 5 ms, timeout 300 ms, think time 2,000 ms: requests sent after giving up`,
+    )
   })
 
   test("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {

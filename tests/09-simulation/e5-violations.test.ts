@@ -7,7 +7,7 @@ import { observer, stateProperty } from "../08-testing/toy-properties.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
-import { constant, between, crash, never, pause, run } from "./runs.ts"
+import { constant, between, crash, neverMs, pause, run } from "./runs.ts"
 import { counter, reset, numberedMessage, stepsOf, toyProtocol } from "./toy-protocols.ts"
 
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
@@ -93,7 +93,7 @@ group("9e", "The run", () => {
       servers: 3,
       duration: 1_000,
       node: both,
-      timers: { election: constant(never), heartbeat: 100 },
+      timers: { election: constant(neverMs), heartbeat: 100 },
       workload: null,
     })
     const label = "three servers become leaders of term 1 at 100, and no `properties` are given: violation"

@@ -14,7 +14,7 @@
 import { matches, same, show } from "#suite"
 import type { Fault, Link, Millis, Operation, Workload } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
-import { constant, linesOf, never, run, stepTimes, type Run } from "./runs.ts"
+import { constant, linesOf, neverMs, run, stepTimes, type Run } from "./runs.ts"
 
 /** A simulation in which nothing is random. By default, three servers run for a second, and messages take 5 ms. */
 export interface Setup {
@@ -82,7 +82,7 @@ function casResultsIn(history: readonly Operation[]): readonly boolean[] {
  * Runs a simulation. `loss`, `duplicate` and `disk` are passed only if given, so that their defaults are checked too.
  */
 function runSetup(node: Protocol["node"], setup: Setup): Run {
-  const { heartbeat = never, election = never, disk, latency = 5, loss, duplicate, workload, ...rest } = setup
+  const { heartbeat = neverMs, election = neverMs, disk, latency = 5, loss, duplicate, workload, ...rest } = setup
 
   let network: Partial<Link> = { latency: constant(latency) }
   if (loss !== undefined) network = { ...network, loss }
@@ -98,9 +98,9 @@ function runSetup(node: Protocol["node"], setup: Setup): Run {
   return run(disk === undefined ? options : { ...options, disk: constant(disk) })
 }
 
-export function expectRun({ what, node }: Protocol, setup: Setup, expected: Expected): void {
+export function expectRun({ description, node }: Protocol, setup: Setup, expected: Expected): void {
   const result = runSetup(node, setup)
-  const scenario = `${what}\n${show(setup)}`
+  const scenario = `${description}\n${show(setup)}`
 
   for (const event of [...events, "steps"] as const) {
     for (const [server, at] of Object.entries(expected[event] ?? {})) {

@@ -24,11 +24,11 @@ const following = { role: "follower", leader: null } as const
 
 export interface Protocol {
   /** A description for failure messages. */
-  readonly what: string
+  readonly description: string
   readonly node: SimulateOptions["node"]
 }
 
-const protocol = (what: string, node: Protocol["node"]): Protocol => ({ what, node })
+const protocol = (description: string, node: Protocol["node"]): Protocol => ({ description, node })
 
 /** The toy protocols that a simulation runs in place of Raft. */
 export const protocols = {
@@ -163,7 +163,7 @@ function ignoring(client: string) {
   })
 }
 
-function leadingAt(isLeader: (step: number) => boolean) {
+function leadingAt(isLeader: (stepIndex: number) => boolean) {
   return toyProtocol((node) => ({ set: isLeader(stepsOf(node)) ? leading : following }))
 }
 

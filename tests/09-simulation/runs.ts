@@ -29,7 +29,7 @@ export const quantiles = (...points: readonly (readonly [fraction: number, ms: n
 })
 
 /** A time longer than any simulation in this suite. */
-export const never = 1e9
+export const neverMs = 1e9
 
 /**
  * Runs a simulation with no timers, clients or properties other than those in `options`. Every message takes 5 ms.
@@ -43,9 +43,9 @@ export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "n
     network: { latency: constant(5) },
     workload: null,
     properties: [],
-    recovery: never,
+    recovery: neverMs,
     ...options,
-    timers: { election: constant(never), heartbeat: never, ...options.timers },
+    timers: { election: constant(neverMs), heartbeat: neverMs, ...options.timers },
     onTrace: (line) => lines.push(line),
   })
 
@@ -76,9 +76,9 @@ export function linesOf<T extends TraceEvent["type"]>(
 }
 
 /** The times in a range, both ends included, `step` apart. */
-export function every(step: number, { from, to }: { from: number; to: number }): readonly number[] {
-  const length = Math.floor((to - from) / step) + 1
-  return Array.from({ length }, (_, i) => from + i * step)
+export function every(interval: number, { from, to }: { from: number; to: number }): readonly number[] {
+  const length = Math.floor((to - from) / interval) + 1
+  return Array.from({ length }, (_, i) => from + i * interval)
 }
 
 type Period = Pick<Fault, "at" | "for">

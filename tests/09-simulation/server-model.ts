@@ -7,7 +7,7 @@ import type { Protocol } from "./protocols.ts"
 import { numberedMessage, reset, toyProtocol } from "./toy-protocols.ts"
 
 export const messageExchange: Protocol = {
-  what:
+  description:
     "at every heartbeat, n2 sends a message to n1; " +
     "at every heartbeat, n1 adds 1 to its term, resets its election timer, and sends a message to n2",
   node: toyProtocol(({ id }, { type }) => {

@@ -180,9 +180,9 @@ const ticketC: Ticket = {
       what: "a leader was elected with an entry that no other server had",
       hint: "The write must have been in some log, and not in all of them. When does only one server have an entry? How can you keep it that way?",
       find: firstStep((seen) => {
-        const position = seen.after.log.entries.length - 1
+        const lastOffset = seen.after.log.entries.length - 1
         const term = lastTerm(seen.after)
-        return isElected(seen) && term > 0 && seen.others.every(({ log }) => log.entries[position]?.term !== term)
+        return isElected(seen) && term > 0 && seen.others.every(({ log }) => log.entries[lastOffset]?.term !== term)
       }),
     },
     {

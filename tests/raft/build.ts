@@ -21,19 +21,19 @@ export function servers(n: number): readonly ServerId[] {
 }
 
 /** Commands that are easily mistaken for no command. Only a leader's no-op entry has `null`: no client proposes it. */
-export const emptyCommands: readonly Json[] = [null, false, 0, "", [], {}]
+export const emptyJsonValues: readonly Json[] = [null, false, 0, "", [], {}]
 
-const firstEmptyCommandIndex = 20
+const firstEmptyValueIndex = 20
 
 /**
  * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those
  * from 20 to 31 have the empty commands, each twice in a row. So every long log has both empty and repeated commands,
  * and short ones are easy to read.
- * @param position  decides in place of the index whether the command is empty
+ * @param commandSelector  decides in place of the index whether the command is empty
  */
-export function entryOf(index: Index, term: Term, position = index): Entry {
-  const offset = (position % 100) - firstEmptyCommandIndex
-  const empty = offset < 0 ? undefined : emptyCommands[Math.floor(offset / 2)]
+export function entryOf(index: Index, term: Term, commandSelector = index): Entry {
+  const offset = (commandSelector % 100) - firstEmptyValueIndex
+  const empty = offset < 0 ? undefined : emptyJsonValues[Math.floor(offset / 2)]
   return { term, command: empty === undefined ? `x=${index}.${term}` : empty }
 }
 
@@ -133,11 +133,11 @@ export function appendEntries(
   }
 }
 
-export function accepted(from: ServerId, to: ServerId, term: Term, matchIndex: Index): AppendEntriesResponse {
+export function successReply(from: ServerId, to: ServerId, term: Term, matchIndex: Index): AppendEntriesResponse {
   return { type: "AppendEntriesResponse", from, to, term, success: true, matchIndex }
 }
 
-export function rejected(from: ServerId, to: ServerId, term: Term): AppendEntriesResponse {
+export function refusalReply(from: ServerId, to: ServerId, term: Term): AppendEntriesResponse {
   return { type: "AppendEntriesResponse", from, to, term, success: false, matchIndex: 0 }
 }
 

@@ -23,7 +23,7 @@ export interface RowOutcome {
 
 /** One assertion of a row. It is checked with `matches`, so `got` may have fields that `expected` does not mention. */
 export interface RowClaim {
-  readonly what: string
+  readonly label: string
   readonly got: unknown
   readonly expected: unknown
 }
@@ -41,22 +41,22 @@ export function claimOf({ name, values }: Phrase, outcome: RowOutcome): RowClaim
   if (special) return special(outcome, values)
 
   const found = outcome.effects.map(formatEffect).filter((text) => text.split(" ")[0] === name)
-  const what = `${name} among the effects`
-  if (name === "resetElectionTimer") return { what, got: found.length > 0, expected: values[0] !== "false" }
+  const label = `${name} among the effects`
+  if (name === "resetElectionTimer") return { label, got: found.length > 0, expected: values[0] !== "false" }
   if (listedEffects.includes(name)) {
-    const expected = values.map((value) => `${name} ${spellOutPosition(value)}`)
-    return { what, got: found, expected }
+    const expected = values.map((value) => `${name} ${spellOutIndexAndTerm(value)}`)
+    return { label, got: found, expected }
   }
   if (addressedEffects.includes(name)) {
     const [_to, ...receivers] = values
     const expected = receivers.map((id) => `${name} to ${id}`)
-    return { what, got: [...new Set(found)].toSorted(), expected }
+    return { label, got: [...new Set(found)].toSorted(), expected }
   }
 
   return fieldClaim({ name, values }, outcome.state)
 }
 
-const spellOutPosition = (text: string): string => text.replace(/(.+)\/(.+)/, "index $1 of term $2")
+const spellOutIndexAndTerm = (text: string): string => text.replace(/(.+)\/(.+)/, "index $1 of term $2")
 
 function fieldClaim(phrase: Phrase, state: RaftNode): RowClaim {
   const otherPhrases = [...Object.keys(claims), ...addressedEffects, ...listedEffects]
@@ -64,7 +64,7 @@ function fieldClaim(phrase: Phrase, state: RaftNode): RowClaim {
 
   const fields = Object.entries(withoutOwnIndexes(state))
   const got = Object.fromEntries(fields.filter(([field]) => field in expected))
-  return { what: `${Object.keys(expected).join(", ")} afterwards`, got, expected }
+  return { label: `${Object.keys(expected).join(", ")} afterwards`, got, expected }
 }
 
 /** A leader may keep a nextIndex and a matchIndex for itself. */
@@ -82,7 +82,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     const ignored = [...exceptions, ...meaningless]
     const { got, expected } = differing(withoutOwnIndexes(state), withoutOwnIndexes(before), ignored)
     return {
-      what: "the state fields that changed",
+      label: "the state fields that changed",
       got,
       expected: Object.keys(expected).length === 0 ? exactly({}) : expected,
     }
@@ -98,19 +98,19 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     const peers = [...state.voters, ...state.oldVoters].filter((id) => id !== state.id)
     const forPeers = (index: Index) => Object.fromEntries(peers.map((id) => [id, index]))
     const expected = { nextIndex: forPeers(end + 1), matchIndex: forPeers(0) }
-    return { what: "nextIndex and matchIndex", got: { nextIndex, matchIndex }, expected }
+    return { label: "nextIndex and matchIndex", got: { nextIndex, matchIndex }, expected }
   },
 
   "nextIndex above matchIndex": ({ state: { nextIndex, matchIndex } }) => {
     const low = Object.keys(nextIndex).filter((id) => (nextIndex[id] ?? 0) <= (matchIndex[id] ?? 0))
     return {
-      what: `servers whose nextIndex is not above their matchIndex: ${show({ nextIndex, matchIndex })}`,
+      label: `servers whose nextIndex is not above their matchIndex: ${show({ nextIndex, matchIndex })}`,
       got: low,
       expected: [],
     }
   },
 
-  "all committed": ({ state }) => ({ what: "commitIndex", got: state.commitIndex, expected: lastIndex(state.log) }),
+  "all committed": ({ state }) => ({ label: "commitIndex", got: state.commitIndex, expected: lastIndex(state.log) }),
 
   /** `success`, `success 4` or `success false`: the reply to an AppendEntries. */
   success: (outcome, values) => replyClaim(outcome, successOf(values)),
@@ -119,7 +119,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
   voteGranted: (outcome, [value]) => replyClaim(outcome, { voteGranted: value !== "false" }),
 
   "at most a refusal": (outcome) => {
-    if (outcome.effects.length === 0) return { what: "the effects", got: [], expected: [] }
+    if (outcome.effects.length === 0) return { label: "the effects", got: [], expected: [] }
 
     const refusal = outcome.event?.type === "AppendEntries" ? { success: false, matchIndex: 0 } : { voteGranted: false }
     return replyClaim(outcome, refusal)
@@ -132,7 +132,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
       findInconsistency(before, state, message),
     ])
     return {
-      what: "messages that are inconsistent with the server's state",
+      label: "messages that are inconsistent with the server's state",
       got: inconsistencies.filter(([, inconsistency]) => inconsistency !== null),
       expected: [],
     }
@@ -145,7 +145,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     const expected = ids.map((id) => `entry ${first} to ${id}`)
 
     const areAllSent = expected.every((text) => firsts.includes(text)) // further messages are allowed
-    return { what: "the first entry in each message sent", got: areAllSent ? expected : firsts, expected }
+    return { label: "the first entry in each message sent", got: areAllSent ? expected : firsts, expected }
   },
 
   /** `retries before 3`: if it sends entries again at once, the earliest message has a prevLogIndex below 3. */
@@ -153,18 +153,18 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     const earliest = Math.min(...sentOf(effects, "AppendEntries").map(({ prevLogIndex }) => prevLogIndex))
     const expected = `below ${refused}, which was refused`
     const isRight = earliest === Infinity || earliest < Number(refused)
-    return { what: "the prevLogIndex of the retry", got: isRight ? expected : earliest, expected }
+    return { label: "the prevLogIndex of the retry", got: isRight ? expected : earliest, expected }
   },
 
   /** `effects accepted apply`, or `effects none`: the types of all effects, in order. */
-  effects: ({ effects }, types) => ({ what: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
+  effects: ({ effects }, types) => ({ label: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 }
 
 /** There must be exactly one message: the reply to the event's sender, in the server's own term. */
 function replyClaim({ state, event, effects }: RowOutcome, fields: object): RowClaim {
   const to = event && "from" in event ? event.from : ""
   const reply = { type: `${event?.type ?? ""}Response`, from: state.id, to, term: state.currentTerm, ...fields }
-  return { what: "the messages", got: sent(effects), expected: [reply] }
+  return { label: "the messages", got: sent(effects), expected: [reply] }
 }
 
 /** Formats an effect, starting with its type. */

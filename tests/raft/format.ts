@@ -16,7 +16,7 @@ export function formatLog(log: Log): string {
 }
 
 /** Whether a server is one of the cluster of three that most tests use. */
-export const hasUsualVoters = ({ voters }: RaftNode): boolean => voters.join() === "n1,n2,n3"
+export const hasDefaultVoters = ({ voters }: RaftNode): boolean => voters.join() === "n1,n2,n3"
 
 /**
  * Describes a server. A field is left out only if it has its usual value, since any other may be the cause of a
@@ -27,13 +27,13 @@ export function formatNode(node: RaftNode): string {
   const { voters, oldVoters, votesGranted, nextIndex, matchIndex } = node
   const hasIndexes = role === "leader" || Object.keys({ ...nextIndex, ...matchIndex }).length > 0
   const hasVotes = role === "candidate" || (role === "follower" && votesGranted.length > 0)
-  const usualLeader = role === "leader" ? id : null
+  const defaultLeader = role === "leader" ? id : null
 
   const facts = [`${role} in term ${currentTerm}`, formatLog(log)]
-  if (!hasUsualVoters(node)) facts.push(`voters ${formatIds(voters)}`)
+  if (!hasDefaultVoters(node)) facts.push(`voters ${formatIds(voters)}`)
   if (oldVoters.length > 0) facts.push(`oldVoters ${formatIds(oldVoters)}`)
   if (votedFor !== null) facts.push(`voted for ${votedFor}`)
-  if (leader !== usualLeader) facts.push(`led by ${leader ?? "no one"}`)
+  if (leader !== defaultLeader) facts.push(`led by ${leader ?? "no one"}`)
   if (commitIndex > 0) facts.push(`commitIndex ${commitIndex}`)
   if (lastApplied !== commitIndex) facts.push(`lastApplied ${lastApplied}`)
   if (hasIndexes) facts.push(`nextIndex ${showOnOneLine(nextIndex)}, matchIndex ${showOnOneLine(matchIndex)}`)
@@ -52,8 +52,8 @@ function formatDetails(message: Message): string {
   switch (message.type) {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message
-      const what = entries.length === 0 ? "no entries" : `entries with terms ${termsOf(message)}`
-      return `prevLogIndex ${prevLogIndex}, prevLogTerm ${prevLogTerm}, ${what}, leaderCommit ${leaderCommit}`
+      const contents = entries.length === 0 ? "no entries" : `entries with terms ${termsOf(message)}`
+      return `prevLogIndex ${prevLogIndex}, prevLogTerm ${prevLogTerm}, ${contents}, leaderCommit ${leaderCommit}`
     }
     case "AppendEntriesResponse":
       if (!message.success && message.matchIndex === 0) return "refused"

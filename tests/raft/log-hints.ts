@@ -24,10 +24,10 @@ const shiftedEntries: Hint = ({ state: { log }, effects }) => {
     const [first] = entries
     if (!first || sameEntry(first, entryAt(log, prevLogIndex + 1))) continue
 
-    const position = log.entries.findIndex((entry) => sameEntry(entry, first))
-    if (position === -1) continue
+    const offset = log.entries.findIndex((entry) => sameEntry(entry, first))
+    if (offset === -1) continue
 
-    const index = log.base.index + 1 + position
+    const index = log.base.index + 1 + offset
     return `the entries for ${to} start with entry ${index}, not ${prevLogIndex + 1}. ${checkEntriesFrom}`
   }
   return undefined

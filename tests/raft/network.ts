@@ -49,8 +49,8 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   }
 
   /** Adds a line to the trace, which a failure message shows. */
-  protected note(what: () => string): void {
-    this.#trace.push(what)
+  protected note(formatLine: () => string): void {
+    this.#trace.push(formatLine)
   }
 
   /** Lets the trace begin with the servers as they are now, since a reader does not need the steps that set them up. */

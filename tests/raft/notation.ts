@@ -42,7 +42,7 @@ const fields: Readonly<Record<string, (values: readonly string[]) => Partial<Raf
   log: ([first = "", ...more]) => {
     const base = /^\((.+)\)$/.exec(first)?.[1] // the `4/2` of `log (4/2) 3`
     const terms = base === undefined && first !== "" ? [first, ...more] : more
-    return { log: build.compacted(...positionOf(base ?? "0/0"), ...terms.map(natural)) }
+    return { log: build.compacted(...indexAndTermOf(base ?? "0/0"), ...terms.map(natural)) }
   },
   commitIndex: ([index]) => ({ commitIndex: natural(index) }),
   lastApplied: ([index]) => ({ lastApplied: natural(index) }),
@@ -78,13 +78,13 @@ export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftE
     heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
     electionTimeout: () => ({ type: "electionTimeout" }),
     AppendEntries: () => {
-      const [prevLogIndex, prevLogTerm] = positionOf(valueOf("prevLog", "0/0"))
+      const [prevLogIndex, prevLogTerm] = indexAndTermOf(valueOf("prevLog", "0/0"))
       const entries = build.entries(prevLogIndex + 1, (given.get("entries") ?? []).map(natural))
       const leaderCommit = natural(valueOf("leaderCommit"))
       return { type: "AppendEntries", from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit }
     },
-    success: () => ({ ...build.accepted(from, to, term, 0), ...successOf(values) }),
-    RequestVote: () => build.requestVote(from, to, term, ...positionOf(valueOf("lastLog", "0/0"))),
+    success: () => ({ ...build.successReply(from, to, term, 0), ...successOf(values) }),
+    RequestVote: () => build.requestVote(from, to, term, ...indexAndTermOf(valueOf("lastLog", "0/0"))),
     voteGranted: () => build.vote(from, to, term, values[0] !== "false"),
   }
   const event = events[name]?.() ?? unreadable(name, Object.keys(events).join(", "))
@@ -105,7 +105,7 @@ export function successOf(values: readonly string[]): { success: boolean; matchI
 }
 
 /** Parses a position such as `7/3` (index 7, term 3). */
-export function positionOf(text: string): readonly [Index, Term] {
+export function indexAndTermOf(text: string): readonly [Index, Term] {
   const [index, term] = text.split("/")
   return [natural(index), natural(term)]
 }

@@ -54,7 +54,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const runEvent = randomEventRunner(cluster, random, [
     {
       chance: random.pick([6, 12]),
-      happen: (step) => cluster.propose(random.pick(leadersOf(cluster)), someCommand(random, step)),
+      happen: (stepIndex) => cluster.propose(random.pick(leadersOf(cluster)), someCommand(random, stepIndex)),
     },
     { chance: random.pick([3, 6, 12]), happen: () => elect() },
     {
@@ -63,9 +63,9 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
     },
   ])
 
-  for (let step = 0; step < schedule.steps; step++) {
-    runEvent(step)
-    if (schedule.checkTriggers && step % stepsBetweenTriggerChecks === 0) cluster.requireTriggersSettled()
+  for (let stepIndex = 0; stepIndex < schedule.steps; stepIndex++) {
+    runEvent(stepIndex)
+    if (schedule.checkTriggers && stepIndex % stepsBetweenTriggerChecks === 0) cluster.requireTriggersSettled()
   }
 
   const hasRecovered = ({ id, currentTerm }: RaftNode): boolean => {
@@ -163,13 +163,13 @@ export const edgeCaseCommands: readonly Json[] = [
   "é\n".repeat(200),
 ]
 
-export const someCommand = (random: Random, step: number): Json =>
-  random.chance(0.5) ? `command ${step}` : random.pick(edgeCaseCommands)
+export const someCommand = (random: Random, stepIndex: number): Json =>
+  random.chance(0.5) ? `command ${stepIndex}` : random.pick(edgeCaseCommands)
 
 /** A kind of event. `chance` is the percentage of events that are of this kind. */
 export interface EventKind {
   readonly chance: number
-  readonly happen: (step: number) => unknown
+  readonly happen: (stepIndex: number) => unknown
 }
 
 /**
@@ -181,7 +181,7 @@ export function randomEventRunner(
   cluster: AnyCluster,
   random: Random,
   kinds: readonly EventKind[],
-): (step: number) => void {
+): (stepIndex: number) => void {
   const loss = random.pick([0.02, 0.1, 0.25])
   const disorder = random.pick([0.1, 0.4])
 
@@ -203,13 +203,13 @@ export function randomEventRunner(
     { chance: random.pick([0, 4, 8]), happen: partitionOrHeal },
   ]
 
-  return (step) => {
+  return (stepIndex) => {
     const { length } = cluster.inFlight
     if (length > maxInFlight) return cluster.lose(random.below(length))
 
     const kind = pickKind(all, random)
     if (kind) {
-      kind.happen(step)
+      kind.happen(stepIndex)
       return
     }
 

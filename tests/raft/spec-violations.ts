@@ -14,7 +14,7 @@ import {
 } from "./reference.ts"
 
 /** One call of the project's `step`, with its arguments and its result. */
-export interface PlayedStep {
+export interface ObservedStep {
   readonly before: RaftNode
   readonly event: RaftEvent
   readonly after: RaftNode
@@ -33,7 +33,7 @@ function rulesIn(stage: number) {
 }
 
 /** @returns `undefined` if the server has done what Figure 2 specifies, and nothing else */
-export function findSpecViolation(step: PlayedStep): Failure | undefined {
+export function findSpecViolation(step: ObservedStep): Failure | undefined {
   const { stage } = settings()
   const { before, event, after, effects } = step
   const breach = findBreach(rulesIn(stage), before, event, after, effects) ?? findBrokenInvariant(step)
@@ -67,7 +67,7 @@ const rulesByMessage: Readonly<Record<Message["type"], Citation>> = {
 /** Project 5's rule that nothing else changes. It covers the invariants about later projects' fields. */
 const noOtherChanges: Citation = { project: 5, rules: [20] }
 
-function findBrokenInvariant(step: PlayedStep): Breach | undefined {
+function findBrokenInvariant(step: ObservedStep): Breach | undefined {
   const violation = brokenInvariant(step)
   if (!violation) return undefined
 
@@ -83,7 +83,7 @@ function findBrokenInvariant(step: PlayedStep): Breach | undefined {
  * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes look like
  * a violation of another rule than the one that the student has overlooked. This returns the overlooked rule.
  */
-function asElectionRules({ before, event, after }: PlayedStep, breach: Breach): Citation {
+function asElectionRules({ before, event, after }: ObservedStep, breach: Breach): Citation {
   const inProject7 = (rule: number): Citation => ({ project: 7, rules: [rule] })
 
   const hasStaleTerm = "term" in event && event.term < before.currentTerm

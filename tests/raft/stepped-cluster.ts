@@ -1,7 +1,7 @@
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { TestFailure, fail, inFull, lastCall, rethrow, show } from "#suite"
 import type { Stepper } from "./any-step.ts"
-import { accepted, restarted, sent } from "./build.ts"
+import { successReply, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
 import { differing, formatActed, formatEvent, formatNode, formatStateAtThrow, formatStep } from "./format.ts"
@@ -15,13 +15,13 @@ export type { Stepper }
  */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
-  readonly #terms: "project" | "suite"
+  readonly #termsHandledBy: "project" | "suite"
 
-  /** @param terms  whether terms are handled by the project's own guards or (before project 7) by this cluster */
-  constructor(project: Stepper, nodes: readonly RaftNode[], terms: "project" | "suite" = "project") {
+  /** @param termsHandledBy  whether terms are handled by the project's own guards or (before project 7) by this cluster */
+  constructor(project: Stepper, nodes: readonly RaftNode[], termsHandledBy: "project" | "suite" = "project") {
     super()
     this.#project = project
-    this.#terms = terms
+    this.#termsHandledBy = termsHandledBy
     for (const node of nodes) this.begin(node)
   }
 
@@ -58,8 +58,8 @@ export class Cluster extends Network<RaftNode, Message> {
   }
 
   /** Sets a server's state directly, bypassing the project's code. */
-  replaceState(id: ServerId, what: string, node: RaftNode, effects: readonly Effect[] = []): void {
-    this.note(() => `${id} ${what}`)
+  replaceState(id: ServerId, description: string, node: RaftNode, effects: readonly Effect[] = []): void {
+    this.note(() => `${id} ${description}`)
     const before = this.node(id)
     this.set(node)
 
@@ -93,7 +93,7 @@ export class Cluster extends Network<RaftNode, Message> {
 
   protected override handleMessage(message: Message): void {
     const node = this.node(message.to)
-    if (this.#terms === "suite" && message.term !== node.currentTerm) {
+    if (this.#termsHandledBy === "suite" && message.term !== node.currentTerm) {
       if (message.term < node.currentTerm) return // project 7 handles stale terms
       this.replaceState(node.id, `learns of term ${message.term}`, inTerm(node, message.term))
     }
@@ -106,7 +106,7 @@ export class Cluster extends Network<RaftNode, Message> {
    */
   requireTriggersSettled(): void {
     for (const node of this.nodes) {
-      const ignorable = accepted("elsewhere", node.id, node.currentTerm, 0)
+      const ignorable = successReply("elsewhere", node.id, node.currentTerm, 0)
       const { state, effects } = this.#project.step(node, ignorable)
       const { got } = differing(state, node)
       if (effects.length === 0 && Object.keys(got).length === 0) continue

@@ -7,15 +7,15 @@ export { merge, termLists } from "./reference.ts"
 const increments = fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 5 })
 
 /** The running totals of `steps`, starting at `from`: from 1, the steps 0 1 0 give the terms 1 2 2. */
-function rising(from: Term, steps: readonly number[]): readonly Term[] {
+function rising(from: Term, termIncrements: readonly number[]): readonly Term[] {
   let term = from
-  return steps.map((step) => {
-    term += step
+  return termIncrements.map((increment) => {
+    term += increment
     return term
   })
 }
 
-export const logs = increments.map((steps) => rising(1, steps))
+export const logs = increments.map((termIncrements) => rising(1, termIncrements))
 
 /**
  * The logs of a follower and a leader, and an AppendEntries with some of the leader's entries, in

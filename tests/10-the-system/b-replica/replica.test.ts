@@ -2,7 +2,7 @@
 import { test, exactly, group, matches, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
-import { accepted, appendEntries, leader, logOf, requestVote, sent, sentOf, server } from "../../raft/build.ts"
+import { successReply, appendEntries, leader, logOf, requestVote, sent, sentOf, server } from "../../raft/build.ts"
 import { serverOf } from "../../raft/notation.ts"
 import { serviceOf } from "./model.ts"
 import { parseInput, jsonOf, replicaRows } from "./rows.ts"
@@ -202,7 +202,7 @@ group("10b", "The replica", () => {
     for (const [quitter, client] of clients.entries()) {
       let replica = project.startReplica<unknown>(leader("n1"))
       const replies: string[] = []
-      const inputs = [...requests, { type: "giveUp", client } as const, accepted("n2", "n1", 1, clients.length)]
+      const inputs = [...requests, { type: "giveUp", client } as const, successReply("n2", "n1", 1, clients.length)]
       for (const input of inputs) {
         const handled = project.handle(addresses, replica, input)
         replica = handled.replica
@@ -225,7 +225,7 @@ group("10b", "The replica", () => {
 
     const request = { type: "request", client: count, request: plain("INCR n") } as const
     const { replica } = project.handle(addresses, { ...start, service: { ...start.service, waiting } }, request)
-    const { outputs } = project.handle(addresses, replica, accepted("n2", "n1", 1, count))
+    const { outputs } = project.handle(addresses, replica, successReply("n2", "n1", 1, count))
 
     const replies = outputs.filter((output) => output.type === "reply")
     const scenario = `${count} clients are waiting for INCR n, and one message commits all their entries`
@@ -240,7 +240,7 @@ group("10b", "The replica", () => {
     const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
     const lines = ["INCR n", "INCR n", "NOPE", "SET k v"]
     for (const [i, line] of lines.entries()) n1.request(String(i), plain(line))
-    n1.handle(accepted("n3", "n1", 1, 4))
+    n1.handle(successReply("n3", "n1", 1, 4))
     n2.handle(appendEntries(n1.node, "n2", 0))
 
     same(n2.machine, n1.machine, "n2's machine after n1 commits and sends two INCRs, an unknown command and a SET")
@@ -256,7 +256,7 @@ group("10b", "The replica", () => {
       request: plain(`SET k ${client}`),
     })
     const inputs = [
-      accepted("n2", "n1", 1, 0),
+      successReply("n2", "n1", 1, 0),
       setRequest("a"),
       setRequest("b"),
       { type: "heartbeatTimeout" } as const,
@@ -274,7 +274,7 @@ group("10b", "The replica", () => {
     same(replica.node.log, alone.node.log, `${scenario}: the log, compared with handling them one by one`)
     same(serviceOf(replica), serviceOf(alone), `${scenario}: the waiting clients`)
 
-    const afterStaleReply = project.handleAll(addresses, replica, [accepted("n2", "n1", 1, 0)])
+    const afterStaleReply = project.handleAll(addresses, replica, [successReply("n2", "n1", 1, 0)])
     same(afterStaleReply.outputs.length, 0, "a stale reply arrives: the outputs")
   })
 

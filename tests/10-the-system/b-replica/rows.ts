@@ -31,7 +31,7 @@ import type { Json, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { appendEntries, leader } from "../../raft/build.ts"
 import { formatValue } from "../../01-kv-server/machine-rows.ts"
-import { eventOf, natural, phrasesOf, positionOf } from "../../raft/notation.ts"
+import { eventOf, natural, phrasesOf, indexAndTermOf } from "../../raft/notation.ts"
 import { claimOf } from "../../raft/claims.ts"
 import { testsOf, withCells } from "../../raft/rows.ts"
 import { once, open, plain } from "../project.ts"
@@ -130,7 +130,7 @@ function checkPhrase({ server, old, batches }: CellResult, phrase: string, scena
     same(replies, [], `${scenario}\nthe replies to ${name}`)
   } else {
     for (const field of phrasesOf(phrase)) {
-      const { what, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [], scenario })
+      const { label: what, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [], scenario })
       matches(got, wanted, `${scenario}\n${what}`)
     }
   }
@@ -171,7 +171,7 @@ function parseLeaderMessage(text: string, to: string): Input<string> | undefined
   const { from, term, requests = "", commit = "0", after = "0/0" } = leaderMessage.exec(text)?.groups ?? {}
   if (from === undefined) return undefined
 
-  const [index, baseTerm] = positionOf(after)
+  const [index, baseTerm] = indexAndTermOf(after)
   const lines = requests.split("; ").filter((line) => line !== "")
   const entries = lines.map((line) => ({ term: natural(term), command: jsonOf(parseRequest(line)) }))
   const log = { base: { index, term: baseTerm }, entries }

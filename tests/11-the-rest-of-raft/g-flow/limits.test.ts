@@ -1,7 +1,7 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 import { test, group, holds, same } from "#suite"
 import type { AppendEntries, Index } from "../../../projects/03-planning/contract.ts"
-import { accepted, sentOf } from "../../raft/build.ts"
+import { successReply, sentOf } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { commandOfLength, handleText } from "../rows/notation.ts"
 import { rowsWith } from "../rows/rows.ts"
@@ -43,7 +43,7 @@ group("11g", "Backpressure and message sizes", () => {
           for (const message of sentOf(effects, "AppendEntries", id)) {
             if (message.prevLogIndex <= matchIndex) matchIndex = Math.max(matchIndex, lastIndexIn(message))
           }
-          effects.push(...cluster.handle("n1", accepted(id, "n1", leadersTerm, matchIndex)))
+          effects.push(...cluster.handle("n1", successReply(id, "n1", leadersTerm, matchIndex)))
         }
         same(matchIndex, end, `${scenario}\n${id} keeps acknowledging what it has been sent: the end of its log`)
       }
@@ -61,7 +61,7 @@ group("11g", "Backpressure and message sizes", () => {
       const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
       handleText(cluster, "n1", "success all, from n2")
       const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
-      const later = cluster.handle("n1", accepted("n2", "n1", leadersTerm, initialEnd))
+      const later = cluster.handle("n1", successReply("n2", "n1", leadersTerm, initialEnd))
 
       const toN3 = sentOf([...effects, ...later], "AppendEntries", "n3")
       const indexes = toN3.flatMap(({ prevLogIndex, entries }) => entries.map((_, i) => prevLogIndex + 1 + i))

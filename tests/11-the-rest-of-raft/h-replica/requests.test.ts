@@ -4,7 +4,7 @@ import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { addresses, plain } from "../../10-the-system/project.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
-import { accepted, appendEntries, leader, logOf, servers } from "../../raft/build.ts"
+import { successReply, appendEntries, leader, logOf, servers } from "../../raft/build.ts"
 import { project, generousLimits, stepWith } from "../project.ts"
 import { requestInput, Server } from "./replicas.ts"
 import { leaderOfThree, startWith } from "./rows.ts"
@@ -125,9 +125,9 @@ group("11h", "Requests, as in project 10", () => {
         const messages = first.outputs.filter((output) => output.type === "send").map(({ message }) => message)
         const confirms = messages.filter((message) => message.type === "Confirm")
         const second = project.handleAll(options, first.replica, [
-          accepted("n2", "n1", 1, first.replica.node.log.entries.length),
+          successReply("n2", "n1", 1, first.replica.node.log.entries.length),
           ...confirms.map((confirm) => ({ ...confirm, type: "ConfirmResponse" as const, from: confirm.to, to: "n1" })),
-          { ...accepted("n2", "n1", 2, 0), success: false },
+          { ...successReply("n2", "n1", 2, 0), success: false },
         ])
 
         const answeredPositions = ({ outputs }: typeof first) => {

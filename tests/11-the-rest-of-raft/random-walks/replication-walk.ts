@@ -2,7 +2,7 @@
 import type { Entry, Json, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
-import { accepted, rejected, sent } from "../../raft/build.ts"
+import { successReply, refusalReply, sent } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 import { FlowModel } from "../g-flow/model.ts"
@@ -155,8 +155,8 @@ class Environment {
     if (message.type === "AppendEntries") {
       const isRefused = random.chance(from === this.#walk.name("n3") ? 0.6 : 0.1)
       const end = message.prevLogIndex + message.entries.length
-      const refusal = { ...rejected(from, "n1", term), refusedIndex: message.prevLogIndex }
-      this.#walk.handle(isRefused ? refusal : accepted(from, "n1", term, end))
+      const refusal = { ...refusalReply(from, "n1", term), refusedIndex: message.prevLogIndex }
+      this.#walk.handle(isRefused ? refusal : successReply(from, "n1", term, end))
     }
 
     if (message.type !== "InstallSnapshot") return

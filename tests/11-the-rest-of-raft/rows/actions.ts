@@ -8,7 +8,7 @@ import type {
   FullNode,
   InstallSnapshot,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { accepted, rejected, sentOf, vote } from "../../raft/build.ts"
+import { successReply, refusalReply, sentOf, vote } from "../../raft/build.ts"
 import { natural } from "../../raft/notation.ts"
 import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
@@ -94,7 +94,7 @@ const actions: Readonly<Record<string, Action>> = {
   answered: (cluster, id) => {
     const effects = cluster.heartbeat(id)
     const empty = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
-    const replies = empty.map(({ to, term, prevLogIndex }) => accepted(to, id, term, prevLogIndex))
+    const replies = empty.map(({ to, term, prevLogIndex }) => successReply(to, id, term, prevLogIndex))
     return [...effects, ...replies.flatMap((reply) => cluster.handle(id, reply))]
   },
 
@@ -168,11 +168,11 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
 
     const { prevLogIndex, entries } = message
     if (prevLogIndex <= end) {
-      const success = accepted(id, "n1", currentTerm, prevLogIndex + entries.length)
+      const success = successReply(id, "n1", currentTerm, prevLogIndex + entries.length)
       return [...effects, ...cluster.handle("n1", success)]
     }
 
-    const refusal = { ...rejected(id, "n1", currentTerm), refusedIndex: prevLogIndex }
+    const refusal = { ...refusalReply(id, "n1", currentTerm), refusedIndex: prevLogIndex }
     effects.push(...cluster.handle("n1", refusal))
   }
 

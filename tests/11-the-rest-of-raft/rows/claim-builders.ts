@@ -25,7 +25,7 @@ export type ClaimBuilder = (subject: ClaimSubject, values: readonly string[]) =>
 
 /** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */
 export const claimInWords = (what: string, isTrue: boolean, expected: string, got: unknown): RowClaim => ({
-  what,
+  label: what,
   got: isTrue ? expected : got,
   expected,
 })
@@ -53,7 +53,7 @@ export const answersPreVote =
   ({ effects, last, old, state }) => {
     if (!isUnchanged({ effects }, old, state)) {
       return {
-        what: "what it does apart from replying",
+        label: "what it does apart from replying",
         got: { effects, state: figure2Fields(state) },
         expected: "nothing: it only replies",
       }
@@ -61,7 +61,7 @@ export const answersPreVote =
 
     const { from = "", proposedTerm = 0 } = last?.type === "PreVote" ? last : {}
     const answer = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
-    return { what: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [answer] }
+    return { label: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [answer] }
   }
 
 /** Whether the server still leads, or check-quorum has made it step down. Either way, its term must still be 1. */
@@ -97,7 +97,7 @@ export const takesProposals =
   ({ cluster, id }) => {
     const answers = cluster.propose(id, "another").filter(({ type }) => type === "accepted" || type === "refused")
     return {
-      what: "the reply to a proposal",
+      label: "the reply to a proposal",
       got: answers,
       expected: [expected ? { type: "accepted" } : { type: "refused", leader: null }],
     }
@@ -108,7 +108,7 @@ export const readsHaveResult =
   (result: string): ClaimBuilder =>
   ({ cluster }, numbers) => {
     const got = numbers.map((read) => `${read}: ${cluster.machines.readResults.get(natural(read)) ?? "no reply yet"}`)
-    return { what: "the replies to reads", got, expected: numbers.map((read) => `${read}: ${result}`) }
+    return { label: "the replies to reads", got, expected: numbers.map((read) => `${read}: ${result}`) }
   }
 
 /** `lastIndexSent n2 >= 5`: a number computed from the AppendEntries to a server. */
@@ -132,5 +132,5 @@ export const sizeOf = (message: FullMessage): number =>
 export function chunkReplyClaim({ effects, last }: ClaimSubject, index: string | undefined, fields: object): RowClaim {
   const to = last && "from" in last ? last.from : ""
   const answer = { to, lastIncludedIndex: natural(index), ...fields }
-  return { what: "the reply to the chunk", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: answer }
+  return { label: "the reply to the chunk", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: answer }
 }

@@ -45,7 +45,7 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
   for (const id of ids) {
     const state = cluster.node(id)
     const old = before.find((node) => node.id === id) ?? state
-    const { what, got, expected } = claimOn({ ...row, id, state, old }, phrase)
+    const { label: what, got, expected } = claimOn({ ...row, id, state, old }, phrase)
 
     try {
       matches(got, expected, `${id}: ${what}`)
@@ -85,7 +85,7 @@ function sentClaim(
   const others = found.filter((message) => !receivers.includes(message.to))
   const first = receivers.map((id) => found.find((message) => message.to === id))
   return {
-    what: `the first ${type} to each server`,
+    label: `the first ${type} to each server`,
     got: [...first, ...others],
     expected: receivers.map((id) => ({ to: id, ...fields })),
   }
@@ -96,16 +96,16 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** `no PreVote`: no message of that type is sent. */
   no: ({ effects }, [type]) => {
     const found = sent(effects).filter((message) => message.type === type)
-    return { what: `the ${type}s sent`, got: found, expected: [] }
+    return { label: `the ${type}s sent`, got: found, expected: [] }
   },
 
   /** `effects none`: the types of all effects, in order. */
-  effects: ({ effects }, types) => ({ what: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
+  effects: ({ effects }, types) => ({ label: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 
   /** The server sends no message with an older term than its own. */
   "no stale messages": ({ effects, state }) => {
     return {
-      what: "messages with a stale term",
+      label: "messages with a stale term",
       got: sent(effects).filter(({ term }) => term < state.currentTerm),
       expected: [],
     }
@@ -113,7 +113,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   /** `lastIndex 3`: its log ends at index 3. */
   lastIndex: ({ state }, [index]) => ({
-    what: "the end of its log",
+    label: "the end of its log",
     got: lastIndex(state.log),
     expected: natural(index),
   }),
@@ -121,12 +121,12 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** All servers' logs have the same length. */
   "equal log lengths": ({ cluster, state }) => {
     const ends = cluster.nodes.map(({ log }) => lastIndex(log))
-    return { what: "the ends of all logs", got: ends, expected: ends.map(() => lastIndex(state.log)) }
+    return { label: "the ends of all logs", got: ends, expected: ends.map(() => lastIndex(state.log)) }
   },
 
   /** `peers n2 n3`: the servers in its `nextIndex`. */
   peers: ({ state }, ids) => ({
-    what: "the servers in nextIndex",
+    label: "the servers in nextIndex",
     got: Object.keys(state.nextIndex).toSorted(),
     expected: ids,
   }),
@@ -135,7 +135,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   prevLogIndex: (subject, values) => {
     const [id] = values
     if (subject.last?.type === "heartbeatTimeout" && sentOf(subject.effects, "AppendEntries", id).length === 0) {
-      return { what: `the AppendEntries to ${id}`, got: [], expected: "at least one" }
+      return { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" }
     }
 
     const prevLogIndexes = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
@@ -158,7 +158,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   conflict: ({ effects }, [text]) => {
     const conflicts = sent(effects).map((message) => ("conflict" in message ? message.conflict : undefined))
     const got = conflicts.filter((conflict) => !!conflict)
-    if (text === undefined) return { what: "conflicts in its replies", got, expected: [] }
+    if (text === undefined) return { label: "conflicts in its replies", got, expected: [] }
 
     const [indexes = "", term] = text.split("/")
     const [first = 0, last = first] = indexes.split("-").map(natural)
@@ -176,16 +176,20 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
     const { voters, oldVoters } = parseFields(words, cluster)
     if (voters !== undefined) expected.configuration = { voters: [voters].flat(), oldVoters: [oldVoters ?? []].flat() }
-    return { what: "its snapshot", got: snapshot, expected }
+    return { label: "its snapshot", got: snapshot, expected }
   },
 
   /** Its snapshot has not changed. */
-  "same snapshot": ({ state, old }) => ({ what: "its snapshot", got: state.snapshot, expected: exactly(old.snapshot) }),
+  "same snapshot": ({ state, old }) => ({
+    label: "its snapshot",
+    got: state.snapshot,
+    expected: exactly(old.snapshot),
+  }),
 
   /** `restore 7`: a `restore` effect has the snapshot that ends at index 7. */
   restore: ({ effects }, indexes) => {
     const got = effects.filter((effect) => effect.type === "restore").map(({ snapshot }) => snapshot.lastIncludedIndex)
-    return { what: "the last index of each restored snapshot", got, expected: indexes.map(natural) }
+    return { label: "the last index of each restored snapshot", got, expected: indexes.map(natural) }
   },
 
   /** `received 100 of 7`: the last reply to a chunk of the snapshot that ends at index 7. */
@@ -198,7 +202,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   offset: ({ effects }, [id, ...offsets]) => {
     const chunks = sentOf(effects, "InstallSnapshot", id)
     const got = [...new Set(chunks.map(({ offset }) => offset))]
-    return { what: `where the chunks for ${id} start`, got, expected: offsets.map(natural) }
+    return { label: `where the chunks for ${id} start`, got, expected: offsets.map(natural) }
   },
 
   /** `chunks n2 1`: n2 is sent at most one chunk. */
@@ -210,7 +214,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   // ---- Chapter 4.
   /** `configurations 2`: the number of configuration entries in its log. */
   configurations: ({ state }, [count]) => ({
-    what: "the number of configurations in its log",
+    label: "the number of configurations in its log",
     got: configurationsIn(state).length,
     expected: natural(count),
   }),
@@ -230,7 +234,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** `notReadable read 1 leader n1`: the fields of its only `notReadable` effect. */
   notReadable: ({ cluster, effects }, values) => {
     return {
-      what: "the reply",
+      label: "the reply",
       got: effects.filter(({ type }) => type === "notReadable"),
       expected: [parseFields(values, cluster)],
     }
@@ -246,11 +250,11 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** The last `readable` effect comes after all `apply` effects. */
   "readable last": ({ effects }) => {
     const kinds = effects.map(({ type }) => type).filter((type) => type === "apply" || type === "readable")
-    return { what: `the last of ${kinds.join(", ")}`, got: kinds.at(-1), expected: "readable" }
+    return { label: `the last of ${kinds.join(", ")}`, got: kinds.at(-1), expected: "readable" }
   },
 
   /** Only one round of Confirms has been started so far. */
-  "one round": ({ cluster }) => ({ what: "the number of rounds", got: cluster.rounds.size, expected: 1 }),
+  "one round": ({ cluster }) => ({ label: "the number of rounds", got: cluster.rounds.size, expected: 1 }),
 
   // ---- Chapter 6.
   /** It has started an election, or has not. */
@@ -290,7 +294,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   "grants votes": ({ cluster, id, state: { currentTerm } }) => {
     const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
     return {
-      what: "its vote",
+      label: "its vote",
       got: sentOf(effects, "RequestVoteResponse"),
       expected: [{ to: "n3", voteGranted: true }],
     }
@@ -313,12 +317,12 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
       cluster.deliverWhere(({ type }) => type !== "TimeoutNow")
     }
     const receivers = cluster.inFlight.filter(({ type }) => type === "TimeoutNow").map(({ to }) => to)
-    return { what: "servers that receive TimeoutNow", got: receivers, expected: ids }
+    return { label: "servers that receive TimeoutNow", got: receivers, expected: ids }
   },
 
   /** Unlike `eventualTimeoutNow`, this delivers no messages first. */
   "no TimeoutNow in flight": ({ cluster }) => ({
-    what: "TimeoutNow",
+    label: "TimeoutNow",
     got: cluster.inFlight.filter(({ type }) => type === "TimeoutNow"),
     expected: [],
   }),

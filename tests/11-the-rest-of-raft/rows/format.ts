@@ -3,7 +3,7 @@ import { showOnOneLine } from "#suite"
 import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { isReplicating } from "../../../projects/11-the-rest-of-raft/given/progress.ts"
-import { formatEvent, formatNode, hasUsualVoters } from "../../raft/format.ts"
+import { formatEvent, formatNode, hasDefaultVoters } from "../../raft/format.ts"
 
 const basicEventTypes = new Set<string>([
   "AppendEntries",
@@ -22,7 +22,7 @@ export function isBasicEvent<E extends FullEvent>(event: E): event is E & RaftEv
 
 export function formatFullNode(node: FullNode): string {
   // `formatNode` leaves out the usual voters. In this project they can change, so they are always shown.
-  const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : ""
+  const voters = hasDefaultVoters(node) ? `, voters ${node.voters.join(" ")}` : ""
   const peers = node.role === "leader" ? Object.keys(node.nextIndex).filter((peer) => isReplicating(node, peer)) : []
   const replicating = peers.length > 0 ? `, in the replicate state: ${peers.join(" ")}` : ""
   return `${formatNode(node)}${voters}${replicating}${node.heard ? ", hears from a leader" : ""}`

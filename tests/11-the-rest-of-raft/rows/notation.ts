@@ -9,7 +9,7 @@ import type {
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
-import { eventOf, natural, phrasesOf, positionOf, valuesByName, type Phrase } from "../../raft/notation.ts"
+import { eventOf, natural, phrasesOf, indexAndTermOf, valuesByName, type Phrase } from "../../raft/notation.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 
 /** The fields that project 11 adds to the Figure 2 messages. */
@@ -100,7 +100,7 @@ function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | u
     Confirm: () => ({ type: "Confirm", ...envelope, round: round(1) }),
     ConfirmResponse: () => ({ type: "ConfirmResponse", ...envelope, round: round([...cluster.rounds].at(-1) ?? 1) }),
     PreVote: () => {
-      const [lastLogIndex, lastLogTerm] = positionOf(given.get("lastLog")?.[0] ?? "0/0")
+      const [lastLogIndex, lastLogTerm] = indexAndTermOf(given.get("lastLog")?.[0] ?? "0/0")
       return { type: "PreVote", ...envelope, proposedTerm, lastLogIndex, lastLogTerm }
     },
     PreVoteResponse: () => ({ type: "PreVoteResponse", ...envelope, proposedTerm, voteGranted: values[0] !== "false" }),
@@ -113,7 +113,7 @@ function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | u
 /** Parses the values of `InstallSnapshot 7/4 0-100 of 300`. */
 function chunkOf({ values, given, from, node, cluster }: Words) {
   const [position = "3/1", chunk = "0-300", _of, length = "300"] = values
-  const [lastIncludedIndex, lastIncludedTerm] = positionOf(position)
+  const [lastIncludedIndex, lastIncludedTerm] = indexAndTermOf(position)
   const [offset = 0, end = 0] = chunk.split("-").map(natural)
   const data = cluster.machines.writtenElsewhere(from, lastIncludedIndex, lastIncludedTerm, natural(length))
 
@@ -170,7 +170,7 @@ function expectedField({ name, values }: Phrase, cluster: Pick<Context, "rounds"
   const [value = ""] = values
   if (name === "") return {}
   if (name === "lastLog") {
-    const [lastLogIndex, lastLogTerm] = positionOf(value)
+    const [lastLogIndex, lastLogTerm] = indexAndTermOf(value)
     return { lastLogIndex, lastLogTerm }
   }
   if (name === "round") return { round: roundOf(value, cluster) }

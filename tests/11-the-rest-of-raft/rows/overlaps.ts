@@ -7,7 +7,7 @@
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { accepted, logOf, rejected, sent, servers } from "../../raft/build.ts"
+import { successReply, logOf, refusalReply, sent, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { project, stepWith } from "../project.ts"
@@ -64,10 +64,10 @@ class Followers {
     if (message?.type === "AppendEntries") {
       const { term, prevLogIndex, entries } = message
       if (prevLogIndex > logLength) {
-        return this.#walk.handle({ ...rejected(from, "n1", term), refusedIndex: prevLogIndex })
+        return this.#walk.handle({ ...refusalReply(from, "n1", term), refusedIndex: prevLogIndex })
       }
       this.#logLengths.set(from, Math.max(logLength, prevLogIndex + entries.length))
-      this.#walk.handle(accepted(from, "n1", term, prevLogIndex + entries.length))
+      this.#walk.handle(successReply(from, "n1", term, prevLogIndex + entries.length))
     }
 
     if (message?.type !== "InstallSnapshot") return
@@ -160,7 +160,7 @@ const activities = {
   newTerm: {
     chapters: [],
     phases: {
-      "n1 is deposed": (walk) => walk.handle(rejected("n4", "n1", walk.node.currentTerm + 1)),
+      "n1 is deposed": (walk) => walk.handle(refusalReply("n4", "n1", walk.node.currentTerm + 1)),
       "n1 is elected again": (walk) => walk.elect(),
     },
   },

@@ -13,18 +13,18 @@ import { Random } from "../../../workshop/lib/random.ts"
 export type Recording = readonly (readonly number[])[]
 
 /** Boundary values, at which a number gains a digit or a bit, or reaches a limit that someone might choose. */
-const roundCounts = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
-const largeCounts = [500, 1000, 1000, 1024, 5000]
+const boundaries = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
+const largeBoundaries = [500, 1000, 1000, 1024, 5000]
 const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9, 2 ** 31, 2 ** 32, 2 ** 40]
 
 /** One seed in this many makes a run with one of the `largeCounts`. */
 const seedsPerLongRun = 24
 
 /** A run with more entries than this gets no more long batches. */
-const maxLoadForLongBatch = 400
+const maxEntriesForLongBatch = 400
 
 /** A run with more entries than this is slow, and is given fewer moves. */
-export const slowLoad = 2000
+export const slowRunEntries = 2000
 
 /** Most sizes and counts are below this. */
 const smallLimit = 4
@@ -45,15 +45,15 @@ export interface WeightedMove<Name extends string> {
  * Draws choices from a seed, or replays a recording. In a list to pick from, a value is repeated to make it likelier.
  */
 export class Choices {
-  #row: number[] = []
-  readonly made: number[][] = [this.#row]
+  #group: number[] = []
+  readonly recorded: number[][] = [this.#group]
   /** Like `made`, the recording so far, but without the numbers from `derived`, which must not be repeated. */
   readonly #drawn: number[][] = [[]]
-  readonly #recording: Recording | undefined
+  readonly #replayed: Recording | undefined
   readonly #random: Random
 
   /** How often a size is large. Runs that differ in this and in their mix of moves find more bugs than uniform ones. */
-  readonly #largeSizeChance: number
+  readonly #largeNumberChance: number
   /** This run's factor for the weight of each kind of move. */
   readonly #moveFactors = new Map<string, number>()
   /**
@@ -69,46 +69,48 @@ export class Choices {
    */
   #repetition = { period: 0, left: 0 }
   /** How slow each step is: the number of log entries generated so far. Huge commands count as many entries. */
-  entryLoad = 0
+  entriesGenerated = 0
 
   constructor(source: number | Recording) {
-    this.#recording = typeof source === "number" ? undefined : source
+    this.#replayed = typeof source === "number" ? undefined : source
     const seed = typeof source === "number" ? source : 0
     this.#random = new Random(seed)
-    this.#largeSizeChance = this.#random.pick([0, 0.2, 0.4, 0.8])
+    this.#largeNumberChance = this.#random.pick([0, 0.2, 0.4, 0.8])
 
     const isLong = seed % seedsPerLongRun === seedsPerLongRun - 1
     const longRunNumber = Math.floor(seed / seedsPerLongRun)
-    this.#boundary = isLong ? itemOf(largeCounts, longRunNumber % largeCounts.length) : this.#random.pick(roundCounts)
+    this.#boundary = isLong
+      ? itemOf(largeBoundaries, longRunNumber % largeBoundaries.length)
+      : this.#random.pick(boundaries)
     this.#longBatchesLeft = isLong ? 1 : this.#random.pick([0, 0, 1, 2, 2])
   }
 
   /** Begins a row. If shrinking changes the number of choices in one row, those in the next keep their meaning. */
-  newRow(): this {
-    this.#row = []
-    this.made.push(this.#row)
+  beginGroup(): this {
+    this.#group = []
+    this.recorded.push(this.#group)
     this.#drawn.push([])
     return this
   }
 
   /** Begins the next move. Returns false if the run has `maxRows` rows already, or about half as many if it is slow. */
-  beginMove(maxRows: number): boolean {
+  beginMove(maxGroups: number): boolean {
     this.#repetition.left--
-    const isSlow = this.entryLoad > slowLoad
+    const isSlow = this.entriesGenerated > slowRunEntries
     const isRepeating = this.#repetition.left > 0 && !isSlow
 
-    let limit = maxRows
-    if (this.#recording) limit = this.#recording.length
+    let limit = maxGroups
+    if (this.#replayed) limit = this.#replayed.length
     else if (isRepeating) limit = Infinity
-    else if (isSlow) limit = maxRows / 2 + 3
-    if (this.made.length >= limit) return false
+    else if (isSlow) limit = maxGroups / 2 + 3
+    if (this.recorded.length >= limit) return false
 
     if (!isRepeating && this.#random.chance(0.1)) {
       const period = this.#random.pick([1, 1, 1, 2, 3, 5])
       this.#repetition = { period, left: period === 1 ? this.#random.pick([1, 2, 12, 12]) : period }
     }
 
-    this.newRow()
+    this.beginGroup()
     return true
   }
 
@@ -132,27 +134,27 @@ export class Choices {
   }
 
   /** A number from 0 to `max`, which is usually below 4, but may be of any magnitude. */
-  size(max = 2 ** 41): number {
+  usuallySmall(max = 2 ** 41): number {
     return this.#choose(max, () => {
-      const isLarge = this.#random.chance(this.#largeSizeChance)
-      return isLarge ? this.#anySize(max) : this.#random.below(smallLimit)
+      const isLarge = this.#random.chance(this.#largeNumberChance)
+      return isLarge ? this.#anyMagnitude(max) : this.#random.below(smallLimit)
     })
   }
 
   /** A number of entries. Long logs are slow, above all in another language, so a run has few long batches. */
-  count(): number {
-    const boundary = this.#recording ? Math.max(...largeCounts) : this.#boundary
-    const max = this.entryLoad > maxLoadForLongBatch ? smallLimit - 1 : boundary + Math.max(...overshoots)
+  batchLength(): number {
+    const boundary = this.#replayed ? Math.max(...largeBoundaries) : this.#boundary
+    const max = this.entriesGenerated > maxEntriesForLongBatch ? smallLimit - 1 : boundary + Math.max(...overshoots)
 
     const count = this.#choose(max, () => {
-      const wantsLong = this.#random.chance(this.entryLoad < this.#boundary ? 0.7 : 0.25)
+      const wantsLong = this.#random.chance(this.entriesGenerated < this.#boundary ? 0.7 : 0.25)
       if (!wantsLong || this.#longBatchesLeft === 0) return this.#random.below(smallLimit)
 
       this.#longBatchesLeft--
       return this.#boundary + this.#random.pick(overshoots)
     })
 
-    this.entryLoad += count
+    this.entriesGenerated += count
     return count
   }
 
@@ -160,15 +162,15 @@ export class Choices {
   upTo(max: number): number {
     return this.#choose(max, () => {
       if (max >= this.#boundary && this.#random.chance(0.2)) return this.#boundary
-      const distance = this.#random.chance(0.5) ? this.#random.pick([0, 0, 0, 1, 2]) : this.#anySize(max)
+      const distance = this.#random.chance(0.5) ? this.#random.pick([0, 0, 0, 1, 2]) : this.#anyMagnitude(max)
       return this.#random.chance(0.6) ? distance : max - distance
     })
   }
 
   /** Records a number that was computed from earlier choices, so that it keeps its value when those are shrunk. */
-  derived(value: number): number {
-    const kept = this.#recordedChoice() ?? value
-    this.#row.push(kept)
+  recordComputed(value: number): number {
+    const kept = this.#replayedChoice() ?? value
+    this.#group.push(kept)
     return kept
   }
 
@@ -183,7 +185,7 @@ export class Choices {
   }
 
   /** A size near a round number, or else one from a distribution in which all magnitudes are equally likely. */
-  #anySize(max: number): number {
+  #anyMagnitude(max: number): number {
     const random = this.#random
     const round = max > wideRange && random.chance(0.7) ? random.pick(roundNumbers) : this.#boundary
     const isNearRound = round <= max && !random.chance(0.3)
@@ -199,18 +201,18 @@ export class Choices {
 
   /** Makes one choice from 0 to `max`, and records it. */
   #choose(max: number, draw: () => number): number {
-    const wanted = this.#recordedChoice() ?? this.#repeatedChoice() ?? draw()
+    const wanted = this.#replayedChoice() ?? this.#repeatedChoice() ?? draw()
     const value = max > 0 ? Math.max(0, Math.min(wanted, max)) : 0
-    this.#row.push(value)
+    this.#group.push(value)
     this.#drawn.at(-1)?.push(value)
     return value
   }
 
-  #recordedChoice(): number | undefined {
-    if (!this.#recording) return undefined
+  #replayedChoice(): number | undefined {
+    if (!this.#replayed) return undefined
 
-    const row = this.#recording[this.made.length - 1]
-    return row?.[this.#row.length] ?? 0
+    const group = this.#replayed[this.recorded.length - 1]
+    return group?.[this.#group.length] ?? 0
   }
 
   #repeatedChoice(): number | undefined {
@@ -218,8 +220,8 @@ export class Choices {
     const repeats = left > 0 && this.#random.chance(0.98)
     if (!repeats) return undefined
 
-    const position = this.#drawn.at(-1)?.length ?? 0
-    return this.#drawn.at(-1 - period)?.[position]
+    const choiceIndex = this.#drawn.at(-1)?.length ?? 0
+    return this.#drawn.at(-1 - period)?.[choiceIndex]
   }
 }
 
@@ -246,14 +248,14 @@ export function shrink(recording: Recording, tries: number, fails: (simpler: Rec
     return true
   }
 
-  const lower = (row: number, at: number): void => {
-    const choices = best[row] ?? []
-    const value = choices[at] ?? 0
+  const lowerChoice = (groupIndex: number, choiceIndex: number): void => {
+    const choices = best[groupIndex] ?? []
+    const value = choices[choiceIndex] ?? 0
     const smaller = [0, 1, 2, 3, 10, 100, 1000, Math.floor(value / 2), value - 1]
-    for (const candidate of new Set(smaller)) {
-      if (candidate < 0 || candidate >= value) continue
+    for (const smallerValue of new Set(smaller)) {
+      if (smallerValue < 0 || smallerValue >= value) continue
 
-      const simpler = best.with(row, choices.with(at, candidate))
+      const simpler = best.with(groupIndex, choices.with(choiceIndex, smallerValue))
       if (attempt(simpler)) return
     }
   }
@@ -264,10 +266,11 @@ export function shrink(recording: Recording, tries: number, fails: (simpler: Rec
 
     // Remove blocks of rows, long ones first. Then lower each choice that remains.
     for (const count of [16, 4, 2, 1]) {
-      for (let row = best.length - count; row > 0; row -= count) attempt(best.toSpliced(row, count))
+      for (let groupIndex = best.length - count; groupIndex > 0; groupIndex -= count)
+        attempt(best.toSpliced(groupIndex, count))
     }
-    for (const [row, choices] of best.entries()) {
-      for (const at of choices.keys()) lower(row, at)
+    for (const [groupIndex, choices] of best.entries()) {
+      for (const choiceIndex of choices.keys()) lowerChoice(groupIndex, choiceIndex)
     }
   }
 }

@@ -16,9 +16,9 @@ export function chooseServer(choose: Choices, leaders: LeaderLogs, names: readon
   const mayBeNonVoter = choose.chance(0.15) // a server that is joining or leaving
   const id = choose.pick(mayBeNonVoter ? names : everyVoter(members))
 
-  const currentTerm = leaders.termAfter(leaders.latest)
-  const wholeLog = leads ? leaders.grow(currentTerm) : leaders.logBefore(currentTerm)
-  choose.newRow()
+  const currentTerm = leaders.termAfter(leaders.latestTerm)
+  const wholeLog = leads ? leaders.appendRandomEntries(currentTerm) : leaders.logBefore(currentTerm)
+  choose.beginGroup()
   const committedCount = choose.pick([0, choose.upTo(wholeLog.entries.length)])
   const commitIndex = wholeLog.base.index + committedCount
   leaders.commit(wholeLog, commitIndex)
@@ -45,7 +45,7 @@ export function chooseServer(choose: Choices, leaders: LeaderLogs, names: readon
   }
 
   const hasLed = choose.chance(0.4)
-  const match = lastIndex(wholeLog) + choose.size(3)
+  const match = lastIndex(wholeLog) + choose.usuallySmall(3)
   const progress = hasLed ? { matchIndex: forPeers(() => match), nextIndex: forPeers(() => match + 1) } : {}
   const votedFor = choose.pick([null, choose.pick(names)])
   return build.server(id, { ...fields, ...progress, votedFor })
@@ -55,7 +55,7 @@ export function chooseServer(choose: Choices, leaders: LeaderLogs, names: readon
 export function chooseFollowers(choose: Choices, leaders: LeaderLogs): readonly RaftNode[] {
   const clusterSizes = [3, 3, 3, 2, 4, 5]
   const members = chooseMembers(choose, chooseNames(choose, clusterSizes))
-  const currentTerm = leaders.latest
+  const currentTerm = leaders.latestTerm
   const { index } = leaders.committed.base
 
   return everyVoter(members).map((id) => {

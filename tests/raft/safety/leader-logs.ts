@@ -6,17 +6,29 @@
  * Many choices here are drawn even if they go unused, so that shrinking one does not shift those after it.
  */
 import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
-import { emptyCommands, compacted, entryOf } from "../build.ts"
+import { emptyJsonValues, compacted, entryOf } from "../build.ts"
 import { lastIndex, termAt } from "../reference.ts"
-import { slowLoad, type Choices } from "./choices.ts"
+import { slowRunEntries, type Choices } from "./choices.ts"
 import { compactedTo, truncatedAt, sharedUpTo } from "./logs.ts"
 
 /**
  * Keys that mean something to JavaScript, to Raft or to a client's protocol. In a command, they are data like any
  * other.
  */
-const keys = ["__proto__", "constructor", "length", "id", "client", "seq", "key", "type", "term", "index", "command"]
-const withKeys = (value: Json): Json => ({ ...Object.fromEntries(keys.map((key) => [key, 1])), value })
+const specialKeys = [
+  "__proto__",
+  "constructor",
+  "length",
+  "id",
+  "client",
+  "seq",
+  "key",
+  "type",
+  "term",
+  "index",
+  "command",
+]
+const withSpecialKeys = (value: Json): Json => ({ ...Object.fromEntries(specialKeys.map((key) => [key, 1])), value })
 
 const longText = (middle: string): string => "x".repeat(1000) + middle + "x".repeat(1000)
 
@@ -29,7 +41,7 @@ const edgeCaseCommands: readonly Json[] = [
   null,
   null,
   null,
-  ...emptyCommands,
+  ...emptyJsonValues,
   "5",
   5,
   -1,
@@ -37,8 +49,8 @@ const edgeCaseCommands: readonly Json[] = [
   ["GET", "x"],
   longText("a"),
   longText("b"),
-  withKeys(null),
-  withKeys(["b", "a", [{}]]),
+  withSpecialKeys(null),
+  withSpecialKeys(["b", "a", [{}]]),
 ]
 
 /** Two of these are more than a megabyte. */
@@ -53,14 +65,14 @@ export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entrie
 
 export class LeaderLogs {
   /** The latest term that has had a leader. */
-  latest: Term
+  latestTerm: Term
   /** A log that holds just the committed entries. */
   committed: Log
   readonly logs = new Map<Term, Log>()
   readonly #choose: Choices
   /** In some runs, clients keep proposing one command. */
   readonly #repeatedCommand: Json | undefined
-  readonly #hasHuge: boolean
+  readonly #allowsHugeCommands: boolean
   /**
    * The `prevLogIndex` of the last batch that did not fit the follower's log. A later batch may fill the gap up to it.
    */
@@ -71,29 +83,29 @@ export class LeaderLogs {
     this.#choose = choose
 
     const hasBase = choose.chance(0.4)
-    const index = 1 + choose.size()
-    const term = 1 + choose.size()
+    const index = 1 + choose.usuallySmall()
+    const term = 1 + choose.usuallySmall()
     const repeats = choose.chance(0.2)
     const command = choose.pick(edgeCaseCommands)
     this.#repeatedCommand = repeats ? command : undefined
-    this.#hasHuge = choose.chance(0.05)
+    this.#allowsHugeCommands = choose.chance(0.05)
 
     this.committed = hasBase ? compacted(index, term) : compacted(0, 0)
-    this.latest = this.committed.base.term
-    this.logs.set(this.latest, this.committed)
-    if (hasBase && maxPastLeaders > 0) this.grow(this.latest)
+    this.latestTerm = this.committed.base.term
+    this.logs.set(this.latestTerm, this.committed)
+    if (hasBase && maxPastLeaders > 0) this.appendRandomEntries(this.latestTerm)
     for (let i = 0; i < maxPastLeaders; i++) {
-      choose.newRow()
-      if (choose.chance(0.6)) this.grow(this.termAfter(this.latest))
+      choose.beginGroup()
+      if (choose.chance(0.6)) this.appendRandomEntries(this.termAfter(this.latestTerm))
     }
-    choose.newRow()
+    choose.beginGroup()
   }
 
   /** Usually the next term. It may also be a far one, or one that begins with the same digits. */
   termAfter(term: Term): Term {
     const skips = this.#choose.chance(0.5)
     const looksAlike = this.#choose.chance(0.4)
-    const gap = this.#choose.size()
+    const gap = this.#choose.usuallySmall()
     if (!skips) return term + 1
 
     const start = looksAlike && term < 30 ? 10 * term : term
@@ -115,46 +127,47 @@ export class LeaderLogs {
   /** A log with which a server could win this term. */
   logBefore(term: Term): Log {
     const earlier = [...this.logs].filter(([leaderTerm]) => leaderTerm < term).map(([, log]) => log)
-    const complete = earlier.filter((log) => this.isComplete(log)).reverse()
-    const candidates = complete.length > 0 ? complete : [truncatedAt(this.committed, this.committed.base.index)]
-    const log = this.#choose.pick(candidates)
+    const complete = earlier.filter((log) => this.hasAllCommitted(log)).reverse()
+    const possibleLogs = complete.length > 0 ? complete : [truncatedAt(this.committed, this.committed.base.index)]
+    const log = this.#choose.pick(possibleLogs)
 
     const uncommitted = lastIndex(log) - lastIndex(this.committed)
     const anyNumber = this.#choose.upTo(uncommitted)
-    const few = this.#choose.size(Math.min(3, uncommitted))
+    const few = this.#choose.usuallySmall(Math.min(3, uncommitted))
     const missing = this.#choose.pick([anyNumber, few])
     return truncatedAt(log, lastIndex(log) - missing)
   }
 
   /** Whether a log has all committed entries. */
-  isComplete(log: Log): boolean {
+  hasAllCommitted(log: Log): boolean {
     const index = lastIndex(this.committed)
     return termAt(log, index) === termAt(this.committed, index)
   }
 
   /** A term's leader appends some entries. */
-  grow(term: Term): Log {
+  appendRandomEntries(term: Term): Log {
     const log = this.logOf(term)
-    let count = this.#choose.count()
+    let count = this.#choose.batchLength()
     const hasEdgeCase = this.#choose.chance(0.2)
     const edgeCase = this.#choose.pick(edgeCaseCommands)
     const command = hasEdgeCase ? edgeCase : this.#repeatedCommand
 
-    const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.entryLoad < slowLoad
+    const isHuge =
+      this.#choose.chance(0.7) && this.#allowsHugeCommands && this.#choose.entriesGenerated < slowRunEntries
     if (isHuge) {
-      this.#choose.entryLoad += slowLoad
+      this.#choose.entriesGenerated += slowRunEntries
       count += hugeCommandsPerBatch + 1
     }
 
     // Empty commands come at certain indexes. If they stayed there, a run that needs one could not become short.
-    const lastPosition = this.#choose.derived((lastIndex(log) + count) % 100)
-    const firstPosition = lastPosition + 1 - count + 100 * count // the same modulo 100, but never negative
+    const lastSelector = this.#choose.recordComputed((lastIndex(log) + count) % 100)
+    const firstSelector = lastSelector + 1 - count + 100 * count // the same modulo 100, but never negative
 
     const entries = [...log.entries]
     for (let i = 0; i < count; i++) {
       if (isHuge && i < hugeCommandsPerBatch) entries.push({ term, command: hugeCommand })
       else if (command !== undefined && i < edgeCaseCommandsPerBatch) entries.push({ term, command })
-      else entries.push(entryOf(lastIndex(log) + 1 + i, term, firstPosition + i))
+      else entries.push(entryOf(lastIndex(log) + 1 + i, term, firstSelector + i))
     }
     return this.record(term, { base: log.base, entries })
   }
@@ -163,7 +176,7 @@ export class LeaderLogs {
   record(term: Term, log: Log): Log {
     const whole = this.#uncompacted(log)
     this.logs.set(term, whole)
-    this.latest = Math.max(this.latest, term)
+    this.latestTerm = Math.max(this.latestTerm, term)
     return whole
   }
 
@@ -178,7 +191,7 @@ export class LeaderLogs {
   commitIndexOf(term: Term, log: Log): Index {
     const advances = this.#choose.chance(0.5)
     const leftUncommitted = this.#choose.upTo(lastIndex(log) - lastIndex(this.committed))
-    if (advances && term === this.latest) this.commit(log, lastIndex(log) - leftUncommitted)
+    if (advances && term === this.latestTerm) this.commit(log, lastIndex(log) - leftUncommitted)
 
     const committed = this.committedIn(log)
     const lags = this.#choose.chance(0.2)
@@ -215,12 +228,12 @@ export class LeaderLogs {
   }
 
   /** A part of the leader's log to send to a follower, or all that the follower lacks. */
-  batchOf(leaderLog: Log, followerLog: Log, how?: "all"): Batch {
+  batchOf(leaderLog: Log, followerLog: Log, extent?: "all"): Batch {
     const first = leaderLog.base.index
     const last = lastIndex(leaderLog)
     const shared = sharedUpTo(leaderLog, followerLog)
     const { prevLogIndex, count } =
-      how === "all" ? { prevLogIndex: shared, count: last - shared } : this.#chooseSpan(first, shared, last)
+      extent === "all" ? { prevLogIndex: shared, count: last - shared } : this.#chooseSpan(first, shared, last)
 
     // An entry that has crossed a network is another object, whose keys may be in another order.
     const entries = [...leaderLog.entries]

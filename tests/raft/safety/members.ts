@@ -30,10 +30,16 @@ export function chooseSubset(choose: Choices, names: readonly ServerId[]): reado
 
 /** A configuration, which is in the middle of a change two times out of five. */
 export function chooseMembers(choose: Choices, names: readonly ServerId[]): Members {
-  const usual = names.slice(0, -nonVoterCount)
-  const other = chooseSubset(choose, names)
-  const stable = { voters: usual, oldVoters: [] }
-  return choose.pick([stable, stable, stable, { voters: usual, oldVoters: other }, { voters: other, oldVoters: usual }])
+  const regularVoters = names.slice(0, -nonVoterCount)
+  const otherVoters = chooseSubset(choose, names)
+  const stable = { voters: regularVoters, oldVoters: [] }
+  return choose.pick([
+    stable,
+    stable,
+    stable,
+    { voters: regularVoters, oldVoters: otherVoters },
+    { voters: otherVoters, oldVoters: regularVoters },
+  ])
 }
 
 export const everyVoter = ({ voters, oldVoters }: Members): readonly ServerId[] => [

@@ -51,21 +51,21 @@ function mutableCopy(value: unknown): unknown {
 const persistentState = shapes.node.pick({ currentTerm: true, votedFor: true, log: true })
 
 /** Compares a call's first argument, if that is a log or a server, with what the call has left of it. */
-function describeChange(given: unknown, left: unknown): string | null {
-  const server = persistentState.safeParse(given).data
-  if (!server) return describeChangedLog(given, left)
+function describeChange(original: unknown, afterCall: unknown): string | null {
+  const server = persistentState.safeParse(original).data
+  if (!server) return describeChangedLog(original, afterCall)
 
   for (const field of ["currentTerm", "votedFor"] as const) {
-    const value = fieldOf(left, field)
+    const value = fieldOf(afterCall, field)
     if (value !== server[field]) return `it sets ${field} to ${show(value)} in the state that it was given`
   }
-  return describeChangedLog(server.log, fieldOf(left, "log"))
+  return describeChangedLog(server.log, fieldOf(afterCall, "log"))
 }
 
 /** Parsing keeps only the contract's fields, so a cache that the code adds to a log is no change. */
-function describeChangedLog(given: unknown, left: unknown): string | null {
-  const before = shapes.log.safeParse(given).data
-  const after = shapes.log.safeParse(left).data
+function describeChangedLog(original: unknown, afterCall: unknown): string | null {
+  const before = shapes.log.safeParse(original).data
+  const after = shapes.log.safeParse(afterCall).data
   if (!before || isEqual(before, after)) return null
 
   return `it changes the log that it was given, which is now ${after ? `the ${formatLog(after)}` : "not a log"}`

@@ -43,21 +43,21 @@ const clusterSizes = [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11]
  * An outage (a long series of timeouts or vote requests) takes many steps, so it ends once the run has this many
  * entries.
  */
-const maxLoadForOutage = 300
+const maxEntriesForOutage = 300
 
 function movesFor(role: RaftNode["role"]) {
   const possible = hasElections() ? moves : moves.filter(({ name }) => name !== "request" && name !== "votes")
   return possible.map((move) => ({ name: move.name, weight: move[role] }))
 }
 
-export function* oneServer(choose: Choices, trace: Trace): Generator<WatchedStep> {
-  const others = new RestOfCluster(choose, trace)
+export function* oneServerRun(choose: Choices, trace: Trace): Generator<WatchedStep> {
+  const restOfCluster = new RestOfCluster(choose, trace)
   const movesByRole = { follower: movesFor("follower"), candidate: movesFor("candidate"), leader: movesFor("leader") }
 
-  if (choose.chance(0.9) && others.server.node.role === "leader") yield* others.make("heartbeat")
+  if (choose.chance(0.9) && restOfCluster.server.node.role === "leader") yield* restOfCluster.makeMove("heartbeat")
   while (choose.beginMove(maxRunLength)) {
-    const move = choose.move(movesByRole[others.server.node.role])
-    yield* others.make(move)
+    const move = choose.move(movesByRole[restOfCluster.server.node.role])
+    yield* restOfCluster.makeMove(move)
   }
 }
 
@@ -81,7 +81,7 @@ class RestOfCluster {
     this.#firstTerm = this.server.node.currentTerm
   }
 
-  *make(move: Move): Generator<WatchedStep> {
+  *makeMove(move: Move): Generator<WatchedStep> {
     const { server } = this
     const choose = this.#choose
     this.#recordRole()
@@ -138,12 +138,12 @@ class RestOfCluster {
     )
     const count = this.#choose.pick(kind === "heartbeat" ? [4, 11, 21, 21, 21, 31, 51, 101] : [4, 11, 11, 21])
 
-    for (let i = 0; i < count && this.#choose.entryLoad < maxLoadForOutage; i++) {
+    for (let i = 0; i < count && this.#choose.entriesGenerated < maxEntriesForOutage; i++) {
       if (kind === "rival") yield* this.#send(this.#requestVote(server.node.currentTerm + 1, from))
-      else yield* this.make(kind)
+      else yield* this.makeMove(kind)
     }
 
-    yield* this.make("propose")
+    yield* this.makeMove("propose")
     if (server.node.role !== "leader" && this.#choose.chance(0.5)) {
       yield* this.#send(this.#appendEntries(currentTerm, from))
     }
@@ -161,18 +161,18 @@ class RestOfCluster {
     if (server.node.role === "leader" && !isOverwritten) yield* this.#send(this.#refusal(next, from))
     if (server.node.role === "leader" || !this.#canWin(next)) yield* this.#send(this.#appendEntries(next, from, "all"))
 
-    yield* this.make("timeout")
+    yield* this.makeMove("timeout")
     this.#recordRole()
     if (hasElections() && server.node.role === "candidate") {
       yield* this.#sendFromSeveral(this.#votes(server.node.currentTerm), this.#peers())
     }
 
-    if (this.#choose.chance(0.7)) yield* this.make("propose")
+    if (this.#choose.chance(0.7)) yield* this.makeMove("propose")
     if (earlier !== undefined && this.#choose.chance(0.7)) {
       const lateSuccessFrom = this.#successes(earlier)
       yield* this.#send(lateSuccessFrom(from))
     }
-    yield* this.make("successes")
+    yield* this.makeMove("successes")
   }
 
   #recordRole(): void {
@@ -213,7 +213,7 @@ class RestOfCluster {
     const now = this.server.node.currentTerm
     const later = this.#leaders.termAfter(now)
     const termsSinceBase = now - this.#leaders.committed.base.term
-    const earlier = now - 1 - this.#choose.size(termsSinceBase - 2)
+    const earlier = now - 1 - this.#choose.usuallySmall(termsSinceBase - 2)
     return this.#choose.pick([now, now, later, hasElections() && earlier > 0 ? earlier : now])
   }
 
@@ -232,7 +232,7 @@ class RestOfCluster {
   }
 
   /** Whether a rival can win a term without `voter`, and without the votes that the server has received in it. */
-  #canLose(term: Term, voter?: ServerId): boolean {
+  #canRivalWin(term: Term, voter?: ServerId): boolean {
     const { id, members } = this.server
     if (!this.#termsAsCandidate.has(term)) return everyVoter(members).some((peer) => peer !== id)
 
@@ -244,21 +244,21 @@ class RestOfCluster {
   /**
    * An AppendEntries from the leader of the wanted term, or of the next one if no other server can lead in that term.
    */
-  #appendEntries(wanted: Term, sender: ServerId, how?: "all"): Message | undefined {
+  #appendEntries(wanted: Term, sender: ServerId, extent?: "all"): Message | undefined {
     const { server } = this
-    const term = this.#canLose(wanted) ? wanted : wanted + 1
+    const term = this.#canRivalWin(wanted) ? wanted : wanted + 1
     const { leader, votes } = server.receivedIn(term)
     const from = leader?.id ?? sender
-    if (!this.#canLose(term) || votes.has(from)) return undefined
+    if (!this.#canRivalWin(term) || votes.has(from)) return undefined
 
-    const log = this.#leaders.grow(term)
-    if (term >= server.node.currentTerm && !this.#leaders.isComplete(log)) return undefined
+    const log = this.#leaders.appendRandomEntries(term)
+    if (term >= server.node.currentTerm && !this.#leaders.hasAllCommitted(log)) return undefined
     if (!hasElections() && server.node.role === "candidate") {
       server.replaceState("loses", { ...server.node, role: "follower" })
     }
 
     const leaderCommit = this.#leaders.commitIndexOf(term, log)
-    const batch = this.#leaders.batchOf(log, server.node.log, how)
+    const batch = this.#leaders.batchOf(log, server.node.log, extent)
     return { type: "AppendEntries", from, to: server.id, term, leaderCommit, ...batch }
   }
 
@@ -266,19 +266,19 @@ class RestOfCluster {
   #successes(term: Term): (from: ServerId) => Message | undefined {
     const log = this.#leaders.logs.get(term) ?? this.server.node.log
     const chooseIndex = (): number => {
-      const smallLag = this.#choose.size(Math.min(3, log.entries.length))
+      const smallLag = this.#choose.usuallySmall(Math.min(3, log.entries.length))
       const anyLag = this.#choose.upTo(log.entries.length)
       return lastIndex(log) - this.#choose.pick([0, smallLag, anyLag])
     }
 
-    const differ = this.#choose.chance(0.4)
+    const indexesDiffer = this.#choose.chance(0.4)
     const index = chooseIndex()
 
     // A server that has missed a newer term may still think that it leads, but the others know better.
-    const isDeposed = term === this.server.node.currentTerm && term < this.#leaders.latest
+    const isDeposed = term === this.server.node.currentTerm && term < this.#leaders.latestTerm
     if (isDeposed || term === 0) return () => undefined
 
-    return (from) => build.accepted(from, this.server.id, term, differ ? chooseIndex() : index)
+    return (from) => build.successReply(from, this.server.id, term, indexesDiffer ? chooseIndex() : index)
   }
 
   /** A server in any term may refuse a stale request. */
@@ -286,7 +286,7 @@ class RestOfCluster {
     const { id, log } = this.server.node
     const index = Math.max(1, lastIndex(log) - this.#choose.upTo(log.entries.length))
     const conflict = { index, term: this.#choose.pick([null, termAt(log, index) ?? null]) }
-    const refusal = build.rejected(from, id, term)
+    const refusal = build.refusalReply(from, id, term)
     return this.#choose.pick([
       refusal,
       { ...refusal, conflict },
@@ -309,7 +309,7 @@ class RestOfCluster {
     const sharedIndex = lastIndex(log) - missing
     const sharedTerm = sharedIndex === 0 ? 0 : (termAt(log, sharedIndex) ?? log.base.term)
 
-    const extra = choose.size()
+    const extra = choose.usuallySmall()
     const olderTerm = sharedTerm - 1 - choose.upTo(sharedTerm - 2)
     const laterTerm = term - 1 - choose.upTo(term - 1 - sharedTerm)
     const last = choose.pick([
@@ -329,7 +329,7 @@ class RestOfCluster {
   }
 
   #canWin(term: Term): boolean {
-    return term > this.#leaders.latest && this.#leaders.isComplete(this.server.node.log)
+    return term > this.#leaders.latestTerm && this.#leaders.hasAllCommitted(this.server.node.log)
   }
 
   /** Returns a function that makes a voter's reply. A voter that has sent requests of its own in this term refuses. */
@@ -338,7 +338,8 @@ class RestOfCluster {
     const isRefused = this.#choose.chance(0.15)
     return (from) => {
       const isRival = this.#sentBy(from, term).some(({ type }) => !type.endsWith("Response"))
-      const mayGrant = !isRival && (this.#termsAsLeader.has(term) || this.#canWin(term) || this.#canLose(term, from))
+      const mayGrant =
+        !isRival && (this.#termsAsLeader.has(term) || this.#canWin(term) || this.#canRivalWin(term, from))
       return term === 0 ? undefined : build.vote(from, id, term, mayGrant && !isRefused)
     }
   }

@@ -25,10 +25,10 @@ export interface Observation {
 }
 
 /** Runs the project, adds what happens to `trace`, and yields after each step. It is resumed only after a safe step. */
-export type Run<T> = (choose: Choices, trace: Trace) => Iterable<T>
+export type RunGenerator<T> = (choose: Choices, trace: Trace) => Iterable<T>
 
 /** Looks for a safety violation in one step. Returns its description, or `null` if the step is safe. */
-export type ViolationFinder<T> = (seen: T) => string | null
+export type ViolationFinder<T> = (observation: T) => string | null
 
 /**
  * What the code must do at least once to pass a safety test. Without this, code that does nothing would pass, since it
@@ -36,15 +36,15 @@ export type ViolationFinder<T> = (seen: T) => string | null
  */
 export interface MinimumProgress<T> {
   /** Completes the sentence "your code never …". */
-  readonly what: string
-  readonly isDone: (seen: T) => boolean
+  readonly description: string
+  readonly isDone: (observation: T) => boolean
 }
 
 /** Combines several finders into one, which reports the first violation that it finds. */
 export function anyOf<T>(...finders: readonly ViolationFinder<T>[]): ViolationFinder<T> {
-  return (seen) => {
+  return (observation) => {
     for (const findViolation of finders) {
-      const found = findViolation(seen)
+      const found = findViolation(observation)
       if (found !== null) return found
     }
     return null
@@ -59,7 +59,7 @@ interface Invariant<T> {
 
 /** A kind of run, and its number of seeds. The seeds are fixed, so the same code always gets the same verdict. */
 interface Runs<T> {
-  readonly run: Run<T>
+  readonly run: RunGenerator<T>
   readonly seeds: number
 }
 
@@ -80,8 +80,8 @@ export function defineSafetyTests<T extends Observation>(
     const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...testOptions }
 
     test(id, rules, title, options, () => {
-      const { exercised, firstError } = sharedRuns().complete()
-      const unsafeRun = sharedRuns().simplest(id)
+      const { exercised, firstError } = sharedRuns().runAll()
+      const unsafeRun = sharedRuns().simplestFailingRun(id)
       const violation = unsafeRun?.violations.get(id)
       if (unsafeRun && violation !== undefined) {
         const { trace, callTrace } = unsafeRun
@@ -90,7 +90,7 @@ export function defineSafetyTests<T extends Observation>(
 
       if (exercised.has(id)) return
       if (firstError) throw firstError
-      fail("not-written", `your code never ${progress.what}, so its safety cannot be judged yet`)
+      fail("not-written", `your code never ${progress.description}, so its safety cannot be judged yet`)
     })
   }
 }
@@ -107,7 +107,7 @@ function formatTrace(trace: Trace): string {
 
 /** A run whose last step violates at least one invariant. */
 interface UnsafeRun<T> {
-  readonly run: Run<T>
+  readonly run: RunGenerator<T>
   readonly choices: Choices
   readonly trace: Trace
   readonly steps: readonly T[]
@@ -120,13 +120,13 @@ const isWellFormed = ({ steps }: UnsafeRun<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
 
 const shortestFirst = (a: UnsafeRun<Observation>, b: UnsafeRun<Observation>): number =>
-  a.trace.length - b.trace.length || a.choices.entryLoad - b.choices.entryLoad
+  a.trace.length - b.trace.length || a.choices.entriesGenerated - b.choices.entriesGenerated
 
 /** Each endless loop takes a long time to notice, so after this many, a test judges what it has seen so far. */
-const maxLoops = 3
+const maxEndlessLoops = 3
 
 /** Whether project 3's `compose` gave up on a feature that never settles, or a call to Python or Go timed out. */
-const isLoop = ({ cause }: TestFailure): boolean =>
+const isEndlessLoop = ({ cause }: TestFailure): boolean =>
   hasCode(cause, ["ENDLESS_TRIGGERS"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
 const minShrinkTries = 30
@@ -138,7 +138,7 @@ const shrinkBudget = 400_000
 const overhead = { steps: 5, entries: 50 }
 
 function shrinkTriesFor({ steps, choices }: UnsafeRun<Observation>): number {
-  const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.entryLoad)
+  const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.entriesGenerated)
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
@@ -149,9 +149,9 @@ class SharedRuns<T extends Observation> {
   /** The first call that threw or did not return. */
   firstError: TestFailure | undefined
   readonly #invariants: readonly Invariant<T>[]
-  readonly #pending: { readonly run: Run<T>; readonly seed: number }[]
+  readonly #pending: { readonly run: RunGenerator<T>; readonly seed: number }[]
   readonly #unsafeRuns: UnsafeRun<T>[] = []
-  #loops = 0
+  #endlessLoops = 0
 
   constructor(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]) {
     this.#invariants = invariants
@@ -161,7 +161,7 @@ class SharedRuns<T extends Observation> {
   }
 
   /** Makes the runs that have not been made yet. A run that hangs is skipped. */
-  complete(): this {
+  runAll(): this {
     let timeFactor = 1
     while (!endsInTime(() => this.#runPending(), timeFactor)) {
       // The time limit has stopped the runs. The suite's record of calls still shows whether one took most of the time.
@@ -172,7 +172,7 @@ class SharedRuns<T extends Observation> {
 
       this.firstError ??= new TestFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
       this.#pending.shift()
-      this.#loops++
+      this.#endlessLoops++
     }
     return this
   }
@@ -182,7 +182,7 @@ class SharedRuns<T extends Observation> {
    * over.
    */
   #runPending(): void {
-    while (this.#loops < maxLoops) {
+    while (this.#endlessLoops < maxEndlessLoops) {
       const [next] = this.#pending
       if (!next) return
 
@@ -196,48 +196,48 @@ class SharedRuns<T extends Observation> {
   }
 
   /** Shrinks the shortest run that fails a test. */
-  simplest(id: SafetyId): UnsafeRun<T> | undefined {
+  simplestFailingRun(id: SafetyId): UnsafeRun<T> | undefined {
     const failing = this.#unsafeRuns.filter(({ violations }) => violations.has(id))
     const first = failing.toSorted(shortestFirst).find(isWellFormed)
     if (!first || settings().isVerdictOnly) return first
 
     const reductions = [first]
     const stillFails = (simpler: Recording): boolean => {
-      if (this.#loops >= maxLoops) return false
+      if (this.#endlessLoops >= maxEndlessLoops) return false
 
-      const candidate = this.#tryRun(first.run, new Choices(simpler))
-      if (!candidate?.violations.has(id)) return false
-      if (candidate.trace.length > first.trace.length) return false
+      const simplerRun = this.#tryRun(first.run, new Choices(simpler))
+      if (!simplerRun?.violations.has(id)) return false
+      if (simplerRun.trace.length > first.trace.length) return false
 
-      reductions.push(candidate)
+      reductions.push(simplerRun)
       return true
     }
 
     // Whether shrinking ends in time does not matter: `stillFails` has collected what it found until then.
     const timeFactor = 2
-    endsInTime(() => shrink(first.choices.made, shrinkTriesFor(first), stillFails), timeFactor)
+    endsInTime(() => shrink(first.choices.recorded, shrinkTriesFor(first), stillFails), timeFactor)
     return reductions.findLast(isWellFormed)
   }
 
-  #tryRun(run: Run<T>, choose: Choices): UnsafeRun<T> | undefined {
+  #tryRun(run: RunGenerator<T>, choose: Choices): UnsafeRun<T> | undefined {
     const trace: Trace = []
     const steps: T[] = []
     const violations = new Map<SafetyId, string>()
 
     try {
-      for (const seen of run(choose, trace)) {
-        steps.push(seen)
+      for (const observation of run(choose, trace)) {
+        steps.push(observation)
         for (const { id, findViolation, progress } of this.#invariants) {
-          const what = findViolation(seen)
-          if (what !== null) violations.set(id, what)
-          if (!this.exercised.has(id) && progress.isDone(seen)) this.exercised.add(id)
+          const violation = findViolation(observation)
+          if (violation !== null) violations.set(id, violation)
+          if (!this.exercised.has(id) && progress.isDone(observation)) this.exercised.add(id)
         }
         if (violations.size > 0) return { run, choices: choose, trace, steps, violations, callTrace: lastCall() }
       }
     } catch (error) {
       if (!(error instanceof TestFailure)) return undefined // a result of the wrong shape, which other tests report
       this.firstError ??= error
-      if (isLoop(error)) this.#loops++
+      if (isEndlessLoop(error)) this.#endlessLoops++
     }
     return undefined
   }

@@ -13,7 +13,7 @@ import { findLostEntry, findMixedLog, startsWith, sharedUpTo } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
 import type { WatchedStep } from "./watched-server.ts"
 
-export const anyStep: MinimumProgress<WatchedStep> = { what: "completes a step", isDone: () => true }
+export const anyStep: MinimumProgress<WatchedStep> = { description: "completes a step", isDone: () => true }
 
 /** The sender's log, if the event is an AppendEntries whose term is not stale. */
 const leaderLog = ({ before, event, server }: WatchedStep) =>
@@ -100,7 +100,7 @@ const confirmedBy = ({ after, server }: WatchedStep, peer: ServerId): Index =>
  * A leader commits only by counting entries of its own term, so too high a matchIndex that stays below those merely
  * stalls it.
  */
-export const wrongMatch: ViolationFinder<WatchedStep> = (step) => {
+export const unconfirmedMatchIndex: ViolationFinder<WatchedStep> = (step) => {
   const { id, role, log, currentTerm, matchIndex } = step.after
   if (role !== "leader") return null
 
@@ -124,14 +124,14 @@ export const forgottenTermOrVote: ViolationFinder<WatchedStep> = ({ before, afte
 }
 
 /** Whether the server commits an entry that no leader has committed so far. */
-const commitsFirst = ({ before, after, server }: WatchedStep): boolean =>
+const isFirstToCommit = ({ before, after, server }: WatchedStep): boolean =>
   after.commitIndex > before.commitIndex && after.commitIndex > server.leaders.committedIn(after.log)
 
 const hasCopy = (step: WatchedStep) => (peer: ServerId) => confirmedBy(step, peer) >= step.after.commitIndex
 
 export const commitWithoutMajority: ViolationFinder<WatchedStep> = (step) => {
   const { after, server } = step
-  if (leaderLog(step) || !commitsFirst(step)) return null
+  if (leaderLog(step) || !isFirstToCommit(step)) return null
   if (after.role !== "leader") return `it commits index ${after.commitIndex} by itself, although it is not the leader`
   if (hasQuorum(server.members, hasCopy(step))) return null
 
@@ -142,7 +142,7 @@ export const commitWithoutMajority: ViolationFinder<WatchedStep> = (step) => {
 export const commitOfOldTerm: ViolationFinder<WatchedStep> = (step) => {
   const { role, commitIndex, log, currentTerm } = step.after
   const term = termAt(log, commitIndex) ?? currentTerm
-  if (role !== "leader" || term >= currentTerm - 1 || !commitsFirst(step)) return null
+  if (role !== "leader" || term >= currentTerm - 1 || !isFirstToCommit(step)) return null
   if (everyVoter(step.server.members).every(hasCopy(step))) return null
 
   return `the leader of term ${currentTerm} commits index ${commitIndex}, whose entry is from term ${term}`
@@ -151,7 +151,7 @@ export const commitOfOldTerm: ViolationFinder<WatchedStep> = (step) => {
 export const wrongFollowerCommit: ViolationFinder<WatchedStep> = (step) => {
   const { commitIndex, log, currentTerm } = step.after
   const senderLog = leaderLog(step)
-  if (!senderLog || !commitsFirst(step)) return null
+  if (!senderLog || !isFirstToCommit(step)) return null
 
   const shared = sharedUpTo(log, senderLog)
   // Of three servers, a follower and its leader are a majority.
@@ -200,7 +200,7 @@ export const wrongReplication = anyOf(
   wrongMessage,
   wrongLog,
   wrongConfirmation,
-  wrongMatch,
+  unconfirmedMatchIndex,
   forgottenTermOrVote,
   changedInPlace,
 )

@@ -32,7 +32,7 @@ import type { Members } from "./members.ts"
  * What a server has received in one term. The tests rely on this record, and not on the project's own count of votes
  * and copies.
  */
-export class Received {
+export class ReceivedInTerm {
   /** The highest index that each follower has confirmed. */
   readonly confirmed = new Map<ServerId, Index>()
   /** The servers that have voted for it. */
@@ -70,11 +70,11 @@ export class WatchedServer {
   /**
    * Whether the state has extra fields that `lead` might have reset, but the server became the leader without `lead`.
    */
-  hasMissedLead = false
+  mayHaveStaleFields = false
   readonly id: ServerId
   readonly leaders: LeaderLogs
   readonly #trace: Trace
-  readonly #receivedByTerm = new Map<Term, Received>()
+  readonly #receivedByTerm = new Map<Term, ReceivedInTerm>()
 
   constructor(node: RaftNode, leaders: LeaderLogs, trace: Trace) {
     this.node = node
@@ -87,8 +87,8 @@ export class WatchedServer {
     trace.push(() => formatNode(node))
   }
 
-  receivedIn(term: Term): Received {
-    const received = this.#receivedByTerm.get(term) ?? new Received()
+  receivedIn(term: Term): ReceivedInTerm {
+    const received = this.#receivedByTerm.get(term) ?? new ReceivedInTerm()
     this.#receivedByTerm.set(term, received)
     return received
   }
@@ -138,7 +138,7 @@ export class WatchedServer {
     const before = this.node
     if (settings().stage !== 5 && !("lead" in exported())) {
       // `restarted` has only the contract's fields, so any more are the student's own.
-      this.hasMissedLead = Object.keys(before).length > Object.keys(restarted(before)).length
+      this.mayHaveStaleFields = Object.keys(before).length > Object.keys(restarted(before)).length
       this.node = leader(id, { ...before, nextIndex: {}, matchIndex: {} })
       this.leaders.record(term, before.log)
       return
@@ -169,8 +169,8 @@ export class WatchedServer {
   }
 
   /** Replaces the server's state, as the code of a later project would. */
-  replaceState(what: string, node: RaftNode): void {
-    this.#trace.push(() => `${this.id} ${what}`)
+  replaceState(description: string, node: RaftNode): void {
+    this.#trace.push(() => `${this.id} ${description}`)
     this.node = node
   }
 

@@ -38,7 +38,7 @@ function takeMessages(choose: Choices, list: Message[]): readonly Message[] {
   return list.splice(first, count)
 }
 
-export function* wholeCluster(choose: Choices, trace: Trace): Generator<WatchedStep> {
+export function* wholeClusterRun(choose: Choices, trace: Trace): Generator<WatchedStep> {
   const leaders = new LeaderLogs(choose)
   const servers = chooseFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, trace))
   const inFlight: Message[] = []
@@ -52,7 +52,7 @@ export function* wholeCluster(choose: Choices, trace: Trace): Generator<WatchedS
     }
   }
 
-  function* make(move: Move): Generator<WatchedStep> {
+  function* makeMove(move: Move): Generator<WatchedStep> {
     const anyone = choose.pick(servers)
     const leader = [anyone, ...servers].find(({ node }) => node.role === "leader")
 
@@ -82,7 +82,7 @@ export function* wholeCluster(choose: Choices, trace: Trace): Generator<WatchedS
   while (choose.beginMove(maxRunLength)) {
     const isIdle = inFlight.length === 0 && servers.every(({ node }) => node.role !== "leader")
     const move = choose.move(isIdle ? [elect] : moves)
-    for (const step of make(move)) {
+    for (const step of makeMove(move)) {
       yield step
       inFlight.push(...build.sent(step.effects))
     }

@@ -167,7 +167,7 @@ browserTest(
   "if a correct Raft takes another course than the scene's own, the lab says so and drops the notes",
   async () => {
     const file = "projects/05-log-replication/index.ts"
-    const variant = "tests/05-log-replication/others/on-heartbeats-only"
+    const variant = "tests/05-log-replication/alternatives/on-heartbeats-only"
     const code = readFileSync(join(root, variant, "index.ts"), "utf8")
     clone.write(file, code.replaceAll("../../../../projects/", "../"))
 

@@ -4,11 +4,11 @@
  */
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { oneService } from "../../../tests/06-consensus/service-runs.ts"
-import type { Run } from "../../../tests/raft/safety/safety-test.ts"
+import { serviceRun } from "../../../tests/06-consensus/service-runs.ts"
+import type { RunGenerator } from "../../../tests/raft/safety/safety-test.ts"
 import { Choices } from "../../../tests/raft/safety/choices.ts"
-import { oneServer } from "../../../tests/raft/safety/one-server.ts"
-import { wholeCluster } from "../../../tests/raft/safety/whole-cluster.ts"
+import { oneServerRun } from "../../../tests/raft/safety/one-server.ts"
+import { wholeClusterRun } from "../../../tests/raft/safety/whole-cluster.ts"
 import { whyImpossible } from "../../../tests/raft/reference.ts"
 import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -19,7 +19,10 @@ import { loadProject } from "../../suite/load-project.ts"
 import { defaultConfig } from "../../suite/protocol.ts"
 
 /** Returns the steps of as many runs as there are `seeds`, on the reference solution to a project. */
-async function stepsOf<T>(run: Run<T>, { stage, seeds }: { stage: number; seeds: number }): Promise<readonly T[]> {
+async function stepsOf<T>(
+  run: RunGenerator<T>,
+  { stage, seeds }: { stage: number; seeds: number },
+): Promise<readonly T[]> {
   const build = await bundleProject(
     parseStage(String(stage)),
     referenceSource,
@@ -31,7 +34,7 @@ async function stepsOf<T>(run: Run<T>, { stage, seeds }: { stage: number; seeds:
 }
 
 test("every role gets every kind of message, from an older, its own and a newer term", async () => {
-  const steps = await stepsOf(oneServer, { stage: 7, seeds: 500 })
+  const steps = await stepsOf(oneServerRun, { stage: 7, seeds: 500 })
 
   const kinds = new Set<string>()
   for (const { before, event } of steps) {
@@ -47,8 +50,8 @@ test("every role gets every kind of message, from an older, its own and a newer 
 })
 
 test.each([5, 6, 7])("in project %i, no run throws, or has a step that correct servers cannot cause", async (stage) => {
-  const ofOneServer = await stepsOf(oneServer, { stage, seeds: 500 })
-  const ofCluster = await stepsOf(wholeCluster, { stage, seeds: 40 })
+  const ofOneServer = await stepsOf(oneServerRun, { stage, seeds: 500 })
+  const ofCluster = await stepsOf(wholeClusterRun, { stage, seeds: 40 })
 
   const problems: string[] = []
   for (const { before, event } of [...ofOneServer, ...ofCluster]) {
@@ -62,7 +65,7 @@ test.each([5, 6, 7])("in project %i, no run throws, or has a step that correct s
 })
 
 test("a service gives every kind of answer", async () => {
-  const steps = await stepsOf(oneService, { stage: 6, seeds: 500 })
+  const steps = await stepsOf(serviceRun, { stage: 6, seeds: 500 })
 
   const types = steps.flatMap(({ answers }) => answers.map(({ type }) => type))
   expect(new Set(types)).toEqual(new Set(["applied", "overwritten", "refused"]))

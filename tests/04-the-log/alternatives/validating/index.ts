@@ -15,7 +15,7 @@ export function lastTerm({ base, entries }: Log): Term {
 export function termAt(log: Log, index: Index): Term | null {
   requireNatural("index", index)
   if (index === log.base.index) return log.base.term
-  return log.entries[position(log, index)]?.term ?? null
+  return log.entries[arrayIndexOf(log, index)]?.term ?? null
 }
 
 export function entriesFrom(log: Log, index: Index, max?: number): readonly Entry[] {
@@ -27,9 +27,9 @@ export function entriesFrom(log: Log, index: Index, max?: number): readonly Entr
       `index ${String(index)} is not in the log, which has entries ${String(first)} to ${String(end - 1)}`,
     )
   }
-  if (max === undefined) return log.entries.slice(position(log, index))
+  if (max === undefined) return log.entries.slice(arrayIndexOf(log, index))
   requireNatural("max", max)
-  return log.entries.slice(position(log, index), position(log, index) + max)
+  return log.entries.slice(arrayIndexOf(log, index), arrayIndexOf(log, index) + max)
 }
 
 export function appendNewCommand(log: Log, term: Term, command: Json): Log {
@@ -54,7 +54,7 @@ export function appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entrie
   if (termAt(log, prevIndex) !== prevTerm) return { success: false, log }
 
   // Step 3: remove entries only on a *conflict*. A message may be late or contain fewer entries than we already have.
-  const from = position(log, prevIndex + 1)
+  const from = arrayIndexOf(log, prevIndex + 1)
   const conflict = entries.findIndex(({ term }, i) => log.entries[from + i]?.term !== term)
   if (conflict === -1) return { success: true, log }
 
@@ -73,7 +73,7 @@ function appendAcrossBase(log: Log, prevIndex: Index, prevTerm: Term, entries: r
 }
 
 /** Converts a log index to a position in the `entries` array. */
-function position(log: Log, index: Index): number {
+function arrayIndexOf(log: Log, index: Index): number {
   return index - log.base.index - 1
 }
 

@@ -15,7 +15,7 @@ const statusOf = (node: Leader, id: string): Status =>
   node.status && Object.hasOwn(node.status, id) ? (node.status[id] ?? "idle") : "idle"
 
 function mark(node: Leader, ids: readonly string[], status: Status): Partial<Leader> {
-  return { status: { ...node.status, ...each(ids, status) } }
+  return { status: { ...node.status, ...sameForEach(ids, status) } }
 }
 
 /** An AppendEntries that starts at `next`, or needSnapshot if the log no longer reaches back that far. */
@@ -36,14 +36,14 @@ function sendFrom(node: RaftNode, to: string, next: number, max = maxEntries): E
   }
 }
 
-function answer(node: RaftNode, to: string, success: boolean, matchIndex: number): Effect {
+function reply(node: RaftNode, to: string, success: boolean, matchIndex: number): Effect {
   return {
     type: "send",
     message: { type: "AppendEntriesResponse", from: node.id, to, term: node.currentTerm, success, matchIndex },
   }
 }
 
-function each<T>(ids: readonly string[], value: T): Record<string, T> {
+function sameForEach<T>(ids: readonly string[], value: T): Record<string, T> {
   return Object.fromEntries(ids.map((id) => [id, value]))
 }
 
@@ -59,9 +59,9 @@ export function lead(node: RaftNode): Change<RaftNode, Effect> {
   const set: Partial<Leader> = {
     role: "leader",
     leader: node.id,
-    nextIndex: each(peers, next),
-    matchIndex: each(peers, 0),
-    status: each<Status>(peers, "idle"),
+    nextIndex: sameForEach(peers, next),
+    matchIndex: sameForEach(peers, 0),
+    status: sameForEach<Status>(peers, "idle"),
   }
   return { set, effects: peers.map((to) => sendFrom(node, to, next)) }
 }
@@ -82,12 +82,12 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
       return { set: mark(node, Object.keys(node.nextIndex), "due") }
     },
     AppendEntries: (node, { from, prevLogIndex, prevLogTerm, entries }) => {
-      if (node.role === "leader") return { effects: [answer(node, from, false, 0)] }
+      if (node.role === "leader") return { effects: [reply(node, from, false, 0)] }
       const result = appendEntries(node.log, prevLogIndex, prevLogTerm, entries)
-      if (!result.success) return { set: { leader: from }, effects: [answer(node, from, false, 0)] }
+      if (!result.success) return { set: { leader: from }, effects: [reply(node, from, false, 0)] }
       return {
         set: { leader: from, log: result.log },
-        effects: [answer(node, from, true, prevLogIndex + entries.length)],
+        effects: [reply(node, from, true, prevLogIndex + entries.length)],
       }
     },
     AppendEntriesResponse: (node, { from, success, matchIndex }) => {

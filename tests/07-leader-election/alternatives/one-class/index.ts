@@ -50,19 +50,19 @@ class Elector {
   }
 
   /** Section 5.1. Only messages of this server's own term reach the other handlers. */
-  settleTerm(message: Envelope): Verdict<RaftNode, Effect> | undefined {
+  compareTerms(message: Envelope): Verdict<RaftNode, Effect> | undefined {
     if (message.term === this.#currentTerm) return undefined
     if (message.term < this.#currentTerm) {
       this.#refuse(message)
       return { ...this.#toChange(), stop: true }
     }
-    this.#enter(message.term)
+    this.#enterTerm(message.term)
     this.#role = "follower"
     return this.#toChange()
   }
 
   campaign(): Change<RaftNode, Effect> {
-    this.#enter(this.#currentTerm + 1)
+    this.#enterTerm(this.#currentTerm + 1)
     this.#role = "candidate"
     this.#votedFor = this.#node.id
     this.#votesGranted.push(this.#node.id)
@@ -75,7 +75,7 @@ class Elector {
     return this.#toChange()
   }
 
-  hear({ from, prevLogIndex, entries }: AppendEntries): Change<RaftNode, Effect> | undefined {
+  onAppendEntries({ from, prevLogIndex, entries }: AppendEntries): Change<RaftNode, Effect> | undefined {
     if (this.#role === "leader") return undefined
     this.#role = "follower"
     this.#leader = from
@@ -85,7 +85,7 @@ class Elector {
   }
 
   /** Section 5.4.1. */
-  vote({ from, lastLogIndex, lastLogTerm }: RequestVote): Change<RaftNode, Effect> {
+  onRequestVote({ from, lastLogIndex, lastLogTerm }: RequestVote): Change<RaftNode, Effect> {
     const { log } = this.#node
     let voteGranted = this.#votedFor === null || this.#votedFor === from
     if (lastLogTerm < lastTerm(log)) voteGranted = false
@@ -98,7 +98,7 @@ class Elector {
     return this.#toChange()
   }
 
-  count({ from, voteGranted }: RequestVoteResponse): Change<RaftNode, Effect> | undefined {
+  onRequestVoteResponse({ from, voteGranted }: RequestVoteResponse): Change<RaftNode, Effect> | undefined {
     if (this.#role !== "candidate" || !voteGranted) return undefined
     if (this.#votesGranted.includes(from) || !others(this.#node).includes(from)) return undefined
     this.#votesGranted.push(from)
@@ -121,7 +121,7 @@ class Elector {
     return { set: { ...leader, ...proposed?.set }, effects: this.#effects }
   }
 
-  #enter(term: Term): void {
+  #enterTerm(term: Term): void {
     this.#currentTerm = term
     this.#votedFor = null
     this.#leader = null
@@ -132,13 +132,13 @@ class Elector {
   #refuse({ type, from: to }: Envelope): void {
     if (type === "RequestVote") this.#answerVote(to, false)
     if (type !== "AppendEntries") return
-    const answer = { from: this.#node.id, to, term: this.#currentTerm, success: false, matchIndex: 0 }
-    this.#effects.push({ type: "send", message: { type: "AppendEntriesResponse", ...answer } })
+    const reply = { from: this.#node.id, to, term: this.#currentTerm, success: false, matchIndex: 0 }
+    this.#effects.push({ type: "send", message: { type: "AppendEntriesResponse", ...reply } })
   }
 
   #answerVote(to: ServerId, voteGranted: boolean): void {
-    const answer = { from: this.#node.id, to, term: this.#currentTerm, voteGranted }
-    this.#effects.push({ type: "send", message: { type: "RequestVoteResponse", ...answer } })
+    const reply = { from: this.#node.id, to, term: this.#currentTerm, voteGranted }
+    this.#effects.push({ type: "send", message: { type: "RequestVoteResponse", ...reply } })
   }
 
   #toChange(): Change<RaftNode, Effect> {
@@ -162,12 +162,12 @@ export function campaign(node: RaftNode): Change<RaftNode, Effect> {
 
 export const election: Feature<RaftNode, ElectionEvent, Effect> = {
   name: "election",
-  guards: { terms: (node, event) => (isMessage(event) ? new Elector(node).settleTerm(event) : undefined) },
+  guards: { terms: (node, event) => (isMessage(event) ? new Elector(node).compareTerms(event) : undefined) },
   handlers: {
     electionTimeout: (node) => (node.role === "leader" ? undefined : campaign(node)),
-    AppendEntries: (node, message) => new Elector(node).hear(message),
-    RequestVote: (node, message) => new Elector(node).vote(message),
-    RequestVoteResponse: (node, message) => new Elector(node).count(message),
+    AppendEntries: (node, message) => new Elector(node).onAppendEntries(message),
+    RequestVote: (node, message) => new Elector(node).onRequestVote(message),
+    RequestVoteResponse: (node, message) => new Elector(node).onRequestVoteResponse(message),
   },
   triggers: { win: (node) => new Elector(node).win() },
 }

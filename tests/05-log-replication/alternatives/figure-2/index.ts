@@ -26,14 +26,14 @@ function sendFrom(node: RaftNode, to: string, next: number, max = maxEntries): E
   }
 }
 
-function answer(node: RaftNode, to: string, success: boolean, matchIndex: number): Effect {
+function reply(node: RaftNode, to: string, success: boolean, matchIndex: number): Effect {
   return {
     type: "send",
     message: { type: "AppendEntriesResponse", from: node.id, to, term: node.currentTerm, success, matchIndex },
   }
 }
 
-function each<T>(ids: readonly string[], value: T): Record<string, T> {
+function sameForEach<T>(ids: readonly string[], value: T): Record<string, T> {
   return Object.fromEntries(ids.map((id) => [id, value]))
 }
 
@@ -41,7 +41,7 @@ export function lead(node: RaftNode): Change<RaftNode, Effect> {
   const peers = others(node)
   const next = lastIndex(node.log) + 1
   return {
-    set: { role: "leader", leader: node.id, nextIndex: each(peers, next), matchIndex: each(peers, 0) },
+    set: { role: "leader", leader: node.id, nextIndex: sameForEach(peers, next), matchIndex: sameForEach(peers, 0) },
     effects: peers.map((to) => sendFrom(node, to, next)),
   }
 }
@@ -61,12 +61,12 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
       return { effects: Object.entries(node.nextIndex).map(([to, next]) => sendFrom(node, to, next)) }
     },
     AppendEntries: (node, { from, prevLogIndex, prevLogTerm, entries }) => {
-      if (node.role === "leader") return { effects: [answer(node, from, false, 0)] }
+      if (node.role === "leader") return { effects: [reply(node, from, false, 0)] }
       const result = appendEntries(node.log, prevLogIndex, prevLogTerm, entries)
-      if (!result.success) return { set: { leader: from }, effects: [answer(node, from, false, 0)] }
+      if (!result.success) return { set: { leader: from }, effects: [reply(node, from, false, 0)] }
       return {
         set: { leader: from, log: result.log },
-        effects: [answer(node, from, true, prevLogIndex + entries.length)],
+        effects: [reply(node, from, true, prevLogIndex + entries.length)],
       }
     },
     AppendEntriesResponse: (node, { from, success, matchIndex }) => {

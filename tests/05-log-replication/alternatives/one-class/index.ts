@@ -77,7 +77,7 @@ class Replicator {
     return this.#toChange()
   }
 
-  follow(message: AppendEntries): Change<RaftNode, Effect> {
+  onAppendEntries(message: AppendEntries): Change<RaftNode, Effect> {
     const { from, prevLogIndex, prevLogTerm, entries } = message
     let success = false
     if (this.#role !== "leader") {
@@ -86,7 +86,7 @@ class Replicator {
       success = result.success
       this.#log = result.log
     }
-    const answer = {
+    const reply = {
       type: "AppendEntriesResponse",
       from: this.#node.id,
       to: from,
@@ -97,12 +97,12 @@ class Replicator {
     } as const
     this.#effects.push({
       type: "send",
-      message: success ? answer : { ...answer, conflict: this.#conflictAt(prevLogIndex) },
+      message: success ? reply : { ...reply, conflict: this.#conflictAt(prevLogIndex) },
     })
     return this.#toChange()
   }
 
-  learn({ from, success, matchIndex, conflict }: AppendEntriesResponse): Change<RaftNode, Effect> {
+  onAppendEntriesResponse({ from, success, matchIndex, conflict }: AppendEntriesResponse): Change<RaftNode, Effect> {
     const next = this.#nextIndex.get(from)
     const match = this.#matchIndex.get(from)
     if (this.#role !== "leader" || next === undefined || match === undefined) return this.#toChange()
@@ -115,9 +115,9 @@ class Replicator {
       // Back to the index that the follower names, or halfway to matchIndex. The base is tried before a snapshot is
       // sent.
       const base = this.#log.base.index
-      const least = Math.max(match, next > base + 1 ? base : 0) + 1
+      const lowest = Math.max(match, next > base + 1 ? base : 0) + 1
       const guess = conflict?.index ?? Math.floor((match + next) / 2)
-      this.#nextIndex.set(from, Math.max(least, Math.min(guess, next - 1)))
+      this.#nextIndex.set(from, Math.max(lowest, Math.min(guess, next - 1)))
       this.#send(from)
     }
     return this.#toChange()
@@ -176,8 +176,8 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
   handlers: {
     propose: (node, { command }) => new Replicator(node).propose(command),
     heartbeatTimeout: (node) => new Replicator(node).heartbeat(),
-    AppendEntries: (node, message) => new Replicator(node).follow(message),
-    AppendEntriesResponse: (node, message) => new Replicator(node).learn(message),
+    AppendEntries: (node, message) => new Replicator(node).onAppendEntries(message),
+    AppendEntriesResponse: (node, message) => new Replicator(node).onAppendEntriesResponse(message),
   },
 }
 
