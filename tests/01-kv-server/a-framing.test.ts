@@ -1,3 +1,6 @@
+/**
+ * Tests of the encoder and the streaming decoder for RESP, the protocol of Redis. `wire` is a message as it is sent.
+ */
 import fc from "fast-check"
 import { test, forAll, group, holds, matches, refuses, same, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
@@ -63,7 +66,10 @@ function splitAt(data: Uint8Array, fractions: readonly number[]): readonly Uint8
 
 const maxBytesOneByOne = 100
 
-/** The stream as one chunk and, unless it is long, byte by byte. `how` is added to a failure's scenario. */
+/**
+ * The ways in which a test feeds a stream to the decoder: as one chunk and, unless it is long, one byte at a time.
+ * `how` describes the way, for a failure message.
+ */
 function chunkings(wire: string): readonly { chunks: readonly Uint8Array[]; how: string }[] {
   const whole = { chunks: [bytes(wire)], how: "" }
   if (wire.length > maxBytesOneByOne) return [whole]
@@ -76,7 +82,8 @@ function requireProtocolError(wire: string, what: string, limits?: Parameters<ty
   for (const { chunks, how } of chunkings(wire)) {
     const { values, error } = decode(chunks, limits)
     const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
-    if (isRefused) continue // describing a result takes longer than decoding it
+    // Call `holds` only on a failure, because formatting its message takes longer than decoding.
+    if (isRefused) continue
     holds(false, what + how, "no values, and an error starting with “Protocol error”", show({ values, error }))
   }
 }

@@ -1,3 +1,4 @@
+/** Tests of `AsyncQueue`, a queue whose `shift` waits until there is an item. */
 import { awaiting, test, group, holds, refuses, rejects, same, show, turn } from "#suite"
 import { project } from "./project.ts"
 
@@ -25,7 +26,10 @@ const upTo = (n: number): readonly number[] => Array.from({ length: n }, (_, i) 
 const sorted = (items: readonly number[]): readonly number[] =>
   items.toSorted((a, b) => (typeof a === "number" && typeof b === "number" ? a - b : 0))
 
-/** Makes the calls on a new queue, and checks `size` after each. `got` is filled in as the shifts settle. */
+/**
+ * Makes a series of calls (`push`, `shift` or `close`) on a new queue. Returns what each `shift` should yield
+ * (`expected`) and what it has yielded (`got`). `got` is filled in later, as the promises settle.
+ */
 function play(calls: readonly string[]) {
   const queue = new project.AsyncQueue<number>()
   const got: unknown[] = []

@@ -1,3 +1,4 @@
+// Tests of the key-value store's state machine, `apply`.
 // Some of these tests are tables. Their notation is explained in `machine-rows.ts`.
 import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"

@@ -1,3 +1,4 @@
+/** More tests of the key-value server: half-closed connections, QUIT, protocol versions, and the listening address. */
 import { once } from "node:events"
 import { createConnection } from "node:net"
 import { awaiting, test, group, same } from "#suite"
@@ -74,7 +75,8 @@ group("1d", "The server", () => {
   test("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {
     const { port } = await startServer(after)
 
-    // macOS has no 127.0.0.2 and lets such a connection wait forever, so this waits for replies instead of a refusal.
+    // The test does not wait for these connections to be refused: macOS has no 127.0.0.2, and lets a connection to it
+    // hang. Instead, 20 round trips on another connection give them time to be accepted.
     const accepted: string[] = []
     for (const host of ["127.0.0.2", "::1"]) {
       const socket = createConnection({ port, host }, () => accepted.push(host)).on("error", () => undefined)

@@ -29,9 +29,9 @@ async function isReset(socket: Socket, other: Wire): Promise<boolean> {
 }
 
 /**
- * From now on, writes to connections that this process accepts do not finish, as if the client had stopped reading and
- * every buffer on the way were full.
- * @returns a function that lets them finish
+ * Holds back all writes on the connections that this process accepts from now on. To the server, it looks as if the
+ * client had stopped reading and every buffer on the way were full.
+ * @returns a function that lets the writes finish
  */
 function holdWrites(after: After): () => void {
   let release = (): void => undefined
@@ -62,6 +62,7 @@ group("1d", "The server", () => {
   test("1d.20", [42], "after its last reply, the server keeps reading for a short time", async ({ after }) => {
     const { port } = await startServer(after)
     const other = await Wire.open(port, after)
+    // From now on, every timer shorter than 250 ms fires after 1 ms. `wait` still waits in real time.
     const wait = speedUpTimers(after, 250)
 
     const requireStillReading = async (last: string): Promise<void> => {
@@ -87,7 +88,8 @@ group("1d", "The server", () => {
     const open = new Map<string, Socket>()
     for (const last of lastLines) open.set(last, await provokeHangUp(after, port, last))
 
-    // The longer pauses are for a server whose timers cannot be sped up. Each write may restart its grace period.
+    // Wait longer and longer. The short pauses are enough if the server's timers were sped up. Otherwise, a single
+    // pause must outlast the grace period, because each write by `isReset` may restart that period.
     for (const pauseMs of [2, 20, 1_200, 2_500]) {
       // The grace period is optional. A server that has none must not make every run of the suite wait this long.
       if (pauseMs > 20 && isNothingPending()) break

@@ -1,3 +1,4 @@
+/** Tests of the key-value client, mostly against a fake server (see `wire.ts`). */
 import type { Socket } from "node:net"
 import { awaiting, test, group, matches, rejects, same, turns, until } from "#suite"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
@@ -7,8 +8,8 @@ import { connect, fakeServer, request, startServer } from "./wire.ts"
 const ok = simple("OK")
 
 /**
- * Lets a stuck server read. Until then, it keeps its half of a connection open, even if the client has closed the
- * other.
+ * Lets a server that has not been reading read everything, and waits until all its connections are closed. A server
+ * that does not read never notices that the client has closed a connection.
  */
 async function readToEnd({ sockets }: Listener, what: string): Promise<void> {
   for (const socket of sockets) socket.resume()

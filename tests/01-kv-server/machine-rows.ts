@@ -4,7 +4,7 @@
  *
  *     SET k v = OK | INCR k = ERR value is not an integer | GET k = "v" | GET x = null | KEYS * = [k]
  *
- * A bulk string is in quotes, an array is in brackets, and simple strings and integers are bare. Of an error, only the
+ * A bulk string is in quotes, an array is in brackets, and simple strings and integers are bare. For an error, only the
  * start needs to be given. A request without ` = ` may get any reply.
  */
 import { same } from "#suite"

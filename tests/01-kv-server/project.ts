@@ -1,3 +1,4 @@
+/** Project 1 as its tests call it, with a check of every result's type, and short ways to write RESP values. */
 import * as z from "zod"
 import { anything, classWith, objectWith, promiseOf, returns, show, subject } from "#suite"
 import type { Command, Decoded, Project, RespValue } from "../../projects/01-kv-server/contract.ts"
@@ -53,6 +54,7 @@ export const simple = (text: string): RespValue => ({ type: "simple", value: tex
 export const bulk = (text: string): RespValue => ({ type: "bulk", value: text })
 export const integer = (n: number | bigint): RespValue => ({ type: "integer", value: String(n) })
 export const array = (...items: readonly RespValue[]): RespValue => ({ type: "array", items })
+/** RESP's null, the reply for a missing key. */
 export const nothing: RespValue = { type: "null" }
 
 /** Parses a line such as `SET k v` as a command. */

@@ -40,6 +40,7 @@ export interface Listener {
   readonly close: () => Promise<void>
 }
 
+/** Starts a TCP server of the suite's own. With port 0, the system picks a free port. */
 export async function listen(
   after: After,
   port: number,

@@ -1,8 +1,9 @@
-/** What the required commands must return, for comparison with the state machines of projects 1 and 10. */
+/** A model of the key-value store. Tests compare its replies with those of the state machines of projects 1 and 10. */
 import { holds, matches, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { array, bulk, integer, nothing, simple } from "./project.ts"
 
+/** An expected error reply. `start` is the text with which the real reply must begin. */
 export const error = (start: string): RespValue => ({ type: "error", value: start })
 
 /** Fails unless the reply is the expected one. An error reply only has to start with the expected text. */

@@ -23,7 +23,7 @@ export async function connect(port: number, after: After): Promise<Client> {
 /** A raw TCP connection from the suite to a server, also used in project 10. It uses none of the code under test. */
 export class Wire {
   readonly socket: Socket
-  /** What a timeout's message says that the suite was waiting for. */
+  /** Describes the reply that the suite is waiting for, for the failure message if it never arrives. */
   #awaited = "a reply"
   #received = ""
   #wake: () => void = () => undefined

@@ -1,3 +1,9 @@
+/**
+ * Tests of the crossing: the state machine of two traffic lights, north-south (NS) and east-west (EW). A tick is one
+ * second. Without button presses, a cycle has 100 ticks: EW is green from 0 and yellow from 30, and NS is green from 35
+ * and yellow from 95. A press can end the other direction's green after 15 ticks. Sums such as `ticks(35 + 15)` are
+ * made of these numbers.
+ */
 import { test, fail, group, holds, matches, same } from "#suite"
 import { countStates, modelLights, expectLights, stateLimit, visitAllStates } from "./model.ts"
 import {

@@ -1,3 +1,4 @@
+/** Tests of `explore`, the student's model checker. The small state machines that it explores are in `machines.ts`. */
 import fc from "fast-check"
 import { test, cpuTime, fail, forAll, group, holds, matches, same, settings } from "#suite"
 import type { Exploration, Progress } from "../../projects/02-traffic-light/contract.ts"
@@ -36,7 +37,10 @@ function countDistinct(...states: readonly unknown[]): number {
 /** The two jugs, with an invariant that fails when the large jug holds 4 litres. */
 const jugsWithInvariant = { ...jugs, invariants: { "never 4 litres": ({ large }: { large: number }) => large !== 4 } }
 
-/** Tells a model checker that is slow from one that hangs, without making the student wait for either. */
+/**
+ * Wraps a counter so that the test fails with a helpful message once `explore` has used too much CPU time. Without
+ * this, a slow model checker would run until the test's longer time limit, and be reported as hanging.
+ */
 function withDeadline<Event>(exploration: Exploration<number, Event>): Exploration<number, Event> {
   const start = cpuTime()
   const limit = 1.5 * settings().timeLimits.computing

@@ -1,3 +1,7 @@
+/**
+ * Tests of the controller, which runs the crossing with a clock and UDP. A datagram such as `NS-R` sets the north-south
+ * light to red (R, Y or G), and `NS-B` reports a press of its button.
+ */
 import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
 import { awaiting, test, group, holds, rejects, same, turns, until, type After } from "#suite"
@@ -74,6 +78,7 @@ function withoutRepeats(datagrams: readonly string[]): readonly string[] {
   })
 }
 
+/** Fails unless a new UDP socket can bind `port`. */
 async function requireFree(after: After, port: number, scenario: string): Promise<void> {
   const again = createSocket("udp4")
   after(() => again.close())

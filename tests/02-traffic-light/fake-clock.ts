@@ -1,3 +1,4 @@
+/** A fake clock for the tests of project 2's controller and project 7's own server. */
 import { fail } from "#suite"
 import type { Clock } from "../../projects/02-traffic-light/contract.ts"
 
@@ -14,7 +15,8 @@ export class FakeClock implements Clock {
   #wasUsed = false
 
   readonly every = (milliseconds: number, callback: () => void): (() => void) => {
-    const interval = milliseconds >= 1 ? milliseconds : 1 // as in Node, also for NaN
+    // As in Node, an interval that is below 1 or is NaN counts as 1.
+    const interval = milliseconds >= 1 ? milliseconds : 1
     const timer = { interval, callback, due: this.#now + interval }
     this.#timers.add(timer)
     this.#wasUsed = true
@@ -25,6 +27,7 @@ export class FakeClock implements Clock {
     return this.#now
   }
 
+  /** The number of timers that have not been stopped. */
   get running(): number {
     return this.#timers.size
   }
@@ -53,7 +56,10 @@ export class FakeClock implements Clock {
   }
 }
 
-/** A controller with a timer of its own would keep a test waiting for lights that change half a minute later. */
+/**
+ * Fails a test whose controller has not used this clock. Such a controller probably uses a real timer, and the test
+ * would otherwise wait half a minute for the lights to change.
+ */
 function failWithoutTimer(): never {
   return fail("broken", "the controller never calls `options.clock.every`", {
     scenario: "the controller has started, and the test is about to move the clock that it was given",

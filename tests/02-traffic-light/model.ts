@@ -1,3 +1,4 @@
+/** A model of the crossing (the two traffic lights), and searches through all states of the crossing under test. */
 import { fail } from "#suite"
 import type { CrossingEvent } from "../../projects/02-traffic-light/contract.ts"
 import { allEvents, play, project, formatEvents, formatLights, type Lights } from "./project.ts"

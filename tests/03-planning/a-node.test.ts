@@ -1,3 +1,4 @@
+/** Tests of a server's state and the functions on it: `initialNode`, `isQuorum`, `others` and `describe`. */
 import fc from "fast-check"
 import { test, forAll, group, holds, matches, same, show } from "#suite"
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"

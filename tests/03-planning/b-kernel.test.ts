@@ -1,3 +1,4 @@
+/** Tests of the kernel, `compose`, which combines features (guards, handlers and triggers) into one `step` function. */
 import { test, group, holds, matches, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { newNode, project, refuses } from "./project.ts"
@@ -10,6 +11,7 @@ type TestFeature = Feature<RaftNode, Go, string>
 
 const go = { type: "go", by: 1 } as const
 const stay = { type: "stay" } as const
+/** Handlers that do nothing. */
 const idle = { go: () => undefined, stay: () => undefined }
 const atTerm = (where: string, { currentTerm }: RaftNode): string => `${where} in term ${currentTerm}`
 
@@ -27,7 +29,7 @@ function reporting(name: string): TestFeature {
   }
 }
 
-/** A trigger that increments `commitIndex` until it reaches `target`. */
+/** A feature with one trigger, which increments `commitIndex` until it reaches `target`. */
 const climb = (name: string, target: number): TestFeature => ({
   name,
   handlers: idle,
@@ -41,7 +43,7 @@ const climb = (name: string, target: number): TestFeature => ({
   },
 })
 
-/** A trigger that applies committed entries, one at a time. It fires whenever `climb` has fired. */
+/** A feature with one trigger, which applies committed entries one at a time. So it fires after `climb` has fired. */
 const apply: TestFeature = {
   name: "apply",
   handlers: idle,

@@ -1,3 +1,4 @@
+/** Tests of `parseCluster`, which validates the file that lists a cluster's servers and their addresses. */
 import { test, group, holds, matches, same, show } from "#suite"
 import { project, refuses } from "./project.ts"
 

@@ -1,3 +1,4 @@
+/** Tests of `encodeMessage` and `decodeMessage`, which convert between packets (Raft messages and pings) and bytes. */
 import fc from "fast-check"
 import { test, forAll, group, same, show } from "#suite"
 import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts"

@@ -1,3 +1,4 @@
+/** Tests of `RaftNet`, the TCP network between servers. The suite's own peers and codec are in `wire.ts`. */
 import { once } from "node:events"
 import {
   awaiting,
@@ -233,7 +234,8 @@ group("3e", "The network between servers", () => {
     await waitForMessages(one, ["n2:1"], "a valid connection")
 
     bad.send(textFrame("n2", "n1", "2"), frame("garbage"), textFrame("n2", "n1", "never"))
-    bad.socket.allowHalfOpen = true // it sends one more message after n1 has closed its half
+    // The bad client will send one more message after n1 has closed its half of the connection.
+    bad.socket.allowHalfOpen = true
     bad.socket.on("end", () => bad.socket.end(textFrame("n2", "n1", "later")))
     await bad.untilClosed("the suite sent a message, garbage and another message")
     await waitForLog(one, ["not a text message"], "the codec threw “not a text message”")
@@ -574,8 +576,9 @@ group("3e", "The network between servers", () => {
     const { one, receiver, sender } = await startWithPeer(after, { silence })
     await waitForConnected(one, "n2")
 
-    // On a busy machine, the suite itself may be slow. Connections opened during a slow round, or the one after it, are
-    // ignored.
+    // Exchange messages for one and a half times `silence`, and count the new connections. On a busy machine, the suite
+    // itself may reply so late that reconnecting is right. So after a slow round trip, and again after the next one,
+    // the measurement starts over.
     let start = performance.now()
     let connections = 0
     let late = true
@@ -601,7 +604,8 @@ group("3e", "The network between servers", () => {
 
   test("3e.32", [47], "a server reconnects to a silent peer even if its queue is empty", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
-    const receiver = await listen(after, portOf(cluster, "n2")) // it neither reads nor closes its half
+    // This peer never reads, and never closes its half of a connection.
+    const receiver = await listen(after, portOf(cluster, "n2"))
     const one = await startNode(after, cluster, "n1", { silence: 20 })
     await waitForConnected(one, "n2")
     one.send("n2", "the only one")

@@ -1,3 +1,4 @@
+/** Tests of a server's console: `runLine`, and the commands `ping` and `peers`. */
 import { awaiting, test, group, holds, matches, same, show, turns, type After } from "#suite"
 import type {
   Cluster,
@@ -70,6 +71,7 @@ async function lastPing(console: Console, count: number, scenario: string): Prom
   return last ?? { type: "Ping", from: "", to: "", nonce: Number.NaN }
 }
 
+/** Commands for testing `runLine`. */
 const echo: ConsoleCommands = {
   echo: { usage: "echo <word> …", help: "prints the words", run: (args) => args.join("|") },
   later: { usage: "later", help: "answers a little later", run: () => Promise.resolve("now") },

@@ -1,3 +1,7 @@
+/**
+ * Tests of the roll call, a small practice feature (see `projects/03-planning/roll-call.md`). A server asks the others
+ * "Who" is there, and they reply "Me". Its meeting opens when a majority is present.
+ */
 import * as z from "zod"
 import { test, group, rethrow, returns, same, show, subject, wrapAsExport } from "#suite"
 import type { ServerId, Stepped } from "../../projects/03-planning/contract.ts"
@@ -37,7 +41,7 @@ const send = (sent: CallMessage): CallEffect => ({ type: "send", message: sent }
 const call: CallEvent = { type: "call" }
 const opened: CallEffect = { type: "opened" }
 
-/** The order of `present` is the student's choice. */
+/** Extracts the roll call's fields for comparison. `present` is sorted, because its order is the student's choice. */
 const meetingOf = ({ round, present, isOpen }: Meeting): Meeting => ({ round, present: present.toSorted(), isOpen })
 
 const receiverOf = (result: CallEffect): string => (result.type === "send" ? result.message.to : "")

@@ -55,6 +55,7 @@ export const portOf = (cluster: Cluster, id: ServerId): number => cluster[id]?.r
 
 // ---- The network under test. ----
 
+/** A running `RaftNet` of the project under test, with what it has received and logged. */
 export interface Node {
   readonly net: RaftNet<TextMessage>
   /** The messages received, in order, in the form `n1:hello`. */
@@ -79,7 +80,8 @@ export async function startNode(
     onMessage: ({ from, text }) => got.push(`${from}:${text}`),
     log: (line) => log.push(line),
     backoff: { first: 1, max: 4 },
-    silence: 3_600_000, // in most tests the other side never replies, and a busy machine may be slow
+    // An hour, so that the server never reconnects because a peer is silent. In most tests, the peer never replies.
+    silence: 3_600_000,
     ...options,
   })
   after(() => net.close())

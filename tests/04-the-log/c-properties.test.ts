@@ -1,3 +1,4 @@
+// Tests of the log functions on all small logs and messages, and on very large ones.
 // The shorthand for logs and messages is explained in `logs.ts`.
 import { test, citing, group, isEqual, matches, rethrow, same, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
@@ -23,8 +24,8 @@ function compactedAt(baseIndex: number, terms: readonly number[]): Log {
 }
 
 /**
- * Every `period`th item, starting at `offset`. A prime period avoids falling in step with the loops that built the
- * items.
+ * Returns every `period`th item, starting at `offset`. The items come from nested loops. A period that is prime does
+ * not divide the lengths of those loops, so the sample varies in every respect.
  */
 function sample<T>(items: readonly T[], { period, offset }: { period: number; offset: number }): readonly T[] {
   return items.filter((_, i) => i % period === offset)
@@ -38,6 +39,7 @@ const logs = termLists(4, 1, 3).flatMap((terms) =>
 const maxSent = 3
 const maxTerm = 3
 
+/** All messages that follow this index and term, with up to `maxSent` entries whose terms go up to `maxTerm`. */
 function messagesAfter(prevIndex: number, prevTerm: number) {
   return termLists(maxSent, prevTerm, maxTerm).map((terms) => ({
     prevIndex,
@@ -51,12 +53,16 @@ const messages = [0, 1, 2, 3, 4, 5].flatMap((prevIndex) =>
   [0, 1, 2, 3].flatMap((prevTerm) => messagesAfter(prevIndex, prevTerm)),
 )
 
-/** The spec leaves open what happens to a message that starts below the base. */
+/**
+ * Every combination of a log and a message, except those in which the message starts below the log's base. The spec
+ * leaves open what happens then.
+ */
 const cases = logs
   .flatMap((log) => messages.map((message) => ({ log, ...message })))
   .filter(({ log, prevIndex }) => prevIndex >= log.base.index)
 
 type Case = (typeof cases)[number]
+/** What a correct `appendEntries` does with a case. `replaced` means that it removes conflicting entries. */
 type Kind = "refused" | "unchanged" | "appended" | "replaced"
 
 /** Returns `terms`, followed by some random terms that never decrease. */
@@ -89,10 +95,13 @@ function randomCase(random: Random): Case {
   return { log: compactedAt(baseIndex, followerTerms), prevIndex, prevTerm, sent }
 }
 
-/** Computed on first use, since there are many cases. */
+/** All `cases`, each with its kind. This is computed on first use, since there are many cases. */
 let classified: readonly { example: Case; kind: Kind }[] | undefined
 
-/** Calls `verify` with every case of the given kind. An instructor's seeds add random cases. */
+/**
+ * Calls `verify` with every case of the given kind. If an instructor grades with other seeds (`seedShift` is not 0),
+ * random cases are added, so that code cannot pass by being fitted to the fixed ones.
+ */
 function forCases(kind: Kind, verify: (example: Case) => void): void {
   const { seedShift } = settings()
   const random = new Random(seedShift)
@@ -183,13 +192,13 @@ function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Cas
 
 function areEqual(got: readonly Entry[], expected: readonly Entry[]): boolean {
   const isSame = (a: Entry, b?: Entry) => a === b || (a.term === b?.term && isEqual(a.command, b.command))
-  // `got` may come from the student's code and override `every`.
+  // Call `every` on `expected`, because `got` comes from the student's code, which could override that method.
   return got.length === expected.length && expected.every((entry, i) => isSame(entry, got[i]))
 }
 
 /**
- * Calls `body` on a nearly full stack, so that spreading entries as function arguments overflows it at 10,000 entries
- * instead of 120,000.
+ * Calls `body` with a nearly full call stack. Code such as `push(...entries)` puts every entry on the stack, and
+ * normally overflows it at about 120,000 entries. Here 10,000 are enough, which makes the test much faster.
  */
 function onFullStack(body: () => void): void {
   const fits = (count: number): boolean => {
@@ -211,6 +220,7 @@ function onFullStack(body: () => void): void {
     else tooMany = count
   }
 
+  // Fill the stack with unused arguments to `body`, and leave room for only this many more.
   const freeSlots = 8_000
   Reflect.apply(body, undefined, Array(most - freeSlots))
 }
@@ -246,7 +256,8 @@ group("4g", "Properties of every log and every message", () => {
 
   test("4g.10", [1, 2, 3, 4], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
-    const termOffset = seedShift >> 3 // differs from the indexes' offset, so that mixing them up shows
+    // Terms get a different offset than indexes, so that code that confuses the two fails.
+    const termOffset = seedShift >> 3
     const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
 
     for (const offsets of [...seededOffsets, ...boundaryOffsets]) {

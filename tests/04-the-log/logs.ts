@@ -35,7 +35,10 @@ const shapes = {
 /** For tests that make many thousands of calls: only some results are compared with their shapes. */
 export const sampledProject = subject<Project>(shapes, "sampled")
 
-/** Calls each function again with unfrozen copies of its arguments and checks that the copies are not modified. */
+/**
+ * The project under test. Each of its functions is called a second time with unfrozen copies of its arguments, and the
+ * test fails if that call modifies them.
+ */
 export const project: Project = intercept(subject<Project>(shapes), (call, args, name) => {
   const returnValue = call(...args)
 
@@ -88,9 +91,11 @@ export interface AppendCall {
 /** Compares a call's result with the right one. A failure cites the rules for the part that differs. */
 export function sameResult(call: AppendCall, got: AppendResult, expected: AppendResult): void {
   const scenario = formatCall(call.log, call.prevIndex, call.prevTerm, call.sent)
+  // Rule 10 says that a refusal changes nothing.
   const aboutLog = expected.success ? ruleForChange(call, expected.log) : 10
 
-  // A message that brings nothing new may get the wrong answer for that reason.
+  // The numbers are rules of project 4's spec. If the message has no entries (rule 11) or only entries that the log
+  // already has (rule 14), that may be why `success` is wrong, so that rule is cited too.
   const aboutSuccess = [ruleForMatch(call)]
   if (call.sent.length === 0) aboutSuccess.push(11)
   else if (aboutLog === 14) aboutSuccess.push(14)
@@ -99,13 +104,19 @@ export function sameResult(call: AppendCall, got: AppendResult, expected: Append
   citing([aboutLog], () => sameLog(got.log, expected.log, scenario))
 }
 
-/** The rule that says whether a message matches the log. */
+/**
+ * The number of the spec's rule that decides whether this message matches the log: 7 if it would leave a gap, 9 if it
+ * begins at the start of the log, and otherwise 8, which compares the terms.
+ */
 function ruleForMatch({ log, prevIndex, prevTerm }: AppendCall): number {
   if (prevIndex > lastIndex(log)) return 7
   return prevIndex === 0 && prevTerm === 0 ? 9 : 8
 }
 
-/** The rule that says how a message that matches turns the log into `after`. */
+/**
+ * The number of the spec's rule that says how a matching message turns the log into `after`: 11 if it has no entries,
+ * 14 if the log has them all, 13 if one conflicts, and otherwise 12, which appends them.
+ */
 function ruleForChange({ log, sent }: AppendCall, after: Log): number {
   if (sent.length === 0) return 11
   if (isEqual(after, log)) return 14

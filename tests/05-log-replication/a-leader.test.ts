@@ -1,3 +1,4 @@
+// Tests of how a server becomes the leader, accepts commands, and sends entries.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { group } from "#suite"
 import { rows } from "./project.ts"

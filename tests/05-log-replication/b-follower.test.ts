@@ -1,3 +1,4 @@
+// Tests of how a follower handles an AppendEntries, and of the messages that a server must ignore.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"

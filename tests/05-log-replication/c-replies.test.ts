@@ -1,3 +1,4 @@
+// Tests of how a leader updates nextIndex and matchIndex when a follower replies.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group, holds, same } from "#suite"
 import { successReply, leader, logOf, refusalReply, sentOf, servers } from "../raft/build.ts"

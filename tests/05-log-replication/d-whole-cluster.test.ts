@@ -1,3 +1,4 @@
+/** Tests of log replication in a simulated cluster, which checks every step (see `tests/raft/stepped-cluster.ts`). */
 import fc from "fast-check"
 import { test, fail, forSeeds, group, holds, same, show } from "#suite"
 import { commands, leader, logOf, server, servers } from "../raft/build.ts"
@@ -26,7 +27,7 @@ function clusterOf(logs: readonly (readonly number[])[], currentTerm: number): C
   return clusterLedByN1(nodes)
 }
 
-/** Logs that a leader and a follower in the same cluster could have. */
+/** Returns two random logs, as lists of terms: a leader's, and that of a follower in the same cluster. */
 function randomLogs(seed: number): readonly (readonly number[])[] {
   return fc
     .sample(logPairs, { seed, numRuns: 1 })

@@ -1,3 +1,4 @@
+// Tests of log replication in unusual states, and in random ones.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { isDeepStrictEqual } from "node:util"
 import { test, group, holds, matches, rethrow, same, show } from "#suite"

@@ -23,11 +23,13 @@ import { wholeClusterRun } from "../raft/safety/whole-cluster.ts"
 /** Whether the step is a call of the project's `lead`, with which the suite appoints a leader. */
 const isLead = ({ event }: WatchedStep): boolean => event.type === "lead"
 
+// A wrong matchIndex has two tests, because `lead` and `step` are separate pieces of the student's code.
 const unconfirmedMatchIndexInLead: ViolationFinder<WatchedStep> = (step) =>
   isLead(step) ? unconfirmedMatchIndex(step) : null
 const unconfirmedMatchIndexInStep: ViolationFinder<WatchedStep> = (step) =>
   isLead(step) ? null : unconfirmedMatchIndex(step)
 
+/** Finds a server that becomes the leader without a call of `lead`, or that goes on leading in another term. */
 const selfAppointment: ViolationFinder<WatchedStep> = (step) => {
   const { before, after } = step
   const isElected = (isLead(step) || before.role === "leader") && after.currentTerm === before.currentTerm
@@ -36,6 +38,7 @@ const selfAppointment: ViolationFinder<WatchedStep> = (step) => {
 
 const grows = ({ before, after }: WatchedStep): boolean => lastIndex(after.log) > lastIndex(before.log)
 
+// What the code must do at least once to pass. Otherwise, code that does nothing would count as safe.
 const leads: MinimumProgress<WatchedStep> = {
   description: "makes a server the leader",
   isDone: (step) => isLead(step) && step.after.role === "leader",

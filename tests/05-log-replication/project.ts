@@ -1,3 +1,4 @@
+/** Project 5 as its tests call it, with a check of every result's type. */
 import { returns, subject } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Project } from "../../projects/05-log-replication/contract.ts"

@@ -1,3 +1,4 @@
+/** Tests of commitment in a simulated cluster, which checks every step (see `tests/raft/stepped-cluster.ts`). */
 import { test, forSeeds, group, same } from "#suite"
 import { leader, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"

@@ -1,3 +1,4 @@
+// Tests of `serve`, which passes committed commands to the state machine and answers the clients' proposals.
 // These tests are tables. Their notation is explained in `service.ts`.
 import fc from "fast-check"
 import { test, exactly, forAll, group, isEqual, matches, refuses, same } from "#suite"

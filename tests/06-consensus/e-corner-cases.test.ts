@@ -1,3 +1,4 @@
+// Tests of commitment in unusual states, and in random ones.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, citing, group, matches, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
@@ -10,6 +11,7 @@ import { project, sampledProject, rows } from "./project.ts"
 /** The project, typed so that its `step` takes any event that `eventOf` returns. */
 const stepper: Stepper = project
 
+/** A cluster in the middle of a membership change (joint consensus), in which n4 and n5 replace n2 and n3. */
 const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
 group("6f", "Corner cases in commitment", () => {
@@ -32,8 +34,8 @@ group("6f", "Corner cases in commitment", () => {
       const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
 
       const sampled: Stepper = sampledProject
-      // `sampledProject` examines the shape of its first result, which is slow for a long log. So begin with an empty
-      // log.
+      // `sampledProject` always checks the type of its first result, which is slow for a long log. So make the first
+      // call with an empty log.
       sampled.step(server("n1"), { type: "heartbeatTimeout" })
       const { state, effects } = sampled.step(node, eventOf(message, node))
 

@@ -1,3 +1,4 @@
+/** Project 6 as its tests call it, with a check of every result's type. */
 import * as z from "zod"
 import { returns, subject } from "#suite"
 import type { Project } from "../../projects/06-consensus/contract.ts"

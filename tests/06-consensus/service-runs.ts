@@ -1,6 +1,7 @@
 /**
- * Generates a random run of one server's service (project 6's `serve`), for the safety tests. The server leads in some
- * terms, and applies what any leader commits.
+ * Generates a random run of one server's service (project 6's `serve`), for the safety tests in `i-safety.test.ts`. The
+ * suite plays the server's Raft: it leads in some terms and follows in others, and passes the resulting `accepted`,
+ * `refused` and `apply` effects to `serve`.
  */
 import * as z from "zod"
 import { showOnOneLine } from "#suite"
@@ -18,21 +19,25 @@ const project = lenientSubject<Pick<Project, "startService" | "serve">>({
   serve: returnsAnything,
 })
 
+/** The state in which both state machines below begin. */
 export const initialState = 1
 
 /** The name of the proposal that goes with every `refused` effect. */
 export const refusedProposal = "another"
 
-/** A no-op entry changes nothing, as in a correct service. */
+/**
+ * Makes a state machine from a function that computes its next state. A command's result is the state before the
+ * command. The `null` of a no-op entry leaves the state unchanged, so it is harmless if a service passes it on.
+ */
 const machineOf = (next: (state: Json, command: Json) => Json): StateMachine<Json, Json> => ({
   initial: initialState,
   apply: (state, command) => ({ state: command === null ? state : next(state, command), result: state }),
 })
 
-/** Notices every command that is missed or repeated. */
+/** A state machine whose state changes if any command is missed, repeated or out of order. */
 const checksumMachine = { description: "is a checksum of the commands", machine: machineOf(checksum) }
 
-/** Has states and results of every kind. */
+/** A state machine whose states and results are all kinds of JSON values, including `null` and other falsy ones. */
 const lastCommandMachine = {
   description: "is the last command, or null after an array",
   machine: machineOf((_, command) => (Array.isArray(command) ? null : command)),
@@ -49,20 +54,33 @@ function checksum(state: Json, command: Json): number {
 /** One call of `serve`, for the safety tests to check. */
 export interface ServeCall extends Observation {
   readonly answers: readonly Answer<string, Json>[]
+  /** The state machine's state, according to the project's service. */
   readonly state: Json
+  /** What should have happened so far. */
   readonly model: ServiceModel
 }
 
 const shape = z.object({ answers: z.array(answer), service: z.object({ machine: z.json() }) })
 
-/** The most proposals that wait for one batch of entries. A service may look at all of them for every entry. */
+/**
+ * At most this many entries of a batch get a waiting proposal. More would be slow, because a service may scan all
+ * waiting proposals for each entry that it applies.
+ */
 const maxWaiting = 1100
 
-/** A call for each of a thousand proposals would be slow, so only the last few of a batch go through `serve`. */
+/**
+ * Only this many proposals at the end of a batch go through `serve`. The earlier ones are put directly into the
+ * service's `waiting` list, because a thousand calls would be slow.
+ */
 const maxAcceptCalls = 13
 
+/** The length of a run, in groups of choices: one for each move, and two for the start. */
 const maxRunLength = 7
 
+/**
+ * What can happen next. The server accepts proposals (`accept`), does so in a new term (`lead`), follows a new leader
+ * (`follow`), applies committed entries (`apply`), or refuses a proposal (`refuse`).
+ */
 const moves = [
   { name: "accept", weight: 4 },
   { name: "apply", weight: 3 },
@@ -77,10 +95,11 @@ export function* serviceRun(choose: Choices, trace: Trace): Generator<ServeCall>
   while (choose.beginMove(maxRunLength)) yield* model.makeMove(choose.move(moves))
 }
 
+/** Drives the project's service, and computes independently which states and results it should produce. */
 class ServiceModel {
   /** The state that the machine should have. */
   state: Json
-  /** Each proposal is named after the index and term of its entry. */
+  /** The proposals that were accepted, by name. A proposal is named after its entry: `3/2` for index 3 and term 2. */
   readonly accepted = new Map<string, Waiting<string>>()
   /** The results of the entries that were applied, by the same names. */
   readonly results = new Map<string, Json>()
@@ -119,7 +138,8 @@ class ServiceModel {
     const leaders = this.#leaders
     const needsNewTerm = move === "lead" || move === "follow" || (move === "accept" && !this.#leads)
     if (needsNewTerm) {
-      leaders.logOf(leaders.termAfter(leaders.latestTerm)) // gives the new term a leader
+      // Calling `logOf` creates a leader for the new term.
+      leaders.logOf(leaders.termAfter(leaders.latestTerm))
       this.#leads = move !== "follow"
     }
 
@@ -144,7 +164,10 @@ class ServiceModel {
     }
   }
 
-  /** The server accepts a batch of proposals. A lone server also commits each entry in the step that accepts it. */
+  /**
+   * Makes the server accept a batch of proposals. Sometimes it acts as the only server of its cluster, which also
+   * commits each entry in the step that accepts it.
+   */
   *#accept(): Generator<ServeCall> {
     const term = this.#leaders.latestTerm
     const first = lastIndex(this.#leaders.logOf(term)) + 1
@@ -173,7 +196,10 @@ class ServiceModel {
     }
   }
 
-  /** Commits entries, and returns their `apply` effects. `call` is what the trace calls the receiver of the effects. */
+  /**
+   * Commits the entries up to index `upTo`, applies them to the model, and returns their `apply` effects.
+   * @param call  the words with which the trace refers to the call of `serve` that gets these effects
+   */
   #commit(upTo: Index, call: string): readonly Effect[] {
     const leaders = this.#leaders
     const first = lastIndex(leaders.committed) + 1

@@ -7,7 +7,8 @@
  *
  * In the first row, proposals `a` and `b` wait for entries 1 and 2, both of term 1. Entry 1 is applied, so `a` is
  * answered with the result 1. In the second, `serve` is given the proposal `p` along with a `refused` effect that names
- * n2 as the leader.
+ * n2 as the leader. `none` is an empty cell, and `overwritten p` is the answer that another entry has replaced p's.
+ * The state machine's result is the number of commands that it has received so far.
  */
 import { same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"

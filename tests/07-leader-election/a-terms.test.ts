@@ -1,7 +1,9 @@
+// Tests of how a server handles older and newer terms, and of when it resets its election timer.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { group } from "#suite"
 import { rows } from "./project.ts"
 
+/** Joins servers or events with `or`, so that a row is checked with each of them. */
 const anyOf = (...texts: readonly string[]): string => texts.join(" or ")
 
 const followers = anyOf("log 1 2 3", "log 1 2 3, votedFor n3, leader n3")
@@ -9,6 +11,7 @@ const candidate = "candidate, log 1 2 3"
 const leading = "leader, log 1 2 3"
 const anyRole = anyOf(followers, candidate, leading)
 
+// Messages by their term. The server is in term 5, so term 8 is newer, and term 4 is stale.
 const newer = anyOf(
   "RequestVote, term 8, lastLog 1/1", // the candidate's log is not up to date, so the vote is refused
   "voteGranted false, term 8",

@@ -1,3 +1,4 @@
+// Tests of voting, and of starting, winning and losing an election.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, forAll, group } from "#suite"
 import fc from "fast-check"
@@ -124,6 +125,7 @@ group("7c", "Starting an election", () => {
   `)
 })
 
+/** A cluster in the middle of a membership change (joint consensus), in which n4 and n5 replace n2 and n3. */
 const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
 group("7d", "Winning", () => {

@@ -1,3 +1,4 @@
+/** Tests of elections in a simulated cluster, which checks every step (see `tests/raft/stepped-cluster.ts`). */
 import { test, forSeeds, group, holds, same } from "#suite"
 import { commands, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"

@@ -1,3 +1,4 @@
+// Tests of elections in unusual states, and in random ones.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group, matches, same } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"

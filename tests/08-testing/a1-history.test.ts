@@ -1,3 +1,4 @@
+// Tests of `remember`, which updates the history variables after a server's step.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group, holds, matches, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"

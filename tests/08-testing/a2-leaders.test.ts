@@ -1,3 +1,4 @@
+// Tests of the list `properties`, and of Election Safety and Leader Append-Only.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group, same } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"

@@ -1,3 +1,4 @@
+// Tests of the student's property Log Matching.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group } from "#suite"
 import type { Log } from "../../projects/03-planning/contract.ts"
@@ -5,7 +6,10 @@ import { compacted, logOf, server } from "../raft/build.ts"
 import { transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
 import { verdictsOf } from "./verdicts.ts"
 
-/** The verdict on two logs must not depend on which server has which log, or on which one changed last. */
+/**
+ * Checks that Log Matching gives this verdict on two logs. The logs are tried on different servers and in both orders,
+ * since the verdict must not depend on which server has which log, or on which log changed last.
+ */
 function expectLogs(verdict: "holds" | "broken", label: string, first: Log, second: Log): void {
   const { expectHolds, expectBroken } = verdictsOf("Log Matching")
   const expect = verdict === "holds" ? expectHolds : expectBroken

@@ -1,3 +1,4 @@
+// Tests of the student's property Leader Completeness.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"

@@ -1,3 +1,4 @@
+// Tests of the student's property State Machine Safety.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, group } from "#suite"
 import { compacted, entries, logOf, server } from "../raft/build.ts"

@@ -1,3 +1,4 @@
+// Tests of all properties together: their messages, the `sometimes` properties, `inspect`, and random schedules.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
 import { test, forSeeds, group, holds, matches, same, settings } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
@@ -39,7 +40,9 @@ const buggyRafts = await withBugs([
 
 group("8a", "Properties", () => {
   test("8a.20", [8], "the sentence describing a broken property mentions the servers, terms and indexes", () => {
-    const shift = settings().seedShift // so that a fixed sentence cannot mention all the terms
+    // An instructor's seeds shift all terms, so that code cannot pass with a fixed sentence that lists the numbers
+    // below.
+    const shift = settings().seedShift
     const shifted = (...terms: readonly number[]) => terms.map((term) => term + shift)
     const shiftedLog = (...terms: readonly number[]) => logOf(...shifted(...terms))
     const currentTerm = 47 + shift

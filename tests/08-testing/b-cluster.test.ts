@@ -1,3 +1,7 @@
+/**
+ * Tests of the student's simulated cluster: `begin`, `restart`, `act` and `replay`. A `World` is a state of the whole
+ * cluster. `expect-act.ts` explains `expectAct`.
+ */
 import { test, deepFreeze, forSeeds, group, holds, matches, refuses, same, show } from "#suite"
 import type { Action, Raft, World } from "../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../raft/build.ts"
@@ -16,6 +20,7 @@ import { formatAction, formatSchedule, canonicalJson } from "./format.ts"
 const voteTwice = await withBug("vote-twice")
 const ownStructure = await withVariant("own-structure")
 
+// Three different messages. Only their receivers matter: m1 goes to n2, m2 to n3, and m3 to n1.
 const m1 = requestVote("n1", "n2", 1)
 const m2 = requestVote("n1", "n3", 1)
 const m3 = vote("n2", "n1", 1)

@@ -1,4 +1,4 @@
-/** Only an error that `step` throws is a violation. Any other error must not be reported as a bug in Raft. */
+/** Tests that `replay` reports only errors thrown by `step` as violations. Any other error is not a bug in Raft. */
 import { test, group, refuses } from "#suite"
 import { crash, heartbeat, scheduleOf } from "./actions.ts"
 import { project } from "./project.ts"

@@ -1,3 +1,4 @@
+/** Tests of `search`, the student's fuzzer, which runs random schedules until a property is violated. */
 import { test, fail, group, holds, matches, same, show, remark } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
@@ -49,7 +50,7 @@ async function loadBugs(servers: number, ids: readonly string[]) {
 const loading = Object.entries(bugsByServers).map(([servers, ids]) => loadBugs(Number(servers), ids))
 const planted = (await Promise.all(loading)).flat()
 
-// A test that searches several times for each bug uses only some of them.
+// Subsets of the planted bugs, for the tests that search several times for each bug and would otherwise be slow.
 const rareBugIds = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
 const frequentBugs = planted.filter(({ id, servers }) => servers === 3 && !rareBugIds.includes(id))
 const twoBugs = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
@@ -111,7 +112,10 @@ function requireReplayable(raft: Raft, { schedule, violation }: Found, what: str
   matches(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
 }
 
-/** Replays the schedules that the search finds, and checks that each of `names` happens on each of the `n` servers. */
+/**
+ * Checks that the fuzzer's schedules contain each kind of action in `names` for each of the `n` servers. `nameOf` gives
+ * an action's kind. A search returns a schedule only on a violation, so it is given the property `noProgress`.
+ */
 function requireOnEveryServer(n: number, names: readonly string[], nameOf: (action: Action) => string): void {
   const missing = new Set(names.flatMap((name) => servers(n).map((id) => `${name} ${id}`)))
 
@@ -270,8 +274,9 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
 
-    // Stopping the search at a schedule's last transition gives a lower bound on the number of actions, including
-    // dropped messages.
+    // Check that `actions` also counts dropped messages, which cause no transition. Run each schedule twice: to its
+    // end, and with a property that stops it at its last transition. The second run cannot have more actions than the
+    // first.
     for (let seed = 1; seed <= 9; seed++) {
       let transitions = 0
       const one = { ...options, seed, schedules: 1 }
@@ -312,7 +317,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   test("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
-    // This is the cheapest protocol.
+    // `timeoutCounters` is the fastest protocol, which matters for 1,000 schedules.
     const { searched, lengths } = searchWithProgress({ raft: timeoutCounters, servers: 1, seed: 1 })
     const scenario = "a server that counts its timeouts; a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
@@ -424,6 +429,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 })
 
+/** The options for a search that finds this planted bug. */
 const searchFor = ({ what, raft }: (typeof planted)[number]) => ({ what, raft, servers: 3, seed: 60, schedules: 5000 })
 
 /** Runs a search and records what it reports to onProgress. */

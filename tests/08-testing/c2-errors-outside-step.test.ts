@@ -1,3 +1,4 @@
+/** Tests that `search` reports only errors thrown by `step` as violations. Any other error is not a bug in Raft. */
 import { test, group, refuses } from "#suite"
 import { project } from "./project.ts"
 import { correct } from "./rafts.ts"

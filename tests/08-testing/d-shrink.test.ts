@@ -1,3 +1,4 @@
+/** Tests of `shrink`, which removes actions from a failing schedule until every remaining action is needed. */
 import { test, forSeeds, group, holds, matches, refuses, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Action, Always, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
@@ -24,7 +25,10 @@ const planted = await withBugs([
   "vote-length-only",
 ])
 
-/** The violation's description includes every server's count, so it changes when actions are removed. */
+/**
+ * A property that is broken when a server has counted three heartbeats. Its description includes every server's count,
+ * so it changes when actions are removed. `shrink` must therefore compare violations by their property's name.
+ */
 const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
   const counts = nodes.map(({ commitIndex }) => commitIndex)
   return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
@@ -79,6 +83,7 @@ function brokenByCommands(passes: (logged: ReadonlySet<Json>) => boolean): Alway
   })
 }
 
+/** A schedule that proposes these commands to n1, followed by the command "now". */
 function proposals(commands: readonly Json[]): Schedule {
   return { servers: 2, actions: [...commands, "now"].map((command) => ({ type: "propose", server: "n1", command })) }
 }

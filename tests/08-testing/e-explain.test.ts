@@ -1,3 +1,7 @@
+/**
+ * Tests of `explain`, which describes a schedule as text: the violation, then one numbered line for each action, and
+ * then a table of the servers. The spec leaves the wording open, so the tests look only for names and numbers.
+ */
 import { test, forSeeds, group, holds, same } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Schedule, Violation } from "../../projects/08-testing/contract.ts"

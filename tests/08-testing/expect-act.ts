@@ -1,4 +1,4 @@
-/** Tests of `act`, which performs one action on a cluster state. */
+/** Helpers for the tests of `act`, which performs one action on a cluster state (a `World`). */
 import { holds, matches, same } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../projects/08-testing/contract.ts"
@@ -9,7 +9,10 @@ import { emptyHistory } from "../raft/reference.ts"
 import { project } from "./project.ts"
 import { formatAction, canonicalJson } from "./format.ts"
 
-/** Each message is copied, since messages that are equal need not be the same object. */
+/**
+ * Makes a cluster state with these messages in flight. The messages are copied, so that code which compares messages by
+ * identity and not by value fails.
+ */
 export function worldOf(
   inFlight: readonly Message[],
   nodes: readonly RaftNode[] = servers(3).map((id) => server(id)),
@@ -42,6 +45,7 @@ export interface ActCase {
   readonly inAnyOrder?: boolean
 }
 
+/** Performs the action of a test case. Checks which server received which event, and what is in flight afterwards. */
 export function expectAct({ inFlight, action, sends = [], receives, after, inAnyOrder = false }: ActCase): void {
   const got: unknown[] = []
   const effects: readonly Effect[] = [{ type: "resetElectionTimer" }, { type: "refused", leader: null }]

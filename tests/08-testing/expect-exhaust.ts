@@ -18,7 +18,7 @@ type Options = Omit<ExhaustOptions, "raft">
 /** A search's bounds and options, side by side. By default, a bound is 0 and no property is checked. */
 export interface SearchSetup
   extends Partial<ExhaustOptions["bounds"]>, Pick<Options, "mode" | "symmetry" | "maxStates"> {
-  /** `default` leaves the option out. */
+  /** With `"default"`, `exhaust` is called without `properties`, so that it uses its own default. */
   readonly properties?: Options["properties"] | "default"
 }
 
@@ -29,9 +29,11 @@ function optionsOf(search: SearchSetup): Options {
 }
 
 /**
- * The search must find no violation, and be complete unless `expected` says otherwise. Anything else that it does not
- * mention is not checked. A crash that changes nothing may or may not count as a move, so with crashes, mention only
- * numbers that do not depend on that.
+ * Runs `exhaust`, which must find no violation. Unless `expected` says otherwise, the search must be complete. Of its
+ * other results, only those in `expected` are checked.
+ *
+ * The spec leaves open whether a crash that changes nothing counts as a move. So a test with crashes must expect only
+ * numbers that are the same either way.
  */
 export function expectNoViolation(
   { description, raft }: Protocol,
@@ -47,8 +49,8 @@ export function expectNoViolation(
 }
 
 /**
- * The search must find a possible schedule that ends with a violation.
- * @param actions  its length, if that is fixed
+ * Runs `exhaust`, which must find a violation. The suite replays the reported schedule to confirm it.
+ * @param actions  if given, the number of actions that the schedule must have
  */
 export function expectViolation(
   { description, raft }: Protocol,

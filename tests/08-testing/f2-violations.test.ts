@@ -1,3 +1,4 @@
+// Tests that `exhaust` finds violations by a shortest schedule, and tests of its rounds mode.
 // The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
 import { test, group, refuses } from "#suite"
 import type { Always } from "../../projects/08-testing/contract.ts"
@@ -99,7 +100,9 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   test("8f.27", [37], "an error that does not come from `step` is rethrown", () => {
-    let hasThrown = false // only once, or a replay of the supposed violation would rethrow the error after all
+    // The property throws only once. Otherwise, a solution that mistakes the error for a violation would pass, because
+    // the error would be thrown again when it replays that violation.
+    let hasThrown = false
     const broken: Always["broken"] = ({ before, after }) => {
       if (hasThrown || after.commitIndex <= before.commitIndex) return null
       hasThrown = true

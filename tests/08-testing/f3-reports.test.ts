@@ -1,3 +1,4 @@
+// Tests of what else `exhaust` reports: `never`, `complete`, and its progress.
 // The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
 import { test, forSeeds, group, matches, same } from "#suite"
 import type { Exhausted, ExhaustProgress } from "../../projects/08-testing/contract.ts"

@@ -1,8 +1,10 @@
 /**
- * Lets the test for Figure 8 fail early. A fuzzer that cannot find that safety violation would need a minute to show
- * that. But the violation has a first half, which is far more common: a leader commits an entry from an older term.
- * Good fuzzers get that far in most schedules, and need about 200 such schedules. A fuzzer that almost never gets there
- * can be recognized after a few seconds.
+ * Lets test 8c.15, in which the student's fuzzer must find the bug of Figure 8, fail early. A fuzzer that cannot find
+ * that bug would otherwise search for a minute.
+ *
+ * The violation has a first half that is far more common: a leader commits an entry from an older term. A good fuzzer
+ * gets that far in most schedules, and finds the whole violation in about 200 schedules. A fuzzer that almost never
+ * gets that far can be recognized after a few seconds.
  */
 import { fail, remark } from "#suite"
 import type { SearchOptions } from "../../projects/08-testing/contract.ts"
@@ -30,7 +32,8 @@ export function watchedFigure8(): Required<Pick<SearchOptions, "raft" | "onProgr
     if (isHalfway) halfwayCount++
     isHalfway = false
 
-    remark(`It had tried ${count(schedules, "schedule")}, and a good search needs about 200.`) // in case time runs out
+    // This remark is shown if the test reaches its time limit.
+    remark(`It had tried ${count(schedules, "schedule")}, and a good search needs about 200.`)
     if (schedules === halfway.ofFirst && halfwayCount < halfway.atLeast) failTooShallow(halfwayCount)
   }
 

@@ -21,14 +21,20 @@ function requireNoFailure(failure: FailedTest | null, what: string): void {
   if (failure) holds(false, what, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
 }
 
-/** The result on the reference Raft. If a test throws on this Raft, its results on other Rafts are meaningless. */
+/**
+ * The first failure of the student's tests on the reference Raft, or `null`. If a test throws on this correct Raft, it
+ * means nothing that it also throws on a faulty one.
+ */
 const resultOnReference = perProject(() => ({ failure: runTestsOn({ raft: referenceRaft }) }))
 
 async function requirePassOnReference(): Promise<void> {
   requireNoFailure(await resultOnReference().failure, "the reference Raft, without a planted bug")
 }
 
-/** The first bug in the catalogue that makes a test throw. Requiring one rules out tests that can never fail. */
+/**
+ * The first bug in the catalogue that the student's tests find. The tests on correct Rafts require that there is one,
+ * since a student could otherwise pass them with tests that never fail.
+ */
 const firstFound = perProject(() => ({ bug: findCaughtBug() }))
 
 async function findCaughtBug(): Promise<MutantRaft> {

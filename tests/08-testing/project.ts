@@ -1,3 +1,4 @@
+/** Project 8 as its tests call it, with a check of every result's type, and helpers for the student's properties. */
 import * as z from "zod"
 import { fail, recordCall, returns, subject, deepFreeze, settings, show } from "#suite"
 import type { Action, Always, Transition, Project, Sometimes } from "../../projects/08-testing/contract.ts"
@@ -63,8 +64,9 @@ const unwrapped = subject<Project>({
 })
 
 /**
- * Returns a copy of `value` whose functions stop working once the project is loaded again, so that a project cannot
- * keep them for later. A value that contains no functions is returned as it is.
+ * Returns a copy of `value` whose functions stop working once the project is loaded again. The suite reloads the
+ * project between Rafts, so this keeps a student's code from saving one Raft to compare with the next. A value that
+ * contains no functions is returned as it is.
  */
 export function revocable<T>(value: T, owner = exported()): T {
   if (typeof value === "function") {

@@ -1,3 +1,4 @@
+/** The protocols that the tests of the model checker explore, each with a description for failure messages. */
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { toyProtocol } from "../raft/toy-protocol.ts"
 import { correct, withBugs } from "./rafts.ts"
@@ -11,7 +12,7 @@ export interface Protocol {
 
 const protocol = (description: string, raft: Raft): Protocol => ({ description, raft })
 
-/** For a protocol with a parameter, which its description calls n. */
+/** Like `protocol`, for a protocol that takes a number. The description refers to that number as n. */
 const withNumber = (description: string, make: (n: number) => Raft) => (n: number) =>
   protocol(`${description}; n is ${n}`, make(n))
 

@@ -12,6 +12,7 @@ import { watched } from "../raft/toy-protocol.ts"
 
 const mutants = raftMutants()
 
+/** The reference Raft. */
 export const correct: RaftUnderTest = watched(await loadRaft(referenceSource), keepAlive)
 
 /** Returns one version of the reference Raft for each of the given planted bugs from projects 4 to 7. */

@@ -15,8 +15,9 @@ import { keepAlive, cpuTime } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy-protocol.ts"
 import { revocable, project } from "./project.ts"
 
+/** A *mutant*: the reference Raft with one change, which is either a planted bug or a correct variant. */
 export interface MutantRaft {
-  /** The number of the project that this mutant belongs to. */
+  /** The number of the project (4 to 7) whose code is changed. */
   readonly stage: number
   readonly id: string
   readonly what: string
@@ -52,7 +53,8 @@ export async function findFalsePositive(mutant: MutantRaft): Promise<FailedTest 
     known.set(mixture.name, tried)
 
     const wrong = await tried
-    if (!wrong || wrong.hung) return wrong // don't try the variant itself after a hang: that would take just as long
+    // If the tests pass on the mixture, trust that. If one hangs, it would take just as long on the variant itself.
+    if (!wrong || wrong.hung) return wrong
   }
   return await runTestsOn(mutant)
 }
@@ -228,15 +230,17 @@ function allTests(): typeof project.tests {
 // ---- How many of the bugs outside the catalogue are caught. ----
 
 /**
- * A sample of 100 bugs gives about the same score as all of them, in half the time. Shuffling ensures that every
- * project is covered.
+ * The 100 bugs on which the student's tests are scored. They give about the same score as all bugs would, in half the
+ * time. The bugs are shuffled first, so that every project is represented.
  */
 const sample = notInCatalogue.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
 
 /** For each bug that has been tried, whether the student's tests caught it. */
 const resultsByBug = perProject(() => new Map<MutantRaft, boolean>())
 
-/** A fixed pseudo-random order: a string hash, spread out by Knuth's multiplicative constant. */
+/**
+ * A sort key that shuffles the bugs, always in the same way: a hash of the id, times Knuth's multiplicative constant.
+ */
 function hashOf({ id }: MutantRaft): number {
   let hash = 7
   for (const letter of id) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) | 0

@@ -30,7 +30,10 @@ export const throwsOnTimeout = toyProtocol(({ commitIndex }, { type }) => {
   return type === "heartbeatTimeout" ? { set: { commitIndex: commitIndex + 1 } } : undefined
 })
 
-/** The first call of `initialNode` after a step throws a RangeError, so a crash makes `act` throw. */
+/**
+ * Wraps a Raft so that restarting a server fails: the first call of `initialNode` after any step throws a RangeError.
+ * Tests use this to cause an error in `act` that does not come from `step`.
+ */
 export function failingRestart({ initialNode, step }: Raft): Raft {
   let hasStepped = false
   let hasThrown = false
@@ -169,9 +172,10 @@ interface ToyReaction {
   readonly voteGranted: boolean
 }
 
+/** The kinds of event that a random protocol distinguishes. The last two are replies to a RequestVote. */
 const kinds = ["electionTimeout", "heartbeatTimeout", "propose", "granted", "refused"]
 
-/** A server with a longer log ignores all events. */
+/** A server of a random protocol ignores all events once its log is longer than this, which keeps the states finite. */
 const maxEntries = 3
 
 function kindOf(event: RaftEvent): string {
@@ -179,7 +183,10 @@ function kindOf(event: RaftEvent): string {
   return event.voteGranted ? "granted" : "refused"
 }
 
-/** A random protocol, generated from a seed. It does not depend on the servers' names. */
+/**
+ * Generates a random protocol from a seed. Its servers have two or three states, and a table gives a random reaction
+ * for each state and kind of event. No reaction depends on a server's name, so symmetry reduction is valid.
+ */
 export function randomProtocol(seed: number): Raft {
   const random = new Random(seed)
   const states = 2 + random.below(2)

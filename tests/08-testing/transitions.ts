@@ -26,8 +26,8 @@ export interface TransitionSpec {
 }
 
 /**
- * The transition when one server's state changes. No property is broken beforehand, so it makes no difference
- * whether a property looks at the whole cluster or only at what has changed.
+ * Builds the transition in which one server's state changes. It throws if a property is already broken before the
+ * change. So it makes no difference whether the student's property looks at the whole cluster or only at the change.
  */
 export function transitionOf(change: TransitionSpec): Transition {
   const nodes = servers(3).map((id) => change.before?.find((node) => node.id === id) ?? server(id))

@@ -5,7 +5,7 @@ import { formatTransition } from "./format.ts"
 import { occursAsWord, violationOf, sometimesProperty } from "./project.ts"
 
 /**
- * Assertions about the student's property of this name. Their `label` describes the transition, for a failure message.
+ * Returns assertions about the student's property of this name. `label` describes the transition in a failure message.
  */
 export function verdictsOf(property: string) {
   const scenario = (label: string, transition: Transition): string =>

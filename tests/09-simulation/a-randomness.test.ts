@@ -1,3 +1,7 @@
+/**
+ * Tests of `createRandom`, which makes a seeded stream of random numbers, and of `sample`. A *fork* is an independent
+ * stream that is derived from another stream's seed and a name.
+ */
 import { test, group, holds, refuses, same, show } from "#suite"
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
 import {

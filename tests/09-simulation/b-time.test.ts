@@ -1,3 +1,4 @@
+// Tests of the simulator's virtual clock.
 // The shorthand for callbacks and their times is explained in `recording-clock.ts`.
 import fc from "fast-check"
 import { test, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
@@ -21,16 +22,18 @@ function shuffled(n: number): readonly number[] {
   return all
 }
 
-/** `cpuTime` is too slow to call for every operation. */
+/**
+ * How often `createPacer` measures the CPU time, in milliseconds. Measuring it for every operation would be too slow.
+ */
 const paceIntervalMs = 20
 
 /** By how much a clock may fall behind an even pace, as a fraction of the time limit. */
 const paceSlack = 0.15
 
 /**
- * Returns a function to call for each of the next `total` operations. It fails as soon as the clock is too far behind
- * to finish in time. The required rules allow a slow clock, which would otherwise use up the time limit in every run of
- * the suite.
+ * Returns a function to call once for each of the next `total` operations. That function fails the test as soon as the
+ * operations are too far behind to finish within the time limit. A fast clock is optional, and without this early
+ * failure a slow clock would use up the whole time limit in every run of the suite.
  */
 function createPacer(total: number, scenario: string): () => void {
   const start = cpuTime()
@@ -58,8 +61,8 @@ group("9b", "Time", () => {
   })
 
   test("9b.2", [8], "callbacks for the same time are called in the order they were scheduled", () => {
-    // Some times are as close as numbers can be, and some are huge, so no single number can hold both a time and an
-    // order.
+    // These times defeat a clock that packs the time and a sequence number into one sort key: 0.3 and 0.1 + 0.2 differ
+    // only in their last bit, and 1e15 leaves almost no bits to spare.
     const someTime = fc.constantFrom(0, 1, 2, 10, 0.3, 0.1 + 0.2, 2 ** 32, 1e15)
     forAll(fc.array(someTime, { maxLength: 40 }), (times) => {
       const callbacks = times.map((time, i) => [`c${i}`, time] as const)

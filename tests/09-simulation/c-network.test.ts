@@ -1,3 +1,4 @@
+// Tests of the simulated network: latency, loss, duplication, reordering and partitions.
 // The shorthand for arrival times is explained in `recording-network.ts`.
 import fc from "fast-check"
 import { test, forAll, group, holds, same, show } from "#suite"
@@ -15,7 +16,7 @@ import { project } from "./project.ts"
 import { constant, between, quantiles } from "./runs.ts"
 import { network, RecordingNetwork } from "./recording-network.ts"
 
-/** Messages are equally likely to be fast or slow. The arrival time shows which. */
+/** Two latencies in milliseconds. With `fastOrSlow`, a message has either of them with equal probability. */
 const fast = 10
 const slow = 100
 const fastOrSlow = quantiles([0, fast], [0.5, fast], [0.5, slow], [1, slow])
@@ -54,7 +55,10 @@ function expectArrivals(
   }
 }
 
-/** Gives the link from n1 to n2 its own options, and checks when a message arrives on it and on the links beside it. */
+/**
+ * Gives the link from n1 to n2 its own options. Checks that a message on that link arrives at the times `arrivals`, and
+ * that messages on other links still take the default 5 ms.
+ */
 function expectOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): void {
   const net = new RecordingNetwork({ links: { "n1>n2": link } })
   net.expectSend("n1", "n2", arrivals)

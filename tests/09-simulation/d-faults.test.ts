@@ -1,3 +1,4 @@
+/** Tests of `scheduleFaults`, which turns a plan (how many faults of each kind per minute) into a list of faults. */
 import { test, group, holds, same, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./statistical-assertions.ts"
@@ -15,6 +16,7 @@ function allKindsAt(rate: number): Readonly<Record<Kind, number>> {
   return { partition: rate, oneWay: rate, pause: rate, crash: rate, slowDisk: rate, drift: rate }
 }
 
+/** A plan that lasts a minute, with 10 faults of each of the six kinds: about 60 in all. */
 const busy: FaultPlan = { from: 10_000, until: 70_000, perMinute: allKindsAt(10), lasting: constant(3_000) }
 
 /** The faults that a plan produces with `seeds` different seeds, on five servers by default. */

@@ -1,3 +1,5 @@
+// Tests of how `simulate` runs servers: their timers, messages and disk. To *save* is to write the term, the vote or
+// the log to the simulated disk, which delays the end of the step.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, holds, matches, same, show } from "#suite"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"

@@ -1,3 +1,4 @@
+// Tests of how `simulate` crashes and pauses servers. To *save* is to write persistent state to the simulated disk.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, matches, same } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"

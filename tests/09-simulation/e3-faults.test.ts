@@ -1,3 +1,4 @@
+// Tests of how `simulate` injects slow disks, clock drift, partitions, and faults that overlap.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, holds, matches, same, show } from "#suite"
 import type { FaultPlan } from "../../projects/09-simulation/contract.ts"

@@ -1,6 +1,7 @@
 /**
- * Tests of overlaps: each kind of fault begins and ends during a save, while a message is in flight, during a request,
- * and during each other kind of fault. Random runs reach most of these pairs too rarely.
+ * Tests of faults that coincide with something else. Each kind of fault begins and ends during a save (a write to the
+ * simulated disk), while a message is in flight, during a client's request, and during each other kind of fault. Random
+ * runs reach most of these combinations too rarely. `server-model.ts` computes the expected results.
  */
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, same } from "#suite"
@@ -17,14 +18,16 @@ type MakeFault = (from: Millis, to: Millis) => Fault
 const kinds = {
   pause: (at, to) => pause("n1", { at, for: to - at }),
   crash: (at, to) => crash("n1", { at, for: to - at }),
+  // The odd fraction keeps the end of a save from coinciding with another event, as in `timing`.
   slowDisk: (at, to) => ({ kind: "slowDisk", server: "n1", extra: constant(13.0007), at, for: to - at }),
   drift: (at, to) => ({ kind: "drift", server: "n1", rate: 1.6, at, for: to - at }),
   partition: (at, to) => ({ kind: "partition", inside: ["n1"], at, for: to - at }),
 } satisfies Readonly<Record<string, MakeFault>>
 
 /**
- * Without faults, n1 saves from 100 to 143. A message reaches it at 119, and its own is in flight until 162. So these
- * times are: before the save, twice during it, after it, and after the next save.
+ * The times at which faults begin and end. Without faults, n1 saves from 100 to 143, a message from n2 reaches it at
+ * 119, and its own message is in flight from 143 to 162. So 60 is before the save, 110 and 131 are during it (before
+ * and after n2's message), 155 is while n1's message is in flight, and 265 is after the next save.
  */
 const faultTimes = [60, 110, 131, 155, 265]
 
@@ -35,7 +38,8 @@ function combinations(count: number, from = faultTimes): readonly (readonly Mill
 }
 
 /**
- * When two faults begin and end. In the last row, the save is due after the first has begun, and before the second has.
+ * The times for two overlapping faults: the first start, the second start, the earlier end, and the later end. The
+ * extra list at the end has the save finish (at 143) between the two starts.
  */
 const timesOfTwo = [...combinations(4), [110, 155, 180, 265]]
 
@@ -76,6 +80,7 @@ function simulateWith(faults: readonly Fault[]) {
   return { result, crashes }
 }
 
+/** Simulates these faults with the project's code, and compares n1's steps, messages and crashes with `ServerModel`. */
 function compareWithModel(faults: readonly Fault[]): void {
   const { heartbeat, election, disk, latency } = timing
   const { result, crashes } = simulateWith(faults)
@@ -104,11 +109,14 @@ function compareWithModel(faults: readonly Fault[]): void {
   same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
 }
 
+/** Tries a single fault of this kind, with every pair of `faultTimes` as its start and end. */
 function compareAlone(kind: MakeFault): void {
   for (const [from = 0, to = 0] of combinations(2)) compareWithModel([kind(from, to)])
 }
 
-/** The second fault begins during the first, and ends during it or after it. */
+/**
+ * Tries two faults together. The second fault begins during the first, and ends either before or after the first ends.
+ */
 function compareOverlapping(first: MakeFault, second: MakeFault): void {
   for (const [firstStart = 0, secondStart = 0, earlyEnd = 0, lateEnd = 0] of timesOfTwo) {
     compareWithModel([first(firstStart, lateEnd), second(secondStart, earlyEnd)])
@@ -116,7 +124,10 @@ function compareOverlapping(first: MakeFault, second: MakeFault): void {
   }
 }
 
-/** The request reaches n1 at 55. Its entry is applied with the heartbeat at 100, and the reply takes 5 ms. */
+/**
+ * Checks when a client gets its reply despite a fault; `null` means never. Without a fault, the request reaches n1 at
+ * 55, its entry is applied with the heartbeat at 100, and the reply arrives at 105.
+ */
 function expectReply(fault: Fault, returned: Millis | null): void {
   const setup = { servers: 1, heartbeat: 100, duration: 140, workload: { clients: 1 } }
   expectRun(protocols.applyingAtHeartbeat, { ...setup, faults: [fault] }, { returned: [returned] })

@@ -1,3 +1,4 @@
+// Tests of the simulated clients. A client *thinks* (waits) between its requests.
 // The shorthand for simulations is explained in `expect-run.ts`.
 // By default, a run lasts 1,000 ms, a message takes 5 ms, and a client thinks for 50 ms and gives up after 500 ms.
 import { test, group, holds, matches, same, show } from "#suite"
@@ -10,6 +11,7 @@ import { applyAtOnce, instantApplier, recording, stepsOf, toyProtocol, type Reco
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
+/** By how much an observed fraction may differ from the expected one. */
 const shareTolerance = 0.06
 
 /** Checks that just the given names occur in `values`, each with about its share of the total. */

@@ -1,3 +1,4 @@
+// Tests of how `simulate` detects violations of safety and liveness, and rejects invalid options.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, holds, matches, refuses, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"

@@ -20,9 +20,12 @@ import { constant, linesOf, neverMs, run, stepTimes, type Run } from "./runs.ts"
 export interface Setup {
   readonly servers?: number
   readonly duration?: Millis
+  /** How long the cluster may take to have a leader after the last fault. */
   readonly recovery?: Millis
+  /** The intervals of the two timers. By default, they never fire. */
   readonly heartbeat?: Millis
   readonly election?: Millis
+  /** How long it takes to write persistent state to the disk. */
   readonly disk?: Millis
   readonly latency?: Millis
   readonly loss?: number
@@ -43,18 +46,20 @@ export const oneClient: Partial<Workload> = {
 
 const events = ["heartbeatTimeout", "electionTimeout", "propose", "RequestVoteResponse"] as const
 
-/** What a test can say about a whole simulation. */
+/** The results that a test can expect of a whole simulation, each with the function that extracts it from a run. */
 const measures = {
   /** The messages that did not reach their receiver, because the link was partitioned or the server was down. */
   missed: ({ events }: Run) => linesOf(events, "missed").map(({ at, why }) => ({ at, why })),
   violation: ({ violation }: Run) => violation && { at: rounded(violation.at), property: violation.property },
   /** The time of the trace's last line. */
   ends: ({ events }: Run) => rounded(events.at(-1)?.at ?? 0),
+  // When each client request was sent, and when its reply arrived (`null` if it never did).
   invoked: ({ history }: Run) => history.map(({ invoked }) => rounded(invoked)),
   returned: ({ history }: Run) => history.map(({ returned }) => (returned === null ? null : rounded(returned))),
   casResults: ({ history }: Run) => casResultsIn(history),
   answered: ({ statistics }: Run) => statistics.operations.answered,
   gaveUp: ({ statistics }: Run) => statistics.operations.gaveUp,
+  // The length of each period without a leader that an election ended, and the total time without a leader.
   elections: ({ statistics }: Run) => statistics.elections.map(rounded),
   unavailable: ({ statistics }: Run) => rounded(statistics.unavailable),
 }
@@ -64,9 +69,9 @@ type Measures = { readonly [Name in keyof typeof measures]?: Readonly<ReturnType
 /** When each server handled events of one type, or of any type (`steps`). */
 type Times = Readonly<Partial<Record<(typeof events)[number] | "steps", Readonly<Record<string, readonly Millis[]>>>>>
 
-/** Anything that is not mentioned is not checked. */
+/** What a test expects of a simulation. Anything that it does not mention is not checked. */
 export interface Expected extends Measures, Times {
-  /** By time, the links on which nothing arrived, such as `n1>n2`. */
+  /** For each given time, the links on which no message arrives then. `n1>n2` is the link from n1 to n2. */
   readonly silentAt?: Readonly<Record<Millis, readonly string[]>>
 }
 

@@ -1,3 +1,4 @@
+// Tests of the trace that `simulate` writes, and of its statistics.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { createHash } from "node:crypto"
 import { test, group, holds, matches, same, show } from "#suite"

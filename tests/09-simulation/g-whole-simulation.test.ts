@@ -1,3 +1,4 @@
+/** Tests of `simulate` on real Rafts: runs are deterministic, correct Rafts pass, and planted bugs are found. */
 import { test, fail, forSeeds, group, holds, same, show } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import type { FaultPlan, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"

@@ -1,7 +1,7 @@
 /**
- * SPOILERS. A nemesis sees every step of a simulation, and returns attacks, in order to reproduce a ticket (a bug
- * report) in `tickets.ts`. These are written differently from the reference solution's, and must succeed too: see
- * `workshop/tests/raft/simulation/hunt.e2e.test.ts`.
+ * SPOILERS. Alternative solutions to the hunt. A *nemesis* sees every step of a simulation and returns attacks, in
+ * order to reproduce a ticket (a bug report) in `tickets.ts`. These nemeses use other strategies than the reference
+ * solution. `workshop/tests/raft/simulation/hunt.e2e.test.ts` checks that they succeed too.
  */
 
 import type { Message, ServerId } from "../../projects/03-planning/contract.ts"
@@ -10,7 +10,7 @@ import type { Attack } from "../../projects/09-simulation/given/attack.ts"
 import type { TicketName } from "../../workshop/raft/loader/ticket.ts"
 
 /**
- * Loses all messages but the vote requests to n3 and the votes that are granted. A server restarts as soon as it votes.
+ * For ticket A. Drops all messages except vote requests to n3 and granted votes. Restarts a server as soon as it votes.
  */
 const onlyN3Votes: CreateNemesis =
   () =>
@@ -23,7 +23,10 @@ const onlyN3Votes: CreateNemesis =
       return getsThrough ? { kind: "delay", message, by: 0 } : { kind: "drop", message }
     })
 
-/** Delays all requests, so that a second server campaigns, and loses all that a leader sends. */
+/**
+ * For ticket A. Delays all vote requests, so that a second server becomes a candidate, and drops every AppendEntries.
+ * Restarts a server as soon as it votes.
+ */
 const secondCandidate: CreateNemesis =
   () =>
   ({ event, after, sent }) => {
@@ -39,7 +42,9 @@ const secondCandidate: CreateNemesis =
     return attacks
   }
 
-/** Keeps one follower away for most of the run, and kills the leader just before the end. */
+/**
+ * For ticket B. Isolates one follower and speeds up its timers (`hurry`). Crashes the leader just before the run ends.
+ */
 const longAbsence: CreateNemesis = () => {
   let hasBegun = false
   let hasEnded = false
@@ -58,7 +63,7 @@ const longAbsence: CreateNemesis = () => {
   }
 }
 
-/** Follows the ticket's trace literally: a follower is repaired, and then the leader dies. */
+/** For ticket B. Re-enacts the report: the leader dies while one follower is down for repairs. */
 const repair: CreateNemesis = () => {
   let repaired: ServerId | undefined
   return ({ after, others, down }) => {
@@ -80,8 +85,9 @@ const repair: CreateNemesis = () => {
 }
 
 /**
- * Crashes a leader when it gets its first entry or commits. Loses the entries of a leader's own term, and every
- * AppendEntries to the second leader that crashed with its first entry, so that this entry survives.
+ * For ticket C. Crashes a leader when it appends its first entry, or when it commits. Drops every message with an entry
+ * of the leader's own term. Also drops every AppendEntries to the second leader that was crashed with its first entry,
+ * so that this entry is not overwritten.
  */
 const shieldSecondLeader: CreateNemesis = () => {
   const failed: ServerId[] = []
@@ -100,7 +106,10 @@ const shieldSecondLeader: CreateNemesis = () => {
   }
 }
 
-/** Crashes without isolating, so it has to lose the leader's last messages one by one. */
+/**
+ * For ticket C. Crashes a leader whenever it gets a proposal or commits, and drops the messages of that step. Speeds up
+ * the crashed server's timers, so that it soon campaigns again.
+ */
 const takingTurns: CreateNemesis =
   () =>
   ({ event, before, after, sent }) => {

@@ -1,3 +1,7 @@
+/**
+ * The named toy protocols that the tests of `simulate` use. `toy-protocols.ts` has their building blocks. To *save* is
+ * to change persistent state, which the simulator must then write to its disk.
+ */
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { logOf } from "../raft/build.ts"
@@ -151,10 +155,12 @@ export const protocols = {
   ),
 }
 
+/** Servers that reset their election timers on every event of the type `at`. */
 function resetting(at: RaftEvent["type"]) {
   return toyProtocol((_, { type }) => ({ effects: type === at ? [reset] : [] }))
 }
 
+/** A leader that applies all proposals except those from `client`, whose written values begin with its name. */
 function ignoring(client: string) {
   return toyProtocol((node, event) => {
     const isIgnored = event.type === "propose" && JSON.stringify(event.command).includes(`"${client}-`)
@@ -163,10 +169,12 @@ function ignoring(client: string) {
   })
 }
 
+/** Servers that lead after exactly those steps for which `isLeader` is true. Steps are counted from 0. */
 function leadingAt(isLeader: (stepIndex: number) => boolean) {
   return toyProtocol((node) => ({ set: isLeader(stepsOf(node)) ? leading : following }))
 }
 
+/** n1 sends a message to n2 at every heartbeat, and both servers reply `times` times to every message. */
 function answering(times: number) {
   return toyProtocol(({ id }, { type }) => {
     if (type === heartbeatEvent && id !== "n1") return undefined

@@ -1,3 +1,4 @@
+/** A wrapper for testing the project's virtual clock. */
 import { refuses, same } from "#suite"
 import type { Millis, VirtualClock } from "../../projects/09-simulation/contract.ts"
 import { project } from "./project.ts"

@@ -1,3 +1,4 @@
+/** Helpers for testing the project's simulated network. */
 import { same, show } from "#suite"
 import type { Millis, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
 import { project } from "./project.ts"

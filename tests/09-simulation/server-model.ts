@@ -18,7 +18,10 @@ export const messageExchange: Protocol = {
   }),
 }
 
-/** With these numbers, no two things happen to n1 at the same time. The rules leave their order open. */
+/**
+ * The intervals of the timers, the disk's and the network's delays, and the length of the run, in milliseconds. The odd
+ * fractions ensure that no two things happen to n1 at the same time, because the spec leaves their order open.
+ */
 export const timing = { heartbeat: 100, election: 71.3, disk: 43.07, latency: 19.011, duration: 450 }
 
 type Timer = "heartbeatTimeout" | "electionTimeout"
@@ -31,8 +34,8 @@ type Event = Timer | "RequestVoteResponse"
  */
 export class ServerModel {
   /**
-   * When each of n1's steps is finished, and n1's term afterwards. Every save adds 1 to it, unless a crash loses that
-   * save.
+   * When each of n1's steps is finished, and n1's term afterwards. Each heartbeat adds 1 to the term, unless a crash
+   * interrupts the save (the write to the disk).
    */
   readonly steps: { readonly at: Millis; readonly event: Event; readonly term: number }[] = []
   /** When n1's messages reach n2. */
@@ -44,7 +47,7 @@ export class ServerModel {
   #term = 0
   #queue: Event[] = []
   #timers = new Map<Timer, Millis>()
-  /** When the disk has finished the step that is being saved. */
+  /** The time at which the disk will finish the current save, or `null` if nothing is being saved. */
   #savedAt: Millis | null = null
 
   /** @param faults  faults of n1, in which every `extra` is a constant and every partition is two-way */
@@ -86,7 +89,7 @@ export class ServerModel {
     return this.#faults.filter((fault) => fault.kind === kind && fault.at <= time && time < fault.at + fault.for)
   }
 
-  /** Returns the time at which a message arrives, unless a partition blocks it. */
+  /** Returns the arrival time of a message in a list, which is empty if a partition blocks it or the run ends first. */
   #arrival(sent: Millis): readonly Millis[] {
     const arrives = sent + timing.latency
     const isPartitioned = [sent, arrives].some((time) => this.#active("partition", time).length > 0)

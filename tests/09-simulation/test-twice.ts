@@ -1,9 +1,10 @@
 /**
- * The simulator's timers and disk fall back to the reference solution until students write their own, which is
- * optional. Some tests cover both cases.
+ * Defines tests that run twice. It is optional for students to write the simulator's timers and disk. Until they do,
+ * those two modules fall back to the reference solution. So some tests are needed with either version.
  */
 import { test } from "#suite"
 
+/** For each optional module, the spec's rule about it and the name of its class. */
 const modules = {
   timers: { rule: 64, name: "TimerPair" },
   disk: { rule: 65, name: "Disk" },
@@ -12,7 +13,7 @@ const modules = {
 /**
  * Defines the same test twice: as a required test, which runs with the reference solution's `timers.ts` and `disk.ts`,
  * and as an optional test, with the student's own version of one of them.
- * @param optional  which of the two that is, and the id of the second test
+ * @param optional  which module the student's version replaces, and the id of the second test
  */
 export function testTwice(
   id: string,

@@ -1,4 +1,7 @@
-/** SPOILERS. The Raft of ticket A. Its flaw is in the disk and not in `step`, so it cannot be a planted bug. */
+/**
+ * SPOILERS. The faulty Raft of ticket A, one of the bug reports that students must reproduce (see `tickets.ts`). Its
+ * bug is in what survives a restart, and not in `step`, so it cannot be written as a planted bug.
+ */
 
 import { initialNode } from "#03-planning"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
@@ -7,8 +10,8 @@ export { step } from "#07-leader-election"
 export { initialNode }
 
 /**
- * Forgets a vote for another server. A vote for itself is kept: otherwise, crashing leaders at random would be enough
- * to reproduce the ticket (a bug report: see `tickets.ts`).
+ * Restarts a server, and wrongly forgets its vote for another server. A vote for itself is kept. Otherwise, crashing
+ * leaders at random would be enough to reproduce the ticket.
  */
 export function restart({ id, voters, currentTerm, votedFor, log }: RaftNode): RaftNode {
   return { ...initialNode(id, voters), currentTerm, votedFor: votedFor === id ? id : null, log }

@@ -1,6 +1,9 @@
 /**
- * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that students must reproduce). A
- * ticket lists the preconditions of its failure, in order; each `find` returns where a run met that precondition.
+ * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that students must reproduce).
+ *
+ * A ticket lists the preconditions of its failure, in order. Each has a `find`, which returns the moment at which a run
+ * met the precondition, and a `hint` for a student whose runs do not get that far. A run is a list of `Happening`s,
+ * such as steps and the starts of attacks. `Seen` is what a nemesis sees of one step.
  */
 
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
@@ -97,11 +100,16 @@ const ticketA: Ticket = {
 
 // ---- B. ----
 
-/** Whether a server refuses its vote although it has not given it to anybody. */
+/**
+ * Whether a server refuses its vote because the candidate's log is behind: after the request, its vote is still free.
+ */
 const refusesOldLog = ({ event, after }: Pick<Seen, "event" | "after">): boolean =>
   event.type === "RequestVote" && event.term === after.currentTerm && after.votedFor === null
 
-/** The steps from the crash of a leader that never comes back, if the other two are up in the end. */
+/**
+ * Returns the rest of a run, from the crash of a leader that never restarts. Returns nothing if there is no such crash,
+ * or if another server is also down when the attacks end.
+ */
 function afterLeaderCrash(run: readonly Happening[]): readonly Happening[] {
   const [dead, ...alsoDown] = run.find(({ type }) => type === "attacksEnd")?.down ?? []
   if (alsoDown.length > 0) return []
@@ -167,7 +175,10 @@ function takesOldEntry({ event, before, after }: Seen): boolean {
   return hasLogChanged && lastTerm(after) < event.term
 }
 
-/** Whether a server lacks another's entry, but has one from a later term, with which it can still win an election. */
+/**
+ * Whether `server` lacks the entry that `holder` has at `index`, but has an entry from a later term. With that later
+ * entry, it can still win an election and overwrite the holder's entry.
+ */
 function isRival(server: RaftNode, holder: RaftNode, index: number): boolean {
   const term = holder.log.entries[index - 1]?.term ?? Infinity
   return lastTerm(server) > term && server.log.entries[index - 1]?.term !== term

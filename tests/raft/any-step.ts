@@ -11,16 +11,16 @@ import { withOffsets, boundaryOffsets } from "./offsets.ts"
 import { hasWorkLeft, someSituation, twoLeaders, whyImpossible } from "./reference.ts"
 
 /**
- * A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept
- * fewer kinds of events.
+ * A project that has a `step` function. `step` is declared as a method, because TypeScript checks the parameters of
+ * methods less strictly. That lets projects 5 and 6 fit this type, although their `step` accepts fewer kinds of events.
  */
 export interface Stepper {
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
 }
 
 /**
- * Whether a test may give this event to this server: only if that can happen among correct servers. The exception is a
- * second leader in one term, for which project 5's spec has rules.
+ * Whether a test may pass this event to this server. It may if the situation can arise among correct servers. In
+ * project 5, it may also send a message from a second leader of the same term, because that spec has rules for it.
  */
 function mayBeTested(server: RaftNode, event: RaftEvent): boolean {
   const why = whyImpossible(server, event)
@@ -59,8 +59,9 @@ interface AnyStepOptions {
 }
 
 /**
- * Tests servers in random states with one event of each kind, then with a sequence of these events, since a request may
- * arrive again after the server has changed. The seed also selects the range of indexes and terms.
+ * For each seed, generates a server in a random state, and events of every kind for it. Checks the step for each event
+ * separately, and then a random sequence of the same events, since a request may arrive again after the server has
+ * changed. The seed also selects how large the indexes and terms are.
  */
 export function tryAnyStep(project: Stepper, { firstSeed, seedCount, only }: AnyStepOptions): void {
   const hasElections = settings().stage === 7
@@ -68,6 +69,7 @@ export function tryAnyStep(project: Stepper, { firstSeed, seedCount, only }: Any
   forSeeds(firstSeed, seedCount, (seed) => {
     const next = random(seed)
     const { server, events } = someSituation(next)
+    // Skip a state in which a trigger would still fire, since no step ends in one. Candidates begin with project 7.
     if (hasWorkLeft(server) || (server.role === "candidate" && !hasElections)) return
 
     // Shift all indexes and terms, so that large numbers are tested too.

@@ -20,16 +20,21 @@ export function servers(n: number): readonly ServerId[] {
   return Array.from({ length: n }, (_, i) => `n${i + 1}`)
 }
 
-/** Commands that are easily mistaken for no command. Only a leader's no-op entry has `null`: no client proposes it. */
+/**
+ * JSON values that are falsy or empty. As commands, they are easily mistaken for a missing command. `null` is the
+ * command of a leader's no-op entry, and no client proposes it. The others are ordinary commands.
+ */
 export const emptyJsonValues: readonly Json[] = [null, false, 0, "", [], {}]
 
 const firstEmptyValueIndex = 20
 
 /**
- * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those
- * from 20 to 31 have the empty commands, each twice in a row. So every long log has both empty and repeated commands,
- * and short ones are easy to read.
- * @param commandSelector  decides in place of the index whether the command is empty
+ * Makes an entry. Its command is computed from its index and term, such as `x=3.2` for index 3 and term 2, so two
+ * entries with the same index and term are equal, as in any Raft cluster.
+ *
+ * The entries at indexes 20 to 31, 120 to 131 and so on have the `emptyJsonValues` as commands instead, each value
+ * twice in a row. So every long log contains both empty and repeated commands, while short logs stay easy to read.
+ * @param commandSelector  replaces the index in deciding whether the command is an empty value, and which one
  */
 export function entryOf(index: Index, term: Term, commandSelector = index): Entry {
   const offset = (commandSelector % 100) - firstEmptyValueIndex
@@ -113,7 +118,7 @@ export function commands(node: RaftNode): readonly unknown[] {
 
 // ---- Messages. ----
 
-/** The AppendEntries that the leader `from` would send. */
+/** The AppendEntries in which the leader `from` sends `count` entries after `prevLogIndex`: by default, all of them. */
 export function appendEntries(
   from: RaftNode,
   to: ServerId,
@@ -133,10 +138,12 @@ export function appendEntries(
   }
 }
 
+/** A follower's reply to an AppendEntries that matched its log. */
 export function successReply(from: ServerId, to: ServerId, term: Term, matchIndex: Index): AppendEntriesResponse {
   return { type: "AppendEntriesResponse", from, to, term, success: true, matchIndex }
 }
 
+/** A follower's reply to an AppendEntries that it refuses. */
 export function refusalReply(from: ServerId, to: ServerId, term: Term): AppendEntriesResponse {
   return { type: "AppendEntriesResponse", from, to, term, success: false, matchIndex: 0 }
 }
@@ -145,6 +152,7 @@ export function requestVote(from: ServerId, to: ServerId, term: Term, lastLogInd
   return { type: "RequestVote", from, to, term, lastLogIndex, lastLogTerm }
 }
 
+/** The reply to a RequestVote. */
 export function vote(from: ServerId, to: ServerId, term: Term, voteGranted = true): RequestVoteResponse {
   return { type: "RequestVoteResponse", from, to, term, voteGranted }
 }

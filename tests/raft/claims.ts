@@ -12,17 +12,20 @@ import { fieldOf, successOf, type Phrase } from "./notation.ts"
 
 /** The result of an event, or of several events joined by `then`, with their effects combined. */
 export interface RowOutcome {
+  /** The server's state before the last event. */
   readonly before: RaftNode
   readonly event?: RaftEvent
   readonly state: RaftNode
   readonly effects: readonly Effect[]
   /** The guards, handlers and triggers that acted in the last step. */
   readonly because?: readonly string[]
+  /** Describes the server and the events, for a failure message. */
   readonly scenario: string
 }
 
 /** One assertion of a row. It is checked with `matches`, so `got` may have fields that `expected` does not mention. */
 export interface RowClaim {
+  /** Says what is compared, for a failure message. */
   readonly label: string
   readonly got: unknown
   readonly expected: unknown
@@ -34,7 +37,10 @@ const addressedEffects = ["AppendEntries", "RequestVote", "needSnapshot"]
 /** Effects whose phrase has one value for each effect, in order, as in `apply 1/1 2/5`. */
 const listedEffects = ["accepted", "refused", "apply"]
 
-/** What a phrase requires of an outcome: one of `claims`, an effect, or a field of the server. */
+/**
+ * Turns a phrase into a claim about an outcome. The phrase is looked up in `claims` first. Otherwise it names a type of
+ * effect, or else a field of the server.
+ */
 export function claimOf({ name, values }: Phrase, outcome: RowOutcome): RowClaim {
   const wholePhrase = [name, ...values].join(" ")
   const special = claims[wholePhrase] ?? claims[name]
@@ -56,6 +62,7 @@ export function claimOf({ name, values }: Phrase, outcome: RowOutcome): RowClaim
   return fieldClaim({ name, values }, outcome.state)
 }
 
+/** Turns `3/5` into `index 3 of term 5`. */
 const spellOutIndexAndTerm = (text: string): string => text.replace(/(.+)\/(.+)/, "index $1 of term $2")
 
 function fieldClaim(phrase: Phrase, state: RaftNode): RowClaim {
@@ -67,7 +74,7 @@ function fieldClaim(phrase: Phrase, state: RaftNode): RowClaim {
   return { label: `${Object.keys(expected).join(", ")} afterwards`, got, expected }
 }
 
-/** A leader may keep a nextIndex and a matchIndex for itself. */
+/** Removes the server's own id from its nextIndex and matchIndex. The spec lets a leader track itself there, or not. */
 function withoutOwnIndexes(node: RaftNode): RaftNode {
   const ofOthers = (indexes: RaftNode["nextIndex"]) =>
     Object.fromEntries(Object.entries(indexes).filter(([id]) => id !== node.id))
@@ -78,7 +85,8 @@ function withoutOwnIndexes(node: RaftNode): RaftNode {
 const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly string[]) => RowClaim>> = {
   /** `unchanged`, or `unchanged but log leader`: no other field of the server has changed. */
   unchanged: ({ before, state }, exceptions) => {
-    const meaningless = state.role === "follower" ? ["nextIndex", "matchIndex"] : [] // project 5, rule 20
+    // A follower does not use nextIndex and matchIndex, so it may change them (project 5, rule 20).
+    const meaningless = state.role === "follower" ? ["nextIndex", "matchIndex"] : []
     const ignored = [...exceptions, ...meaningless]
     const { got, expected } = differing(withoutOwnIndexes(state), withoutOwnIndexes(before), ignored)
     return {
@@ -148,7 +156,10 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     return { label: "the first entry in each message sent", got: areAllSent ? expected : firsts, expected }
   },
 
-  /** `retries before 3`: if it sends entries again at once, the earliest message has a prevLogIndex below 3. */
+  /**
+   * `retries before 3`: the leader need not retry in this step. But if it does, one of its AppendEntries must have a
+   * prevLogIndex below 3.
+   */
   retries: ({ effects }, [_before, refused]) => {
     const earliest = Math.min(...sentOf(effects, "AppendEntries").map(({ prevLogIndex }) => prevLogIndex))
     const expected = `below ${refused}, which was refused`

@@ -15,12 +15,12 @@ export function formatLog(log: Log): string {
   return base.index === 0 ? whole : `${whole} after a base at index ${base.index}, term ${base.term}`
 }
 
-/** Whether a server is one of the cluster of three that most tests use. */
+/** Whether a server's voters are n1, n2 and n3, as in most tests. */
 export const hasDefaultVoters = ({ voters }: RaftNode): boolean => voters.join() === "n1,n2,n3"
 
 /**
- * Describes a server. A field is left out only if it has its usual value, since any other may be the cause of a
- * failure.
+ * Describes a server on one line. Fields that have their default value are left out. All others are shown, since any of
+ * them may be the cause of a failure.
  */
 export function formatNode(node: RaftNode): string {
   const { id, role, currentTerm, votedFor, log, commitIndex, lastApplied, leader } = node
@@ -101,15 +101,20 @@ export function formatStep(node: RaftNode, event: RaftEvent): string {
   return `${formatNode(node)}\nit receives ${formatEventAt(node, event)}`
 }
 
-/** The usual voters are left out of a server's description, so a sender that is not one of them is pointed out. */
+/**
+ * Describes an event as a server receives it. If the sender is not among that server's voters, the text says so. A
+ * reader could miss that otherwise, because `formatNode` leaves out the default voters.
+ */
 export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent): string {
   const isUnknownSender = "from" in event && ![...voters, ...oldVoters].includes(event.from)
   return formatEvent(event) + (isUnknownSender ? `; ${event.from} is not in its voters, ${formatIds(voters)}` : "")
 }
 
 /**
- * Lists the guards, handlers and triggers that acted in a step, to help locate a bug or a missing rule. Those of
- * earlier projects may come from the reference solution.
+ * Lists the guards, handlers and triggers that acted in a step, to help locate a bug or a missing rule. The list may
+ * include parts of earlier projects that have fallen back to the reference solution.
+ * @param because  the `because` field of the step's result
+ * @param event  if given, the text also says when no handler acted on this event
  */
 export function formatActed(because: unknown, event?: RaftEvent): string {
   if (!Array.isArray(because) || because.length === 0) return ""
@@ -125,8 +130,8 @@ export function formatActed(because: unknown, event?: RaftEvent): string {
 }
 
 /**
- * If a step has thrown after some guards, handlers or triggers acted, describes the state that they had made. The code
- * that threw may be right, and that state wrong.
+ * For a step that has thrown, describes the state that its guards, handlers and triggers had produced until then. This
+ * helps when the code that threw is right, and an earlier part gave it a wrong state.
  */
 export function formatStateAtThrow(failure: unknown): string {
   const { state, because } = stepSoFar(failure instanceof Error ? failure.cause : undefined) ?? {}

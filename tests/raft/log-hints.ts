@@ -11,6 +11,7 @@ type Hint = (outcome: RowOutcome) => string | undefined
 
 const checkEntriesFrom = "Check the arguments of entriesFrom(log, index, max)"
 
+/** The leader asks for a snapshot although its log was never compacted. */
 const needlessSnapshot: Hint = ({ state, effects }) => {
   if (state.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return undefined
   return (
@@ -19,6 +20,7 @@ const needlessSnapshot: Hint = ({ state, effects }) => {
   )
 }
 
+/** The entries in an AppendEntries do not begin right after its prevLogIndex. */
 const shiftedEntries: Hint = ({ state: { log }, effects }) => {
   for (const { to, prevLogIndex, entries } of sentOf(effects, "AppendEntries")) {
     const [first] = entries
@@ -33,12 +35,14 @@ const shiftedEntries: Hint = ({ state: { log }, effects }) => {
   return undefined
 }
 
+/** The leader sends only AppendEntries without entries. */
 const noEntries: Hint = ({ effects }) => {
   const messages = sentOf(effects, "AppendEntries")
   if (messages.length === 0 || messages.some(({ entries }) => entries.length > 0)) return undefined
   return `none of its messages has entries. ${checkEntriesFrom}`
 }
 
+/** lastApplied has advanced, but the step has no `apply` effect. */
 const nothingApplied: Hint = ({ before, state, effects }) => {
   const count = state.lastApplied - before.lastApplied
   if (count <= 0 || effects.some(({ type }) => type === "apply")) return undefined
@@ -48,7 +52,7 @@ const nothingApplied: Hint = ({ before, state, effects }) => {
 }
 
 /**
- * The hints that can explain a failed claim (an assertion in a row, such as `apply 1/1`), by the claim's first word.
+ * For the first word of a claim (an assertion in a row, such as `apply 1/1`), the hints that may explain its failure.
  */
 const hintsByClaim: Readonly<Record<string, readonly Hint[]>> = {
   AppendEntries: [needlessSnapshot],

@@ -1,13 +1,15 @@
+/** The base class of the simulated clusters in which a test delivers every message by hand. */
 import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { SafetyMonitor } from "./safety-monitor.ts"
 
 /**
- * The limit is high because a follower that is thousands of entries behind may refuse one message per missing entry.
+ * After this many deliveries, `settle` concludes that the servers never stop sending. The limit is high because a
+ * follower that is thousands of entries behind may refuse one message for each missing entry.
  */
 const maxDeliveries = 20_000
 
-/** How many events a failure shows: usually, and when the whole run was asked for. */
+/** How many of the latest events a failure message shows: by default, and when the user has asked for the whole run. */
 const eventsShown = { usually: 16, inFull: 10_000 }
 
 /**
@@ -23,6 +25,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /** The lines of the trace. They are formatted only if a test fails, since there may be a million steps. */
   readonly #trace: (() => string)[] = []
   readonly #delivered: Message[] = []
+  /** The servers on one side of the network partition. The list is empty if there is no partition. */
   #cutOff: readonly ServerId[] = []
 
   protected abstract describe(node: Node): string
@@ -53,7 +56,10 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.#trace.push(formatLine)
   }
 
-  /** Lets the trace begin with the servers as they are now, since a reader does not need the steps that set them up. */
+  /**
+   * Restarts the trace from the servers' current states, so that a failure message omits the steps that set up the
+   * test. Does nothing if the user has asked for the whole run.
+   */
   beginTrace(): void {
     if (inFull()) return
 
@@ -96,7 +102,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   }
 
   /**
-   * Delivers the message at position `at` in `inFlight`.
+   * Delivers the message at index `at` of `inFlight`.
    * @param keep  whether a copy stays in flight
    */
   deliver(at = 0, { keep = false }: { readonly keep?: boolean } = {}): void {
@@ -129,6 +135,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     if (this.#nodes.has(to) && isSameSide) this.handleMessage(message)
   }
 
+  /** Drops the message at index `at` of `inFlight`. */
   lose(at: number): void {
     this.inFlight = this.inFlight.toSpliced(at, 1)
   }

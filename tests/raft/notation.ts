@@ -32,6 +32,7 @@ export function serverOf(text: string): RaftNode {
   return make(id, { lastApplied: commitIndex, ...given })
 }
 
+/** For each phrase that can describe a server, a function from the phrase's values to the fields that it sets. */
 const fields: Readonly<Record<string, (values: readonly string[]) => Partial<RaftNode>>> = {
   id: ([id = ""]) => ({ id }),
   servers: ([count]) => ({ voters: build.servers(natural(count)) }),
@@ -104,7 +105,7 @@ export function successOf(values: readonly string[]): { success: boolean; matchI
   return matchIndex ? { success, matchIndex: natural(matchIndex) } : { success }
 }
 
-/** Parses a position such as `7/3` (index 7, term 3). */
+/** Parses `7/3` as index 7 and term 3. */
 export function indexAndTermOf(text: string): readonly [Index, Term] {
   const [index, term] = text.split("/")
   return [natural(index), natural(term)]

@@ -7,7 +7,10 @@ export interface Offsets {
   readonly terms: Term
 }
 
-/** Offsets near digit and bit boundaries, where bugs often appear. */
+/**
+ * Offsets that put the numbers of a small example just below 10, 100, 2^31 and 2^32, so that some of them cross these
+ * boundaries. That exposes code that compares numbers as text or truncates them to 32 bits.
+ */
 export const boundaryOffsets: readonly [Offsets, ...Offsets[]] = [
   { indexes: 0, terms: 0 },
   { indexes: 7, terms: 7 },

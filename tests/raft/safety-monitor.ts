@@ -1,3 +1,4 @@
+/** Checks Raft's safety properties while a test drives a cluster (see `network.ts`). */
 import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
@@ -30,7 +31,7 @@ export class SafetyMonitor {
     this.record(step)
   }
 
-  /** Like `step`, for a step that is known to keep the invariants. */
+  /** Like `step`, but skips the single-server invariants, for a caller that has already checked them. */
   record(step: Stepped): void {
     const { before, after } = step
     this.#nodes.set(after.id, after)

@@ -13,6 +13,7 @@ import { Random } from "../../workshop/lib/random.ts"
  */
 export type Elections = "project" | "suite"
 
+/** The settings for one *schedule*: a random sequence of events and faults, determined by its seed. */
 export interface Schedule {
   readonly seed: number
   readonly servers: number
@@ -22,6 +23,7 @@ export interface Schedule {
   readonly checkTriggers?: boolean
 }
 
+/** The settings for a series of schedules: the cluster sizes to cycle through, and the number of seeds. */
 interface Schedules extends Pick<Schedule, "steps" | "elections"> {
   readonly sizes: readonly [number, ...(readonly number[])]
   readonly seeds: number
@@ -32,9 +34,10 @@ const stepsBetweenTriggerChecks = 5
 /** The heartbeats that a leader is allowed for bringing short logs up to date. */
 const maxHeartbeats = 60
 
-/** With more messages in flight than this, a random one is lost. */
+/** If more messages than this are in flight, the next event is the loss of a random one. */
 const maxInFlight = 50
 
+/** How often each server may time out before `recover` gives up. */
 const timeoutsPerServer = 4
 
 /**
@@ -91,8 +94,9 @@ export function runSchedules(project: Stepper, { sizes, seeds, steps, elections 
 export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
 
 /**
- * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A run
- * with less random testing than usual (`thoroughness` below 1) gets a shorter log, to save time.
+ * The fields of a server in a long-running cluster, for testing that Raft still works after about a thousand terms and
+ * entries. If less random testing than usual was asked for (`thoroughness` below 1), the log has only 98 entries, to
+ * save time. A few more entries still take it past 100.
  */
 export function longRunningState(fullLength = 1_100) {
   const length = settings().thoroughness < 1 ? 98 : fullLength
@@ -103,8 +107,9 @@ export function longRunningState(fullLength = 1_100) {
 }
 
 /**
- * A network partition cuts off n3 for thousands of terms and commands. In the meantime, n1 and n2 take turns leading,
- * with a new term for each command. When n3 reconnects, it must receive all the commands.
+ * Tests that a server catches up after a very long partition. n1 and n2 begin with 2,000 entries and a term above
+ * 2,000, while n3 is new and cut off. n1 and n2 then take turns leading for 20 more terms, with one command in each.
+ * When the partition heals, n3 must receive the whole log.
  */
 export function runLongPartition(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
@@ -128,9 +133,11 @@ export function runLongPartition(project: Stepper, elections: Elections): Cluste
 }
 
 /**
- * Proposes a command to the leader n1 (a follower removes extra entries only when another entry takes their place),
- * then sends heartbeats, without message loss, until all logs are equal. Fails if that never happens. The slowest
- * correct leader moves nextIndex by one with each heartbeat: back through its whole log, and forward again.
+ * Lets the leader n1 replicate its log to all servers, and fails if the logs do not become equal.
+ *
+ * It first proposes one more command, because a follower removes its surplus entries only when another entry replaces
+ * them. Then n1 sends heartbeats, and no message is lost. The number of heartbeats suffices for the slowest correct
+ * leader, which moves nextIndex by one with each heartbeat: back through its whole log, and forward again.
  */
 export function makeLogsEqual(cluster: Cluster): void {
   cluster.propose("n1", "one more")
@@ -182,6 +189,7 @@ export function randomEventRunner(
   random: Random,
   kinds: readonly EventKind[],
 ): (stepIndex: number) => void {
+  // The probabilities that a message is lost, and that a random message is taken instead of the oldest.
   const loss = random.pick([0.02, 0.1, 0.25])
   const disorder = random.pick([0.1, 0.4])
 
@@ -219,7 +227,10 @@ export function randomEventRunner(
   }
 }
 
-/** Picks a kind of event by its percentage. The percentages add up to less than 100, so it may pick none. */
+/**
+ * Picks a kind of event by its percentage. The percentages add up to less than 100. In the remaining cases this returns
+ * `undefined`, and the caller delivers or loses a message.
+ */
 function pickKind(kinds: readonly EventKind[], random: Random): EventKind | undefined {
   let roll = random.below(100)
   for (const kind of kinds) {

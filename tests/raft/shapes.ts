@@ -1,4 +1,8 @@
-/** The shapes that several suites use, most of them from project 3's contract. Additional fields are allowed. */
+/**
+ * The *shapes* that several suites use. A shape describes the type that a value from the project under test must have,
+ * and is checked at run time. Most of these are Zod schemas for the types in project 3's contract. Additional fields
+ * are allowed.
+ */
 import * as z from "zod"
 import { anything, promiseOf, returns } from "#suite"
 
@@ -65,7 +69,10 @@ export const node = z.object({
   matchIndex: z.record(id, natural),
 })
 
-/** The result of `step`. Only the kernel adds `because`, so a project without the kernel may omit it. */
+/**
+ * The result of `step`. It does not require `because`, the list of parts that acted: project 3's `compose` adds that
+ * field, and a solution need not use `compose`.
+ */
 export const stepped = z.object({ state: node, effects: z.array(effect) })
 
 /** A feature, as `compose` takes it. */

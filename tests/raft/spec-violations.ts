@@ -21,7 +21,7 @@ export interface ObservedStep {
   readonly effects: readonly Effect[]
 }
 
-/** Some rules of one project's spec. */
+/** A reference to a spec: the number of a project, and the numbers of some of its rules. */
 type Citation = Pick<Breach, "project" | "rules">
 
 const upToCommitment = [...replicationRules, ...commitmentRules]
@@ -32,7 +32,10 @@ function rulesIn(stage: number) {
   return stage === 6 ? upToCommitment : figure2
 }
 
-/** @returns `undefined` if the server has done what Figure 2 specifies, and nothing else */
+/**
+ * Checks one step against Figure 2 and the single-server invariants.
+ * @returns a failure that cites the spec's rules, or `undefined` if the server did exactly what Figure 2 specifies
+ */
 export function findSpecViolation(step: ObservedStep): Failure | undefined {
   const { stage } = settings()
   const { before, event, after, effects } = step
@@ -64,7 +67,10 @@ const rulesByMessage: Readonly<Record<Message["type"], Citation>> = {
   RequestVoteResponse: { project: 7, rules: [6, 9] },
 }
 
-/** Project 5's rule that nothing else changes. It covers the invariants about later projects' fields. */
+/**
+ * Project 5's rule that a step changes nothing else. It is cited for a violated invariant that has no rule of its own,
+ * or whose rule belongs to a later project than the one under test.
+ */
 const noOtherChanges: Citation = { project: 5, rules: [20] }
 
 function findBrokenInvariant(step: ObservedStep): Breach | undefined {
@@ -80,8 +86,10 @@ function findBrokenInvariant(step: ObservedStep): Breach | undefined {
 }
 
 /**
- * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes look like
- * a violation of another rule than the one that the student has overlooked. This returns the overlooked rule.
+ * Chooses the rule of project 7 to cite for a wrong step. Project 7's code decides which messages reach the handlers of
+ * projects 5 and 6, and when a server leads. So its mistakes often show as a breach of an earlier project's rule. For
+ * example, a server that accepts entries from a stale term has really overlooked project 7's rule 3. The numbers below
+ * are those of the rules in project 7's README.
  */
 function asElectionRules({ before, event, after }: ObservedStep, breach: Breach): Citation {
   const inProject7 = (rule: number): Citation => ({ project: 7, rules: [rule] })

@@ -1,3 +1,4 @@
+/** A simulated cluster whose servers run the project's `step`. A test drives it one event at a time. */
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { TestFailure, fail, inFull, lastCall, rethrow, show } from "#suite"
 import type { Stepper } from "./any-step.ts"
@@ -17,7 +18,10 @@ export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
   readonly #termsHandledBy: "project" | "suite"
 
-  /** @param termsHandledBy  whether terms are handled by the project's own guards or (before project 7) by this cluster */
+  /**
+   * @param termsHandledBy  who compares the terms of messages: the project's own guards, or (before project 7) this
+   * class
+   */
   constructor(project: Stepper, nodes: readonly RaftNode[], termsHandledBy: "project" | "suite" = "project") {
     super()
     this.#project = project
@@ -35,6 +39,7 @@ export class Cluster extends Network<RaftNode, Message> {
     const before = this.node(id)
 
     let acted: readonly string[] | undefined
+    // A failure is either about this step alone, or about a safety property of the whole cluster.
     let isStepAtFault = true
     try {
       const { state, effects, because } = this.#project.step(before, event)
@@ -51,7 +56,7 @@ export class Cluster extends Network<RaftNode, Message> {
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      // The earlier steps were right, so a wrong one can be understood without them.
+      // If this step alone is wrong, the message shows only this step, since all earlier ones were checked.
       const trace = isStepAtFault && !inFull() ? formatStep(before, event) : this.trace()
       return rethrow(failure, trace + formatActed(acted) + formatStateAtThrow(failure), { callTrace: lastCall() })
     }
@@ -101,8 +106,8 @@ export class Cluster extends Network<RaftNode, Message> {
   }
 
   /**
-   * Fails if a server's triggers have not settled, that is, if an event that the server should ignore causes changes or
-   * effects.
+   * Fails if a server's last step ended while one of its triggers could still fire. To find out, this gives each server
+   * a message that it must ignore. Triggers run after every event, so any change or effect comes from them.
    */
   requireTriggersSettled(): void {
     for (const node of this.nodes) {

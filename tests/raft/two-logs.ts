@@ -4,9 +4,10 @@ import type { Term } from "../../projects/03-planning/contract.ts"
 
 export { merge, termLists } from "./reference.ts"
 
+/** Up to five numbers, each 0 or 1: by how much each entry's term exceeds that of the entry before it. */
 const increments = fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 5 })
 
-/** The running totals of `steps`, starting at `from`: from 1, the steps 0 1 0 give the terms 1 2 2. */
+/** The running totals of `termIncrements`, starting at `from`: from 1, the increments 0 1 0 give the terms 1 2 2. */
 function rising(from: Term, termIncrements: readonly number[]): readonly Term[] {
   let term = from
   return termIncrements.map((increment) => {
@@ -15,11 +16,13 @@ function rising(from: Term, termIncrements: readonly number[]): readonly Term[] 
   })
 }
 
+/** A random log of up to five entries. */
 export const logs = increments.map((termIncrements) => rising(1, termIncrements))
 
 /**
- * The logs of a follower and a leader, and an AppendEntries with some of the leader's entries, in
- * the notation of `rows.ts`. `fits` is true if the follower has the entry before the new ones.
+ * The logs of a follower and a leader, and `message`, an AppendEntries with some of the leader's entries in the
+ * notation of `rows.ts`. `fits` is true if the follower has the entry before the new ones. `lastNew` is the index of
+ * the message's last entry.
  */
 export const logPairs = fc
   .record({ shared: increments, leaderOnly: increments, followerOnly: increments, prev: fc.nat(10), count: fc.nat(5) })

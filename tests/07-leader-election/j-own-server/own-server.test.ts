@@ -1,13 +1,17 @@
+/**
+ * Tests of the student's own server, which runs `step` with a UDP socket, timers and files. `TestServer` runs it as n1,
+ * and the tests play n2 and n3.
+ */
 import { test, group, holds, same } from "#suite"
 import type { AppendEntries, RequestVote, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import { electionMs, TestServer, type Sent } from "./test-server.ts"
 
-/** From a candidate with an empty log. */
+/** A RequestVote to n1, from a candidate with an empty log. */
 function requestVote(from: ServerId, term: Term): RequestVote {
   return { type: "RequestVote", from, to: "n1", term, lastLogIndex: 0, lastLogTerm: 0 }
 }
 
-/** From the leader n2, with commands for the start of the log. */
+/** An AppendEntries to n1 from the leader n2. Its entries have the given commands, and begin at index 1. */
 function appendEntries(term: Term, ...commands: readonly string[]): AppendEntries {
   const entries = commands.map((command) => ({ term, command }))
   return {
@@ -35,11 +39,16 @@ function expectVote({ message }: Sent, expected: boolean, scenario: string): voi
 const appliedLines = (server: TestServer): readonly string[] =>
   server.printed("applied").map(({ line }) => line.replace(/["':]/g, ""))
 
-/** Ignores the index, since a new leader may append a no-op entry first. */
+/**
+ * Counts the `applied` lines for a command. Their index is ignored, since a new leader may append a no-op entry first.
+ */
 const timesApplied = (server: TestServer, command: string): number =>
   appliedLines(server).filter((line) => line.endsWith(` ${command}`)).length
 
-/** Lets n2 confirm whatever the leader n1 sends it. A few heartbeats are enough for any way of sending. */
+/**
+ * Plays a follower n2 that confirms the leader's latest AppendEntries after each heartbeat. Five heartbeats are enough
+ * for any correct leader to replicate its entries.
+ */
 function confirmEntries(n1: TestServer): void {
   for (let heartbeat = 0; heartbeat < 5; heartbeat++) {
     n1.wait(500)
@@ -51,8 +60,8 @@ function confirmEntries(n1: TestServer): void {
   }
 }
 
-// A test never uses a server again once it has started the next one. In a real run, each has its own process, so a
-// server may keep its state in variables of its module.
+// Once a test has started a new server, it must not use an earlier one again. Real servers each have their own process,
+// so the student's code may keep a server's state in module-level variables.
 group("7j", "Your own server", { points: 0 }, () => {
   test("7j.1", [25], "a datagram is answered, and the new state is kept", ({ after }) => {
     const n1 = new TestServer(after)
@@ -61,7 +70,7 @@ group("7j", "Your own server", { points: 0 }, () => {
   })
 
   test("7j.2", [26], "a new server that hears nothing starts an election", ({ after }) => {
-    // Several times, since a delay from the wrong range may be right by chance.
+    // Start 20 servers, since a single delay drawn from the wrong range may be in the right range by chance.
     for (let start = 0; start < 20; start++) {
       const { at } = new TestServer(after).awaitElection()
       holds(at >= electionMs.min, "n1 starts: the delay before its election", "1500 to 3000 ms", `${Math.round(at)} ms`)

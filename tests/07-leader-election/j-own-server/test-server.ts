@@ -1,6 +1,7 @@
 /**
- * Runs the student's own server as n1, with a socket and a clock that the test controls. Nothing here waits. A real
- * datagram would arrive too late to show whether the server had saved before it sent.
+ * Runs the student's own server as n1, with a fake socket and a fake clock. Everything is synchronous. At the moment
+ * when the server sends or prints, the test copies the server's files. That shows whether the server wrote its state to
+ * disk first; a real datagram would arrive too late for that.
  */
 import { createHook } from "node:async_hooks"
 import { createSocket } from "node:dgram"
@@ -19,9 +20,12 @@ const exercise = subject<Exercise>({ startServer: returns(objectWith("server", {
 /** The range of election timeouts in rule 26, widened by the tolerance that the rule's fine print allows. */
 export const electionMs = { min: 1_400, max: 3_100 }
 
-/** Far more than a server needs. One that never stops a timer would soon have millions. */
+/**
+ * The most timers that a server may have running. A server that never stops its old timers would soon have millions.
+ */
 const maxTimers = 10
 
+/** When the server sent or printed something, and what its files contained at that moment. */
 interface Observation {
   readonly at: number
   /** What a crash at this time would have left in the server's folder. */
@@ -135,7 +139,10 @@ export class TestServer {
     return { at: this.#clock.now, files: readFiles(filesIn(".", this.#folder), this.#folder) }
   }
 
-  /** @param rest  `send` takes an offset and a length before the port, or neither */
+  /**
+   * Replaces `socket.send`: checks the port, and records the message.
+   * @param rest  the remaining arguments. An offset and a length may precede the port, so the port is the last number.
+   */
   #recordSend(data: unknown, rest: readonly unknown[]): void {
     const message = parseDatagram(data)
     const port = rest.findLast((argument) => typeof argument === "number")

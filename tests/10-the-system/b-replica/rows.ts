@@ -130,8 +130,8 @@ function checkPhrase({ server, old, batches }: CellResult, phrase: string, scena
     same(replies, [], `${scenario}\nthe replies to ${name}`)
   } else {
     for (const field of phrasesOf(phrase)) {
-      const { label: what, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [], scenario })
-      matches(got, wanted, `${scenario}\n${what}`)
+      const { label, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [], scenario })
+      matches(got, wanted, `${scenario}\n${label}`)
     }
   }
 }

@@ -24,8 +24,8 @@ export interface ClaimSubject extends RowState {
 export type ClaimBuilder = (subject: ClaimSubject, values: readonly string[]) => RowClaim
 
 /** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */
-export const claimInWords = (what: string, isTrue: boolean, expected: string, got: unknown): RowClaim => ({
-  label: what,
+export const claimInWords = (label: string, isTrue: boolean, expected: string, got: unknown): RowClaim => ({
+  label,
   got: isTrue ? expected : got,
   expected,
 })
@@ -113,7 +113,7 @@ export const readsHaveResult =
 
 /** `lastIndexSent n2 >= 5`: a number computed from the AppendEntries to a server. */
 export const compareAppends =
-  (what: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
+  (label: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
   ({ effects }, [id = "", sign = "", limit]) => {
     const got = numbersIn(sentOf(effects, "AppendEntries", id))
     const isTrue = got.every((value) => {
@@ -121,7 +121,7 @@ export const compareAppends =
       if (sign === ">=") return value >= natural(limit)
       return value === natural(limit)
     })
-    return claimInWords(`${what} ${id}`, isTrue, `${sign} ${limit}`, got.join(", "))
+    return claimInWords(`${label} ${id}`, isTrue, `${sign} ${limit}`, got.join(", "))
   }
 
 /** The length of a message's entries as JSON, in characters. */

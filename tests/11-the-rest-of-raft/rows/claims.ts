@@ -45,10 +45,10 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
   for (const id of ids) {
     const state = cluster.node(id)
     const old = before.find((node) => node.id === id) ?? state
-    const { label: what, got, expected } = claimOn({ ...row, id, state, old }, phrase)
+    const { label, got, expected } = claimOn({ ...row, id, state, old }, phrase)
 
     try {
-      matches(got, expected, `${id}: ${what}`)
+      matches(got, expected, `${id}: ${label}`)
     } catch (failure) {
       rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`) // formatted only now, since that is slow
     }

@@ -7,29 +7,36 @@
 import { Random } from "../../../workshop/lib/random.ts"
 
 /**
- * The choices of a run, as rows of numbers: a few rows for its start, and one for each move. 0 is always the simplest
- * choice. A replay that needs more choices than were recorded gets 0.
+ * All choices of a run, as numbers. They are stored in groups: a few groups for the starting state, and then one group
+ * for each move. The number 0 always stands for the simplest choice. If a replay needs more choices than were recorded,
+ * the missing ones are 0.
  */
 export type Recording = readonly (readonly number[])[]
 
-/** Boundary values, at which a number gains a digit or a bit, or reaches a limit that someone might choose. */
+/**
+ * The values from which an ordinary run picks its *boundary*: the number around which many of its lengths and distances
+ * lie. Bugs tend to hide where a number gains a digit or a bit, or reaches a limit that a programmer might choose, such
+ * as 100 entries in a message. A value is repeated to make it likelier.
+ */
 const boundaries = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
+/** The boundaries for the rare runs that have long logs. */
 const largeBoundaries = [500, 1000, 1000, 1024, 5000]
+/** Powers of 2 and 10. Large indexes and terms are chosen near these, to expose overflows and comparisons as text. */
 const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9, 2 ** 31, 2 ** 32, 2 ** 40]
 
-/** One seed in this many makes a run with one of the `largeCounts`. */
+/** Every 24th seed makes a long run, whose boundary is one of the `largeBoundaries`. */
 const seedsPerLongRun = 24
 
-/** A run with more entries than this gets no more long batches. */
+/** Once a run has generated more entries than this, all its further batches of entries are short. */
 const maxEntriesForLongBatch = 400
 
-/** A run with more entries than this is slow, and is given fewer moves. */
+/** A run that has generated more entries than this is slow, so it is given fewer moves. */
 export const slowRunEntries = 2000
 
-/** Most sizes and counts are below this. */
+/** Most results of `usuallySmall` and `batchLength` are below this limit. */
 const smallLimit = 4
 
-/** A size whose maximum is above this may be near any of the `roundNumbers`. */
+/** If a number's maximum is above this, the number may be chosen near any of the `roundNumbers`. */
 const wideRange = 100_000
 
 /** By how many entries a long batch exceeds the run's boundary. */
@@ -42,33 +49,44 @@ export interface WeightedMove<Name extends string> {
 }
 
 /**
- * Draws choices from a seed, or replays a recording. In a list to pick from, a value is repeated to make it likelier.
+ * Makes the random choices of one run, and records them. It either draws them from a seed, or replays an earlier
+ * recording. Callers name their instance `choose`, so that a call reads as `choose.pick([1, 1, 2])`. They repeat a
+ * value in such a list to make it likelier.
  */
 export class Choices {
+  /** The group of choices that is being recorded: the last one in `recorded`. */
   #group: number[] = []
+  /** The choices made so far. Passing them to the constructor replays the run. */
   readonly recorded: number[][] = [this.#group]
-  /** Like `made`, the recording so far, but without the numbers from `derived`, which must not be repeated. */
+  /** A copy of `recorded` without the numbers from `recordComputed`. A repeated move copies its choices from here. */
   readonly #drawn: number[][] = [[]]
+  /** The recording that is being replayed, or `undefined` if the choices are drawn from a seed. */
   readonly #replayed: Recording | undefined
   readonly #random: Random
 
-  /** How often a size is large. Runs that differ in this and in their mix of moves find more bugs than uniform ones. */
+  /**
+   * The probability that `usuallySmall` returns a number of any magnitude. It differs from run to run, like the weights
+   * of the moves, because varied runs find more bugs than runs that all use the same probabilities.
+   */
   readonly #largeNumberChance: number
   /** This run's factor for the weight of each kind of move. */
   readonly #moveFactors = new Map<string, number>()
   /**
-   * The run's boundary value. Many of its numbers are near this one, so that a batch, a log and a distance reach one
-   * limit together.
+   * This run's boundary (see `boundaries`). Many numbers of the run are near it, so that, for example, both the length
+   * of a batch and a follower's lag are about 100.
    */
   readonly #boundary: number
   /** How many more long batches of entries the run may have. */
   #longBatchesLeft: number
   /**
-   * The next `left` moves mostly repeat the choices made `period` rows earlier. Repetition exposes code that caches a
+   * The next `left` moves mostly repeat the choices made `period` moves earlier. Repetition exposes code that caches a
    * result for too long, or that misbehaves after counting many equal events.
    */
   #repetition = { period: 0, left: 0 }
-  /** How slow each step is: the number of log entries generated so far. Huge commands count as many entries. */
+  /**
+   * The number of log entries generated so far, which indicates how slow each step is. A batch with huge commands adds
+   * `slowRunEntries` to it.
+   */
   entriesGenerated = 0
 
   constructor(source: number | Recording) {
@@ -85,7 +103,10 @@ export class Choices {
     this.#longBatchesLeft = isLong ? 1 : this.#random.pick([0, 0, 1, 2, 2])
   }
 
-  /** Begins a row. If shrinking changes the number of choices in one row, those in the next keep their meaning. */
+  /**
+   * Begins a new group of choices. A replay reads each group from its start, so if shrinking changes how many choices
+   * one move needs, the later moves still get their own choices.
+   */
   beginGroup(): this {
     this.#group = []
     this.recorded.push(this.#group)
@@ -93,7 +114,11 @@ export class Choices {
     return this
   }
 
-  /** Begins the next move. Returns false if the run has `maxRows` rows already, or about half as many if it is slow. */
+  /**
+   * Begins the group of choices for the next move, and sometimes starts a repetition of earlier moves.
+   * @returns false if the run is over: it has `maxGroups` groups (about half as many if it is slow), or the replayed
+   * recording has ended. A repetition that is under way may exceed `maxGroups`.
+   */
   beginMove(maxGroups: number): boolean {
     this.#repetition.left--
     const isSlow = this.entriesGenerated > slowRunEntries
@@ -124,7 +149,7 @@ export class Choices {
     return itemOf(list, at)
   }
 
-  /** Picks the name of a move, by its weight. */
+  /** Picks a kind of move, with a probability proportional to its weight times this run's factor for it. */
   move<Name extends string>(moves: readonly WeightedMove<Name>[]): Name {
     const at = this.#choose(moves.length - 1, () => {
       const weights = moves.map(({ name, weight }) => weight * this.#factorFor(name))
@@ -141,7 +166,10 @@ export class Choices {
     })
   }
 
-  /** A number of entries. Long logs are slow, above all in another language, so a run has few long batches. */
+  /**
+   * The number of entries in a new batch: usually 0 to 3, and sometimes a little more than the run's boundary. A run
+   * has at most two long batches, because long logs are slow, above all for a solution in another language.
+   */
   batchLength(): number {
     const boundary = this.#replayed ? Math.max(...largeBoundaries) : this.#boundary
     const max = this.entriesGenerated > maxEntriesForLongBatch ? smallLimit - 1 : boundary + Math.max(...overshoots)
@@ -158,7 +186,7 @@ export class Choices {
     return count
   }
 
-  /** A number from 0 to `max`, often at or near one of the two. */
+  /** A number from 0 to `max`. It is often at or near 0 or `max`, and sometimes it is the run's boundary. */
   upTo(max: number): number {
     return this.#choose(max, () => {
       if (max >= this.#boundary && this.#random.chance(0.2)) return this.#boundary
@@ -167,13 +195,17 @@ export class Choices {
     })
   }
 
-  /** Records a number that was computed from earlier choices, so that it keeps its value when those are shrunk. */
+  /**
+   * Records a number that was not drawn, but computed from earlier choices. A replay returns the recorded number and
+   * ignores `value`, so the number stays the same when shrinking changes those earlier choices.
+   */
   recordComputed(value: number): number {
     const kept = this.#replayedChoice() ?? value
     this.#group.push(kept)
     return kept
   }
 
+  /** Draws an index into `weights`, with a probability proportional to the weight there. */
   #weightedIndex(weights: readonly number[]): number {
     const total = weights.reduce((sum, weight) => sum + weight)
     let roll = this.#random.next() * total
@@ -184,7 +216,10 @@ export class Choices {
     return 0 // only after a rounding error
   }
 
-  /** A size near a round number, or else one from a distribution in which all magnitudes are equally likely. */
+  /**
+   * Draws a number near the run's boundary or one of the `roundNumbers`, or else a number up to `max` from a
+   * log-uniform distribution, in which 1 to 10 is as likely as 100 to 1,000.
+   */
   #anyMagnitude(max: number): number {
     const random = this.#random
     const round = max > wideRange && random.chance(0.7) ? random.pick(roundNumbers) : this.#boundary
@@ -194,12 +229,16 @@ export class Choices {
     return Math.floor((max + 2) ** random.next()) - 1
   }
 
+  /** This run's factor for the weight of a kind of move. It is drawn when it is first needed. */
   #factorFor(name: string): number {
     if (!this.#moveFactors.has(name)) this.#moveFactors.set(name, this.#random.pick([0.2, 1, 1, 3]))
     return this.#moveFactors.get(name) ?? 1
   }
 
-  /** Makes one choice from 0 to `max`, and records it. */
+  /**
+   * Makes one choice from 0 to `max`, and records it. `draw` is called only if the choice is neither replayed nor
+   * repeated.
+   */
   #choose(max: number, draw: () => number): number {
     const wanted = this.#replayedChoice() ?? this.#repeatedChoice() ?? draw()
     const value = max > 0 ? Math.max(0, Math.min(wanted, max)) : 0
@@ -215,6 +254,7 @@ export class Choices {
     return group?.[this.#group.length] ?? 0
   }
 
+  /** During a repetition, returns the corresponding choice of the move that is being repeated, 98 times out of 100. */
   #repeatedChoice(): number | undefined {
     const { period, left } = this.#repetition
     const repeats = left > 0 && this.#random.chance(0.98)
@@ -232,8 +272,10 @@ function itemOf<T>(list: readonly T[], at: number): T {
 }
 
 /**
- * Makes a recording shorter and its choices smaller, until that no longer works or it has tried `tries` times.
- * @param fails  makes a run from a recording, and says whether it still fails
+ * Shrinks the recording of a failing run: removes groups of choices and lowers single choices, as long as the run still
+ * fails. It stops when nothing can be simplified, or after `tries` attempts. It returns nothing: the caller collects
+ * the simpler runs in `fails`.
+ * @param fails  makes a run from a recording, and says whether that run still fails
  */
 export function shrink(recording: Recording, tries: number, fails: (simpler: Recording) => boolean): void {
   let best = recording
@@ -264,7 +306,7 @@ export function shrink(recording: Recording, tries: number, fails: (simpler: Rec
   while (previous !== best && triesLeft > 0) {
     previous = best
 
-    // Remove blocks of rows, long ones first. Then lower each choice that remains.
+    // Remove blocks of consecutive groups, long blocks first. Then lower each choice that remains.
     for (const count of [16, 4, 2, 1]) {
       for (let groupIndex = best.length - count; groupIndex > 0; groupIndex -= count)
         attempt(best.toSpliced(groupIndex, count))

@@ -1,6 +1,6 @@
 /**
- * The random states in which the safety tests' runs begin. None is a candidate, so it does not matter how a project
- * counts votes.
+ * Generates the random server states in which the runs of the safety tests begin (see `safety-test.ts`). No server
+ * begins as a candidate, so these states do not depend on how a project stores the votes that it has counted.
  */
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
@@ -9,7 +9,10 @@ import type { Choices } from "./choices.ts"
 import type { LeaderLogs } from "./leader-logs.ts"
 import { everyVoter, chooseMembers, chooseNames } from "./members.ts"
 
-/** A follower or a leader. A follower may have any `nextIndex` and `matchIndex`, left from a term that it led. */
+/**
+ * Generates one server, which is a follower or a leader. A follower may still have a `nextIndex` and a `matchIndex`
+ * from an earlier term in which it was the leader.
+ */
 export function chooseServer(choose: Choices, leaders: LeaderLogs, names: readonly ServerId[]): RaftNode {
   const members = chooseMembers(choose, names)
   const leads = choose.chance(0.3)
@@ -31,6 +34,7 @@ export function chooseServer(choose: Choices, leaders: LeaderLogs, names: readon
     lastApplied: commitIndex,
   }
 
+  // The servers that have a nextIndex and a matchIndex. Sometimes they include servers without a vote.
   const tracked = choose.chance(0.3) ? names : everyVoter(members)
   const peers = tracked.filter((peer) => peer !== id)
   const forPeers = (index: () => number) => Object.fromEntries(peers.map((peer) => [peer, index()]))
@@ -51,7 +55,7 @@ export function chooseServer(choose: Choices, leaders: LeaderLogs, names: readon
   return build.server(id, { ...fields, ...progress, votedFor })
 }
 
-/** Followers, with the logs that some earlier leaders have left them. */
+/** Generates a whole cluster of followers. Each has a prefix of the log of some earlier leader. */
 export function chooseFollowers(choose: Choices, leaders: LeaderLogs): readonly RaftNode[] {
   const clusterSizes = [3, 3, 3, 2, 4, 5]
   const members = chooseMembers(choose, chooseNames(choose, clusterSizes))

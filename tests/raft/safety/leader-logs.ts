@@ -1,9 +1,14 @@
 /**
- * The logs of a cluster's leaders, one for each term, and what is committed. The safety tests generate their logs and
- * messages from these. Each log begins as a prefix of an earlier one that has all committed entries, and then only
- * grows. So whatever is taken from them satisfies Log Matching and Leader Completeness (Figure 3).
+ * Invents a valid history of a cluster for the safety tests (see `safety-test.ts`): the log of each term's leader, and
+ * which entries are committed. The tests take the logs of their servers and the entries of their messages from this
+ * history.
  *
- * Many choices here are drawn even if they go unused, so that shrinking one does not shift those after it.
+ * A new leader's log begins as a prefix of an earlier leader's log, has all committed entries, and afterwards only
+ * grows. So all logs and messages taken from here satisfy Log Matching and Leader Completeness (Figure 3).
+ *
+ * The code often draws a random choice before it knows whether it needs it. That is deliberate: a run is shrunk by
+ * changing its recorded choices (see `choices.ts`). If one choice decided whether another is drawn, changing it would
+ * give all later choices a different meaning.
  */
 import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
 import { emptyJsonValues, compacted, entryOf } from "../build.ts"
@@ -28,13 +33,16 @@ const specialKeys = [
   "index",
   "command",
 ]
+/** An object that has all the `specialKeys`, and `value`. */
 const withSpecialKeys = (value: Json): Json => ({ ...Object.fromEntries(specialKeys.map((key) => [key, 1])), value })
 
+/** A long string. Two such strings differ only in the middle, so comparing their starts or ends confuses them. */
 const longText = (middle: string): string => "x".repeat(1000) + middle + "x".repeat(1000)
 
 /**
- * Commands that are easily dropped, converted, confused or truncated. The `null` of a no-op entry is the commonest.
- * None is a fraction, since fractions do not survive the way to a solution in Python or Go.
+ * Commands that faulty code easily drops, converts, confuses or truncates. `null`, the command of a no-op entry, is
+ * listed several times to make it the likeliest. The list has no number with a fractional part, because such a number
+ * may not come back unchanged from a solution in Python or Go.
  */
 const edgeCaseCommands: readonly Json[] = [
   "x",
@@ -53,32 +61,40 @@ const edgeCaseCommands: readonly Json[] = [
   withSpecialKeys(["b", "a", [{}]]),
 ]
 
-/** Two of these are more than a megabyte. */
+/** A command for testing limits on size: two of these commands together exceed a megabyte. */
 const hugeCommand = "x".repeat(600_000)
 const hugeCommandsPerBatch = 2
 
 /** Only this many entries at the start of a batch get one of the `edgeCaseCommands`. */
 const edgeCaseCommandsPerBatch = 4
 
-/** The entries of one AppendEntries, and their position in the log. */
+/** The entries of one AppendEntries, with the index and term of the entry before them. */
 export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
 
+/** The invented history of one run. It grows as the run goes on. */
 export class LeaderLogs {
   /** The latest term that has had a leader. */
   latestTerm: Term
   /** A log that holds just the committed entries. */
   committed: Log
+  /** The log of each term's leader, without any compaction since the start of the run. */
   readonly logs = new Map<Term, Log>()
   readonly #choose: Choices
-  /** In some runs, clients keep proposing one command. */
+  /** If set, clients propose this same command throughout the run. */
   readonly #repeatedCommand: Json | undefined
+  /** Whether a batch in this run may contain `hugeCommand`. */
   readonly #allowsHugeCommands: boolean
   /**
-   * The `prevLogIndex` of the last batch that did not fit the follower's log. A later batch may fill the gap up to it.
+   * The `prevLogIndex` of the latest batch that began after an entry which the follower lacked. A later batch may be
+   * made to end exactly there, which exposes a follower that has kept the refused entries.
    */
   #gapEnd: Index = 0
 
-  /** Begins with up to `maxPastLeaders` leaders. Large indexes come from a base, so that logs can stay short. */
+  /**
+   * Invents the terms before the run, with up to `maxPastLeaders` leaders. In some runs, all logs begin with a base
+   * (the last entry that a snapshot has replaced) at a random index and term. That is how a run gets large indexes
+   * without long logs.
+   */
   constructor(choose: Choices, maxPastLeaders = 3) {
     this.#choose = choose
 
@@ -101,7 +117,10 @@ export class LeaderLogs {
     choose.beginGroup()
   }
 
-  /** Usually the next term. It may also be a far one, or one that begins with the same digits. */
+  /**
+   * Chooses a term after `term`. Usually it is the next one. It may also be much higher, or begin with the same digits
+   * (31 after 3), which exposes code that compares terms as text.
+   */
   termAfter(term: Term): Term {
     const skips = this.#choose.chance(0.5)
     const looksAlike = this.#choose.chance(0.4)
@@ -112,19 +131,23 @@ export class LeaderLogs {
     return start + Math.max(1, gap)
   }
 
-  /** A command that a client may propose. */
+  /** Chooses a command for a client to propose. It is never `null`, which is reserved for no-op entries. */
   command(): Json {
     return this.#repeatedCommand ?? this.#choose.pick(edgeCaseCommands) ?? "y"
   }
 
-  /** The log of a term's leader. If the term had none so far, it has one now. */
+  /** Returns the log of the leader of `term`. If that term has no leader yet, this invents one, and records its log. */
   logOf(term: Term): Log {
-    const inherited = this.logBefore(term) // chosen in any case, so that shrinking does not shift the later choices
+    // This log is chosen even if it is not needed: see the top of this file.
+    const inherited = this.logBefore(term)
     if (!this.logs.has(term)) this.record(term, inherited)
     return this.logs.get(term) ?? inherited
   }
 
-  /** A log with which a server could win this term. */
+  /**
+   * Chooses a log with which a server could win the election of `term`: the log of an earlier leader that has all
+   * committed entries, perhaps without some of its uncommitted entries.
+   */
   logBefore(term: Term): Log {
     const earlier = [...this.logs].filter(([leaderTerm]) => leaderTerm < term).map(([, log]) => log)
     const complete = earlier.filter((log) => this.hasAllCommitted(log)).reverse()
@@ -144,7 +167,7 @@ export class LeaderLogs {
     return termAt(log, index) === termAt(this.committed, index)
   }
 
-  /** A term's leader appends some entries. */
+  /** Makes the leader of `term` append a random number of entries, perhaps none. Returns its new log. */
   appendRandomEntries(term: Term): Log {
     const log = this.logOf(term)
     let count = this.#choose.batchLength()
@@ -159,9 +182,13 @@ export class LeaderLogs {
       count += hugeCommandsPerBatch + 1
     }
 
-    // Empty commands come at certain indexes. If they stayed there, a run that needs one could not become short.
+    // `entryOf` gives an entry an empty value, such as `""` or `[]`, as its command if its selector ends in 20 to 31.
+    // The selector is normally the entry's index. But then shrinking could not shorten a log below 20 entries without
+    // losing a command that the failure needs. So the selector of the batch's last entry is recorded, and stays the
+    // same when the log becomes shorter.
     const lastSelector = this.#choose.recordComputed((lastIndex(log) + count) % 100)
-    const firstSelector = lastSelector + 1 - count + 100 * count // the same modulo 100, but never negative
+    // Only the last two digits of a selector matter. Adding a multiple of 100 keeps the number from being negative.
+    const firstSelector = lastSelector + 1 - count + 100 * count
 
     const entries = [...log.entries]
     for (let i = 0; i < count; i++) {
@@ -172,7 +199,10 @@ export class LeaderLogs {
     return this.record(term, { base: log.base, entries })
   }
 
-  /** Sets the log of a term's leader. Entries that the leader has compacted are restored. */
+  /**
+   * Records `log` as the log of the leader of `term`. If the leader has compacted it, the discarded entries are put
+   * back first. Returns the recorded log.
+   */
   record(term: Term, log: Log): Log {
     const whole = this.#uncompacted(log)
     this.logs.set(term, whole)
@@ -180,13 +210,15 @@ export class LeaderLogs {
     return whole
   }
 
+  /** Records that the entries of `log` up to `index` are committed. */
   commit(log: Log, index: Index): void {
     if (index > lastIndex(this.committed)) this.committed = truncatedAt(this.#uncompacted(log), index)
   }
 
   /**
-   * The latest leader may commit more.
-   * @returns a `commitIndex` that the leader of this term may have
+   * Chooses the `leaderCommit` for a message from the leader of `term`, whose log is `log`. If that leader is the
+   * latest one, it may first commit more entries. The result is sometimes lower than what is committed, as in a delayed
+   * message.
    */
   commitIndexOf(term: Term, log: Log): Index {
     const advances = this.#choose.chance(0.5)
@@ -204,20 +236,29 @@ export class LeaderLogs {
     return sharedUpTo(log, this.committed)
   }
 
-  /** A log without some of its entries up to `index`. */
+  /**
+   * Compacts a log as a snapshot would: discards a random number of entries from its start, perhaps none. Only
+   * committed entries up to `index` can be discarded.
+   */
   compact(log: Log, index: Index): Log {
     const maxDiscarded = Math.min(index, this.committedIn(log)) - log.base.index
     return compactedTo(log, log.base.index + this.#choose.upTo(maxDiscarded))
   }
 
-  /** Where a batch begins, and its length. Most begin or end near `shared`, where the two logs diverge. */
+  /**
+   * Chooses which entries of the leader's log a batch contains. Most batches begin or end near `shared`.
+   * @param first  the index of the base of the leader's log
+   * @param shared  the last index up to which the follower's log equals the leader's
+   * @param last  the leader's last index
+   */
   #chooseSpan(first: Index, shared: Index, last: Index): { prevLogIndex: Index; count: number } {
     const choose = this.#choose
     const overshoots = choose.chance(0.2) && shared < last
     const endsAtAnchor = choose.chance(0.25)
     const fillsGap = choose.chance(0.5)
 
-    // The anchor is one end of the batch. If it overshoots what the logs share, the follower does not have that entry.
+    // The batch either begins right after the index `anchor`, or ends at it. If `overshoots` is true, the anchor is
+    // beyond `shared`, so the follower lacks the leader's entry at that index.
     const anchor = overshoots ? shared + 1 + choose.upTo(last - shared - 1) : shared - choose.upTo(shared - first)
     const count = choose.upTo(endsAtAnchor ? anchor - first : last - anchor)
     if (endsAtAnchor) return { prevLogIndex: anchor - count, count }
@@ -227,7 +268,10 @@ export class LeaderLogs {
     return { prevLogIndex: anchor, count: fillsGap && canFillGap ? this.#gapEnd - anchor : count }
   }
 
-  /** A part of the leader's log to send to a follower, or all that the follower lacks. */
+  /**
+   * Chooses consecutive entries of the leader's log to send to a follower.
+   * @param extent  with `"all"`, the batch has exactly the entries that the follower lacks
+   */
   batchOf(leaderLog: Log, followerLog: Log, extent?: "all"): Batch {
     const first = leaderLog.base.index
     const last = lastIndex(leaderLog)
@@ -235,20 +279,24 @@ export class LeaderLogs {
     const { prevLogIndex, count } =
       extent === "all" ? { prevLogIndex: shared, count: last - shared } : this.#chooseSpan(first, shared, last)
 
-    // An entry that has crossed a network is another object, whose keys may be in another order.
+    // Copy the entries, with their keys in a different order, as a real network might. This exposes code that compares
+    // entries by identity or as JSON text.
     const entries = [...leaderLog.entries]
       .slice(prevLogIndex - first, prevLogIndex - first + count)
       .map(({ command, term }) => ({ command: typeof command === "object" ? copyOf(command) : command, term }))
     return { prevLogIndex, prevLogTerm: termAt(leaderLog, prevLogIndex) ?? 0, entries }
   }
 
+  /**
+   * Puts back the entries that were discarded from `log` during the run. They are committed, so `committed` has them.
+   */
   #uncompacted(log: Log): Log {
     const { base, entries } = truncatedAt(this.committed, log.base.index)
     return { base, entries: entries.length === 0 ? log.entries : entries.concat(log.entries) }
   }
 }
 
-/** A shallow copy. An object's keys are reversed. */
+/** Returns a shallow copy of a command. The copy of an object has its keys in reverse order. */
 function copyOf(command: Extract<Json, object | null>): Json {
   if (command === null) return null
   if (Array.isArray(command)) return [...command]

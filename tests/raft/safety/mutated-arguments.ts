@@ -1,7 +1,10 @@
 /**
- * The safety tests fail code that mutates its arguments only if that can lose data. Sorting a list in place cannot. But
- * a log, a term and a vote are saved only if they differ from those before the step, so to change one of them in place
- * hides the change from the disk.
+ * Lets the safety tests call code that mutates its arguments, and detects the mutations that can lose data.
+ *
+ * The ordinary tests freeze all arguments, and fail on any mutation. The safety tests must tolerate a harmless one,
+ * such as sorting a list in place. But a server writes its log, term and vote to disk only if they differ from the
+ * state before the step. Code that changes one of them in place also changes that earlier state, so the change is never
+ * written.
  */
 import { anything, TestFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
 import { exported } from "../../../workshop/suite/load-project.ts"
@@ -14,13 +17,15 @@ import type { ViolationFinder } from "./safety-test.ts"
 /** The shape of a function whose result is not checked when it returns. */
 export const returnsAnything = returns(anything)
 
-/** What the latest call has done to the persistent state that it was given. */
+/** Describes how the latest call mutated the log, term or vote in its arguments. It is `null` if the call did not. */
 let lastChange: string | null = null
 
+/** Reports a violation if the latest call mutated the log, term or vote in its arguments. */
 export const changedInPlace: ViolationFinder<unknown> = () => lastChange
 
 /**
- * The project under test. A function that changes its frozen arguments is called again, with copies that it may change.
+ * Like `subject`, returns the project under test. If one of its functions fails because it mutates a frozen argument,
+ * the function is called again with mutable copies, and the mutation is noted for `changedInPlace`.
  */
 export function lenientSubject<P extends object>(exportShapes: Shapes<P>): P {
   return intercept(subject<P>(exportShapes, "sampled"), (call, args, name) => {
@@ -41,7 +46,7 @@ export function lenientSubject<P extends object>(exportShapes: Shapes<P>): P {
   })
 }
 
-/** Unlike `structuredClone`, this accepts functions, which a state machine has. */
+/** Returns a deep copy that is not frozen. `structuredClone` would throw on the functions of a state machine. */
 function mutableCopy(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value
   if (Array.isArray(value)) return value.map(mutableCopy)
@@ -50,7 +55,11 @@ function mutableCopy(value: unknown): unknown {
 
 const persistentState = shapes.node.pick({ currentTerm: true, votedFor: true, log: true })
 
-/** Compares a call's first argument, if that is a log or a server, with what the call has left of it. */
+/**
+ * Describes how a call mutated its first argument, if that argument is a log or a server's state.
+ * @param original  the argument as it was passed
+ * @param afterCall  the mutable copy, after the call
+ */
 function describeChange(original: unknown, afterCall: unknown): string | null {
   const server = persistentState.safeParse(original).data
   if (!server) return describeChangedLog(original, afterCall)
@@ -62,7 +71,10 @@ function describeChange(original: unknown, afterCall: unknown): string | null {
   return describeChangedLog(server.log, fieldOf(afterCall, "log"))
 }
 
-/** Parsing keeps only the contract's fields, so a cache that the code adds to a log is no change. */
+/**
+ * Describes how a call mutated a log. Both logs are parsed first, which drops all fields that are not in the contract.
+ * So it does not count as a change if the student's code adds a cache to the log.
+ */
 function describeChangedLog(original: unknown, afterCall: unknown): string | null {
   const before = shapes.log.safeParse(original).data
   const after = shapes.log.safeParse(afterCall).data

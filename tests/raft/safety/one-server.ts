@@ -1,7 +1,8 @@
 /**
- * Generates a random run of one server, for the safety tests. The suite plays the rest of the cluster, and sends
- * whatever correct servers could send after what has happened so far. It need not simulate those servers, so all the
- * time goes into steps of the project under test, and indexes and terms may be of any size.
+ * Generates a random run of one server, for the safety tests (see `safety-test.ts`). Only this server runs the
+ * project's code. The suite plays the rest of the cluster, and sends any message that correct servers could send after
+ * what has happened so far. The other servers are not simulated step by step. So nearly all the time goes into the
+ * project's own steps, and indexes and terms can be of any size.
  */
 import { isEqual } from "#suite"
 import type { Message, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
@@ -14,7 +15,18 @@ import { everyVoter, hasQuorum, chooseNames, chooseSubset } from "./members.ts"
 import { chooseServer } from "./initial-states.ts"
 import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
-/** What can happen next (a move), and its relative weight if the server is a follower, a candidate or a leader. */
+/**
+ * The kinds of move, that is, of things that can happen next. The numbers are the move's relative weight when the
+ * server is a follower, a candidate or a leader. `RestOfCluster.makeMove` carries the moves out. The less obvious ones:
+ *
+ *     entries     an AppendEntries arrives
+ *     successes   successful replies to AppendEntries arrive from some followers
+ *     outage      one kind of timeout, or a rival's RequestVote, is repeated many times
+ *     again       an earlier message arrives a second time
+ *     members     a membership change begins or ends
+ *     request     a RequestVote arrives
+ *     votes       replies to the server's RequestVote arrive
+ */
 const moves = [
   { name: "heartbeat", follower: 1, candidate: 0.7, leader: 2 },
   { name: "propose", follower: 1, candidate: 1, leader: 5 },
@@ -34,22 +46,25 @@ const moves = [
 
 type Move = (typeof moves)[number]["name"]
 
+/** The length of a run, in groups of choices: a few for the starting state, and then one for each move. */
 const maxRunLength = 24
 
 /** The usual sizes are repeated, so that they are picked more often. */
 const clusterSizes = [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11]
 
 /**
- * An outage (a long series of timeouts or vote requests) takes many steps, so it ends once the run has this many
- * entries.
+ * An outage (a long series of timeouts or vote requests) takes many steps, which are slow with long logs. So the series
+ * is skipped once the run has generated this many entries.
  */
 const maxEntriesForOutage = 300
 
+/** The moves and their weights for a server in this role. Before project 7, there are no RequestVotes and no votes. */
 function movesFor(role: RaftNode["role"]) {
   const possible = hasElections() ? moves : moves.filter(({ name }) => name !== "request" && name !== "votes")
   return possible.map((move) => ({ name: move.name, weight: move[role] }))
 }
 
+/** Generates one run, and yields each step that the server takes. */
 export function* oneServerRun(choose: Choices, trace: Trace): Generator<WatchedStep> {
   const restOfCluster = new RestOfCluster(choose, trace)
   const movesByRole = { follower: movesFor("follower"), candidate: movesFor("candidate"), leader: movesFor("leader") }
@@ -61,16 +76,21 @@ export function* oneServerRun(choose: Choices, trace: Trace): Generator<WatchedS
   }
 }
 
-/** The rest of the cluster. A move that is not possible does nothing. */
+/**
+ * Plays all servers except the one under test. It remembers what they have sent, so that they never contradict
+ * themselves. A move that is impossible in the current situation does nothing.
+ */
 class RestOfCluster {
   readonly server: WatchedServer
   readonly #choose: Choices
   readonly #leaders: LeaderLogs
   readonly #names: readonly ServerId[]
+  /** The server's term at the start of the run. */
   readonly #firstTerm: Term
   /** The terms in which the server has been a candidate, and those that it has led. */
   readonly #termsAsCandidate = new Set<Term>()
   readonly #termsAsLeader = new Set<Term>()
+  /** Every message that has been sent to the server, oldest first. */
   readonly #sent: Message[] = []
 
   constructor(choose: Choices, trace: Trace) {
@@ -127,7 +147,8 @@ class RestOfCluster {
   }
 
   /**
-   * Repeats one event many times. The project has no clock, so it may count such events to tell that time has passed.
+   * Repeats one event many times, as during a long outage, and then proposes a command. The project has no clock, but
+   * it might count such events to measure time, for example to let a vote expire.
    */
   *#outage(): Generator<WatchedStep> {
     const { server } = this
@@ -136,6 +157,7 @@ class RestOfCluster {
     const kind = this.#choose.pick(
       hasElections() ? (["heartbeat", "timeout", "rival"] as const) : (["heartbeat"] as const),
     )
+    // Most counts are just above a round number at which such a counter might trigger something.
     const count = this.#choose.pick(kind === "heartbeat" ? [4, 11, 21, 21, 21, 31, 51, 101] : [4, 11, 11, 21])
 
     for (let i = 0; i < count && this.#choose.entriesGenerated < maxEntriesForOutage; i++) {
@@ -149,14 +171,18 @@ class RestOfCluster {
     }
   }
 
-  /** An election and a first command, so that a run has time for several terms as the leader. */
+  /**
+   * Takes the server through an election, a first command and the followers' replies in a single move. If each of these
+   * needed a move of its own, a run would rarely have the server lead in several terms.
+   */
   *#becomeLeader(): Generator<WatchedStep> {
     const { server } = this
     const earlier = [...this.#termsAsLeader].at(-1)
     const next = server.node.currentTerm + 1
     const from = this.#chooseSender()
 
-    // First the server must be a follower whose log lets it win.
+    // First make the server a follower that can win. A leader is deposed either by a refusal from a newer term, or by
+    // an AppendEntries that may overwrite its entries. That AppendEntries also supplies any committed entries it lacks.
     const isOverwritten = this.#choose.chance(0.6)
     if (server.node.role === "leader" && !isOverwritten) yield* this.#send(this.#refusal(next, from))
     if (server.node.role === "leader" || !this.#canWin(next)) yield* this.#send(this.#appendEntries(next, from, "all"))
@@ -175,12 +201,14 @@ class RestOfCluster {
     yield* this.makeMove("successes")
   }
 
+  /** Notes whether the server is a candidate or the leader in its current term. A leader was a candidate first. */
   #recordRole(): void {
     const { role, currentTerm } = this.server.node
     if (role !== "follower") this.#termsAsCandidate.add(currentTerm)
     if (role === "leader") this.#termsAsLeader.add(currentTerm)
   }
 
+  /** Sends the server one message from each of `senders`. Stops early if the server's role changes. */
   *#sendFromSeveral(
     messageFrom: (from: ServerId) => Message | undefined,
     senders = chooseSubset(this.#choose, this.#peers()),
@@ -208,7 +236,7 @@ class RestOfCluster {
     return peers[this.#choose.upTo(peers.length - 1)] ?? ""
   }
 
-  /** The server's term, a later one, or an earlier one. */
+  /** Chooses the term of a message: the server's current term, a later term, or (from project 7 on) an earlier term. */
   #chooseTerm(): Term {
     const now = this.server.node.currentTerm
     const later = this.#leaders.termAfter(now)
@@ -218,7 +246,8 @@ class RestOfCluster {
   }
 
   /**
-   * One of the terms in which the server has sent requests, usually the latest. The term before the run counts as one.
+   * Chooses the term of a reply. It is one of `requestTerms`, the terms in which the server has sent requests, or the
+   * term before the run began. Usually it is the latest of them.
    */
   #termAmong(requestTerms: ReadonlySet<Term>): Term {
     const beforeRun = this.#firstTerm - 1
@@ -231,7 +260,10 @@ class RestOfCluster {
     return isOld && hasElections() ? oldTerm : latest
   }
 
-  /** Whether a rival can win a term without `voter`, and without the votes that the server has received in it. */
+  /**
+   * Whether another server can still win the election of `term`. If the server under test was a candidate in that term,
+   * the rival needs a quorum without that server, without those that voted for it, and without `voter`.
+   */
   #canRivalWin(term: Term, voter?: ServerId): boolean {
     const { id, members } = this.server
     if (!this.#termsAsCandidate.has(term)) return everyVoter(members).some((peer) => peer !== id)
@@ -242,7 +274,8 @@ class RestOfCluster {
   }
 
   /**
-   * An AppendEntries from the leader of the wanted term, or of the next one if no other server can lead in that term.
+   * Makes an AppendEntries from the leader of the term `wanted`. If no other server can be the leader of that term, the
+   * message is from the term after it. Returns `undefined` if no correct server could send such a message.
    */
   #appendEntries(wanted: Term, sender: ServerId, extent?: "all"): Message | undefined {
     const { server } = this
@@ -262,7 +295,10 @@ class RestOfCluster {
     return { type: "AppendEntries", from, to: server.id, term, leaderCommit, ...batch }
   }
 
-  /** Returns a function that makes a follower's successful reply. Usually, all followers confirm the same index. */
+  /**
+   * Returns a function that makes a follower's successful reply to an AppendEntries of `term`. Usually, all followers
+   * confirm the same index.
+   */
   #successes(term: Term): (from: ServerId) => Message | undefined {
     const log = this.#leaders.logs.get(term) ?? this.server.node.log
     const chooseIndex = (): number => {
@@ -274,14 +310,17 @@ class RestOfCluster {
     const indexesDiffer = this.#choose.chance(0.4)
     const index = chooseIndex()
 
-    // A server that has missed a newer term may still think that it leads, but the others know better.
+    // If a newer term has a leader, the server may still think that it leads, but nobody confirms its entries any more.
     const isDeposed = term === this.server.node.currentTerm && term < this.#leaders.latestTerm
     if (isDeposed || term === 0) return () => undefined
 
     return (from) => build.successReply(from, this.server.id, term, indexesDiffer ? chooseIndex() : index)
   }
 
-  /** A server in any term may refuse a stale request. */
+  /**
+   * Makes a refusal of an AppendEntries, with or without a `conflict` hint, or a refusal of a vote. A refusal is
+   * possible in any term, since it may be the reply to a stale request.
+   */
   #refusal(term: Term, from: ServerId): Message {
     const { id, log } = this.server.node
     const index = Math.max(1, lastIndex(log) - this.#choose.upTo(log.entries.length))
@@ -295,8 +334,9 @@ class RestOfCluster {
   }
 
   /**
-   * The candidate's log shares a prefix with the server's. It may end there, or go on with any number of entries from
-   * any term before the request's.
+   * Makes a RequestVote from a rival. The rival's log shares a prefix with the server's log. It either ends there, or
+   * goes on with entries from any term before `term`. A rival that has already asked in this term repeats its request,
+   * and a server that has voted for the server under test does not ask.
    */
   #requestVote(term: Term, from: ServerId): Message | undefined {
     const choose = this.#choose
@@ -328,11 +368,15 @@ class RestOfCluster {
     return this.#sent.filter((message) => message.from === from && message.term === term)
   }
 
+  /** Whether the server may win `term`: no leader has that term or a later one, and it has all committed entries. */
   #canWin(term: Term): boolean {
     return term > this.#leaders.latestTerm && this.#leaders.hasAllCommitted(this.server.node.log)
   }
 
-  /** Returns a function that makes a voter's reply. A voter that has sent requests of its own in this term refuses. */
+  /**
+   * Returns a function that makes a voter's reply to the server's RequestVote. A voter refuses if it has sent requests
+   * of its own in this term, because it has then voted for itself.
+   */
   #votes(term: Term): (from: ServerId) => Message | undefined {
     const { id } = this.server
     const isRefused = this.#choose.chance(0.15)
@@ -344,7 +388,10 @@ class RestOfCluster {
     }
   }
 
-  /** Before project 7: the server becomes a candidate, and usually wins. */
+  /**
+   * Replaces an election timeout in projects 5 and 6, which have no elections yet. The suite makes the server the
+   * leader of a new term, or else only a candidate.
+   */
   *#election(): Generator<WatchedStep> {
     const { server } = this
     const { id, currentTerm } = server.node
@@ -356,7 +403,9 @@ class RestOfCluster {
     server.replaceState(`becomes a candidate in term ${term}`, { ...server.node, ...candidacy })
   }
 
-  /** As in project 11: a change begins, or ends. */
+  /**
+   * Begins a membership change, or ends the one under way, by setting the server's state as project 11's code would.
+   */
   #changeMembers(): void {
     const { server } = this
     const { voters, oldVoters } = server.members

@@ -14,7 +14,7 @@ import type { CallTrace } from "../../../workshop/suite/protocol.ts"
 import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
-/** The lines that describe a run. They are functions, so that they are formatted only for a failure. */
+/** The lines that describe a run in a failure message. Each is a function, so that it is formatted only if needed. */
 export type Trace = (() => string)[]
 
 /** What the project did in one step of a run. */
@@ -24,7 +24,10 @@ export interface Observation {
   readonly shape: z.ZodType
 }
 
-/** Runs the project, adds what happens to `trace`, and yields after each step. It is resumed only after a safe step. */
+/**
+ * Generates one random run. It calls the project's code, describes what happens in `trace`, and yields an observation
+ * after each step. If a step is unsafe, the generator is not resumed.
+ */
 export type RunGenerator<T> = (choose: Choices, trace: Trace) => Iterable<T>
 
 /** Looks for a safety violation in one step. Returns its description, or `null` if the step is safe. */
@@ -51,13 +54,17 @@ export function anyOf<T>(...finders: readonly ViolationFinder<T>[]): ViolationFi
   }
 }
 
+/** One safety test: its id, the violation that it looks for, and what the code must do at least once to pass. */
 interface Invariant<T> {
   readonly id: SafetyId
   readonly findViolation: ViolationFinder<T>
   readonly progress: MinimumProgress<T>
 }
 
-/** A kind of run, and its number of seeds. The seeds are fixed, so the same code always gets the same verdict. */
+/**
+ * A generator of runs, and how many runs to make with it. The seeds are 0, 1, 2 and so on, so the same code always gets
+ * the same verdict.
+ */
 interface Runs<T> {
   readonly run: RunGenerator<T>
   readonly seeds: number
@@ -95,7 +102,7 @@ export function defineSafetyTests<T extends Observation>(
   }
 }
 
-/** A long trace is shown with a gap in the middle. */
+/** A failure shows the first `beforeGap` lines of a long trace, and enough of its last lines to make up `total`. */
 const linesShown = { total: 20, beforeGap: 8 }
 
 function formatTrace(trace: Trace): string {
@@ -116,25 +123,33 @@ interface UnsafeRun<T> {
   readonly callTrace: CallTrace
 }
 
+/** Whether all results in a run have the types that the contract demands. Only such a run counts as a violation. */
 const isWellFormed = ({ steps }: UnsafeRun<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
 
 const shortestFirst = (a: UnsafeRun<Observation>, b: UnsafeRun<Observation>): number =>
   a.trace.length - b.trace.length || a.choices.entriesGenerated - b.choices.entriesGenerated
 
-/** Each endless loop takes a long time to notice, so after this many, a test judges what it has seen so far. */
+/**
+ * After the project has run into this many endless loops, no more runs are made, and the tests judge the runs so far.
+ * Each endless loop takes a long time to detect.
+ */
 const maxEndlessLoops = 3
 
-/** Whether project 3's `compose` gave up on a feature that never settles, or a call to Python or Go timed out. */
+/**
+ * Whether a failure comes from an endless loop: project 3's `compose` gave up on triggers that kept firing, or a call
+ * to a solution in Python or Go timed out.
+ */
 const isEndlessLoop = ({ cause }: TestFailure): boolean =>
   hasCode(cause, ["ENDLESS_TRIGGERS"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
+/** Shrinking may always replay a failing run this many times. */
 const minShrinkTries = 30
 
-/** The effort that further tries at shrinking may take, in steps times log entries. */
+/** The budget for replays beyond `minShrinkTries`. A replay costs its number of steps times its number of entries. */
 const shrinkBudget = 400_000
 
-/** What any run costs, however short it is, in the same units. */
+/** These are added to a run's steps and entries when its cost is estimated, since even an empty run takes some time. */
 const overhead = { steps: 5, entries: 50 }
 
 function shrinkTriesFor({ steps, choices }: UnsafeRun<Observation>): number {
@@ -149,6 +164,7 @@ class SharedRuns<T extends Observation> {
   /** The first call that threw or did not return. */
   firstError: TestFailure | undefined
   readonly #invariants: readonly Invariant<T>[]
+  /** The runs that are still to be made. */
   readonly #pending: { readonly run: RunGenerator<T>; readonly seed: number }[]
   readonly #unsafeRuns: UnsafeRun<T>[] = []
   #endlessLoops = 0
@@ -164,9 +180,10 @@ class SharedRuns<T extends Observation> {
   runAll(): this {
     let timeFactor = 1
     while (!endsInTime(() => this.#runPending(), timeFactor)) {
-      // The time limit has stopped the runs. The suite's record of calls still shows whether one took most of the time.
+      // The time limit has interrupted the runs. If a single call of the project's code took most of the time, that
+      // call hangs. Otherwise the code may only be slow, so it gets twice the time.
       if (!isInOneCall()) {
-        timeFactor *= 2 // the code may only be slow
+        timeFactor *= 2
         continue
       }
 
@@ -178,8 +195,8 @@ class SharedRuns<T extends Observation> {
   }
 
   /**
-   * A time limit may stop this method anywhere, and it is then called again. So a run stays in `#pending` until it is
-   * over.
+   * Makes the pending runs. The time limit may interrupt this method at any point, and `runAll` then calls it again. So
+   * a run is removed from `#pending` only when it is over.
    */
   #runPending(): void {
     while (this.#endlessLoops < maxEndlessLoops) {
@@ -195,7 +212,7 @@ class SharedRuns<T extends Observation> {
     }
   }
 
-  /** Shrinks the shortest run that fails a test. */
+  /** Takes the shortest run that fails the test `id`, and returns it shrunk. Returns `undefined` if no run fails it. */
   simplestFailingRun(id: SafetyId): UnsafeRun<T> | undefined {
     const failing = this.#unsafeRuns.filter(({ violations }) => violations.has(id))
     const first = failing.toSorted(shortestFirst).find(isWellFormed)
@@ -213,12 +230,13 @@ class SharedRuns<T extends Observation> {
       return true
     }
 
-    // Whether shrinking ends in time does not matter: `stillFails` has collected what it found until then.
+    // If the time limit interrupts the shrinking, `reductions` still has the simpler runs that were found until then.
     const timeFactor = 2
     endsInTime(() => shrink(first.choices.recorded, shrinkTriesFor(first), stillFails), timeFactor)
     return reductions.findLast(isWellFormed)
   }
 
+  /** Makes one run, and checks every invariant after each step. Returns the run if it ends with a violation. */
   #tryRun(run: RunGenerator<T>, choose: Choices): UnsafeRun<T> | undefined {
     const trace: Trace = []
     const steps: T[] = []
@@ -235,7 +253,8 @@ class SharedRuns<T extends Observation> {
         if (violations.size > 0) return { run, choices: choose, trace, steps, violations, callTrace: lastCall() }
       }
     } catch (error) {
-      if (!(error instanceof TestFailure)) return undefined // a result of the wrong shape, which other tests report
+      // Any other error means that the suite has tripped over a result of the wrong type. Other tests report that.
+      if (!(error instanceof TestFailure)) return undefined
       this.firstError ??= error
       if (isEndlessLoop(error)) this.#endlessLoops++
     }
@@ -243,7 +262,10 @@ class SharedRuns<T extends Observation> {
   }
 }
 
-/** Runs `body` for at most half of the time limit, times `timeFactor`. In the debugger, there is no limit. */
+/**
+ * Runs `body` for at most half of a test's time limit, multiplied by `timeFactor`. Returns whether it finished. In the
+ * debugger, there is no limit.
+ */
 function endsInTime(body: () => void, timeFactor = 1): boolean {
   const { inspect, timeLimits } = settings()
   if (inspect) {

@@ -1,6 +1,7 @@
 /**
- * What a step of projects 5 and 6 must never do. These also hold in project 7, where terms and roles change. Each
- * `ViolationFinder` returns a description of what the step did wrong, or null.
+ * The safety violations that a single step of project 5 or 6 can commit. Project 7's safety tests look for them too.
+ * Each `ViolationFinder` here returns a description of what the step did wrong, or `null` if the step is safe. A finder
+ * tolerates a step that is wrong but cannot lose or corrupt data: see `safety-test.ts`.
  */
 import { show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
@@ -21,7 +22,11 @@ const leaderLog = ({ before, event, server }: WatchedStep) =>
     ? server.receivedIn(event.term).leader?.log
     : undefined
 
-/** Without an AppendEntries, a log gains only a leader's no-op entry, or the command that was proposed. */
+/**
+ * Finds a wrong change to the log in a step that handles no AppendEntries from a current leader. In such a step, only a
+ * leader may append, and only no-op entries or the command that was just proposed. An `accepted` effect must name the
+ * new entry.
+ */
 export const wrongAppend: ViolationFinder<WatchedStep> = (step) => {
   const { before, event, after, effects } = step
   if (leaderLog(step)) return null
@@ -47,13 +52,17 @@ export const wrongAppend: ViolationFinder<WatchedStep> = (step) => {
   return null
 }
 
-/** An AppendEntries that some follower could accept must agree with the sender's state. */
+/**
+ * Finds an AppendEntries that contradicts its sender's role, term, log or commitIndex. A message that every follower
+ * would refuse is harmless, and is skipped.
+ */
 export const wrongMessage: ViolationFinder<WatchedStep> = ({ after, effects }) => {
   for (const message of sentOf(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
     const isPrevLogRight = termAt(after.log, prevLogIndex) === prevLogTerm
-    // A wrong prevLogTerm is harmless if every follower refuses it. That is so for the leader's own term, whose entries
-    // only it makes, and for term 0 after index 0.
+    // A wrong prevLogTerm is dangerous only if some follower's log could match it. That is impossible if prevLogTerm is
+    // the leader's own term, because the leader has every entry of that term. It is also impossible for term 0 at an
+    // index above 0.
     const couldFitAnotherLog =
       prevLogIndex > 0 ? prevLogTerm > 0 && prevLogTerm < term : prevLogTerm === 0 && entries.length > 0
     if (!isPrevLogRight && !couldFitAnotherLog) continue
@@ -69,6 +78,7 @@ export const wrongMessage: ViolationFinder<WatchedStep> = ({ after, effects }) =
   return null
 }
 
+/** Finds a follower that, on an AppendEntries, loses an entry which its leader has, or mixes two leaders' entries. */
 export const wrongLog: ViolationFinder<WatchedStep> = (step) => {
   const before = step.before.log
   const senderLog = leaderLog(step)
@@ -78,7 +88,10 @@ export const wrongLog: ViolationFinder<WatchedStep> = (step) => {
   return findLostEntry(before, senderLog, after) ?? findMixedLog(before, senderLog, after)
 }
 
-/** A success counts only if it goes to the leader of the term that it names. */
+/**
+ * Finds a successful reply that confirms entries which the follower does not have, or that names another server as its
+ * sender. A reply that does not go to the leader of its term is harmless, and is skipped.
+ */
 export const wrongConfirmation: ViolationFinder<WatchedStep> = ({ after, effects, server }) => {
   for (const { success, matchIndex, term, from, to } of sentOf(effects, "AppendEntriesResponse")) {
     const { leader } = server.receivedIn(term)
@@ -93,12 +106,16 @@ export const wrongConfirmation: ViolationFinder<WatchedStep> = ({ after, effects
   return null
 }
 
+/**
+ * The highest index that `peer` has really confirmed to the leader in this term. The leader itself has its whole log.
+ */
 const confirmedBy = ({ after, server }: WatchedStep, peer: ServerId): Index =>
   peer === server.id ? lastIndex(after.log) : (server.receivedIn(after.currentTerm).confirmed.get(peer) ?? 0)
 
 /**
- * A leader commits only by counting entries of its own term, so too high a matchIndex that stays below those merely
- * stalls it.
+ * Finds a leader whose matchIndex for a follower is higher than what that follower has confirmed in this term. This is
+ * a violation only if the matchIndex reaches beyond the entries of earlier terms. A leader never commits those by
+ * counting copies, so a wrong matchIndex among them can only stall replication.
  */
 export const unconfirmedMatchIndex: ViolationFinder<WatchedStep> = (step) => {
   const { id, role, log, currentTerm, matchIndex } = step.after
@@ -115,6 +132,7 @@ export const unconfirmedMatchIndex: ViolationFinder<WatchedStep> = (step) => {
   return null
 }
 
+/** Finds a server that lowers its term, or that withdraws or changes its vote within a term. */
 export const forgottenTermOrVote: ViolationFinder<WatchedStep> = ({ before, after }) => {
   if (after.currentTerm < before.currentTerm) return `it goes back to term ${after.currentTerm}`
 
@@ -127,8 +145,12 @@ export const forgottenTermOrVote: ViolationFinder<WatchedStep> = ({ before, afte
 const isFirstToCommit = ({ before, after, server }: WatchedStep): boolean =>
   after.commitIndex > before.commitIndex && after.commitIndex > server.leaders.committedIn(after.log)
 
+/** Returns a predicate: whether a server has confirmed the entry at the leader's new commitIndex. */
 const hasCopy = (step: WatchedStep) => (peer: ServerId) => confirmedBy(step, peer) >= step.after.commitIndex
 
+/**
+ * Finds a server that commits an entry on its own authority, although it is not the leader or no quorum has the entry.
+ */
 export const commitWithoutMajority: ViolationFinder<WatchedStep> = (step) => {
   const { after, server } = step
   if (leaderLog(step) || !isFirstToCommit(step)) return null
@@ -138,7 +160,11 @@ export const commitWithoutMajority: ViolationFinder<WatchedStep> = (step) => {
   return `it commits index ${after.commitIndex}, which no majority has`
 }
 
-/** Figure 8 needs a server that lacks the entry, and a term between the entry's and the leader's. */
+/**
+ * Finds a leader that commits an entry of an earlier term by counting copies (Figure 8). The entry can be lost only if
+ * some voter lacks it, and if there is a term between the entry's and the leader's, in which a rival could have written
+ * another entry. Without both, the step is not reported.
+ */
 export const commitOfOldTerm: ViolationFinder<WatchedStep> = (step) => {
   const { role, commitIndex, log, currentTerm } = step.after
   const term = termAt(log, commitIndex) ?? currentTerm
@@ -148,13 +174,15 @@ export const commitOfOldTerm: ViolationFinder<WatchedStep> = (step) => {
   return `the leader of term ${currentTerm} commits index ${commitIndex}, whose entry is from term ${term}`
 }
 
+/** Finds a follower that, on an AppendEntries, commits an entry which is not safely committed. */
 export const wrongFollowerCommit: ViolationFinder<WatchedStep> = (step) => {
   const { commitIndex, log, currentTerm } = step.after
   const senderLog = leaderLog(step)
   if (!senderLog || !isFirstToCommit(step)) return null
 
   const shared = sharedUpTo(log, senderLog)
-  // Of three servers, a follower and its leader are a majority.
+  // In a small cluster, the follower and its leader are a quorum by themselves. An entry of the current term that both
+  // have is then safe to commit, even if the leader has not committed it yet.
   const holders = [step.server.id, step.server.receivedIn(currentTerm).leader?.id]
   const isOnMajority = commitIndex <= shared && hasQuorum(step.server.members, (id) => holders.includes(id))
   if (isOnMajority && termAt(log, commitIndex) === currentTerm) return null
@@ -166,7 +194,10 @@ export const wrongFollowerCommit: ViolationFinder<WatchedStep> = (step) => {
   return `it commits index ${commitIndex}, ${why}`
 }
 
-/** A no-op entry never reaches the state machine, so it is safe to skip one. */
+/**
+ * Finds a server that applies an entry twice, out of order, uncommitted or changed, or that skips one. Skipping a no-op
+ * entry is safe, because such an entry never reaches the state machine.
+ */
 export const wrongApply: ViolationFinder<WatchedStep> = ({ before, after, effects }) => {
   const skipsCommand = (from: Index, to: Index): boolean => {
     for (let index = from + 1; index <= to; index++) {
@@ -193,8 +224,10 @@ export const wrongApply: ViolationFinder<WatchedStep> = ({ before, after, effect
   return `it has applied the entries up to ${last}, but will go on after lastApplied, ${after.lastApplied}`
 }
 
+/** Finds any unsafe commit, by a leader or a follower. */
 export const wrongCommit = anyOf(commitWithoutMajority, commitOfOldTerm, wrongFollowerCommit)
 
+/** Finds any violation of log replication (project 5). */
 export const wrongReplication = anyOf(
   wrongAppend,
   wrongMessage,

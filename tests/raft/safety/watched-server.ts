@@ -1,6 +1,7 @@
 /**
- * A server for the safety tests. It passes each state that the project's `step` returns to the next call of `step`, and
- * records the messages that it receives.
+ * The server under test in the safety tests (see `safety-test.ts`). It runs the project's `step` on each event, and
+ * keeps the resulting state for the next event. It also keeps its own record of the messages that it has received,
+ * against which the tests judge each step.
  */
 import { settings } from "#suite"
 import type {
@@ -35,10 +36,11 @@ import type { Members } from "./members.ts"
 export class ReceivedInTerm {
   /** The highest index that each follower has confirmed. */
   readonly confirmed = new Map<ServerId, Index>()
-  /** The servers that have voted for it. */
+  /** The servers that have granted this server their vote. */
   readonly votes = new Set<ServerId>()
-  /** The candidates that have asked with a log that was up to date. */
+  /** The candidates that this server may vote for: when they asked, their log was at least as up to date as its own. */
   readonly eligible = new Set<ServerId>()
+  /** The leader of this term and its whole log, once an AppendEntries from it has arrived. */
   leader: { readonly id: ServerId; readonly log: Log } | undefined
 }
 
@@ -58,17 +60,23 @@ export interface WatchedStep extends Observation {
 export const compareLogs = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log): number =>
   lastLogTerm - lastTermOf(log) || lastLogIndex - lastIndex(log)
 
-/** Before project 7, the suite changes terms and appoints leaders. */
+/**
+ * Whether the project under test holds its own elections. Before project 7, the suite changes terms and appoints
+ * leaders instead. (`stage` is the project's number.)
+ */
 export const hasElections = (): boolean => settings().stage >= 7
 
 const project = lenientSubject<Stepper & Pick<Project, "lead">>({ step: returnsAnything, lead: returnsAnything })
 
 export class WatchedServer {
   node: RaftNode
-  /** The cluster's actual membership, even if the project changes them in its state. */
+  /**
+   * The cluster's real `voters` and `oldVoters`. The tests use these, since faulty code might change them in `node`.
+   */
   members: Members
   /**
-   * Whether the state has extra fields that `lead` might have reset, but the server became the leader without `lead`.
+   * Whether the suite has made this server the leader without calling the project's `lead`, while its state had fields
+   * that the student added. `lead` might have reset those fields, so they may now be stale.
    */
   mayHaveStaleFields = false
   readonly id: ServerId
@@ -93,14 +101,17 @@ export class WatchedServer {
     return received
   }
 
+  /** Passes an event to the project's `step`, and yields that step for the tests to judge. */
   *receive(arrived: RaftEvent): Generator<WatchedStep> {
-    // Only project 11 compacts logs, and this is how it passes a message on.
+    // Projects 5 to 7 need not handle a message that begins before the log's base. Project 11 introduces compaction,
+    // and removes such entries from a message with `trimToBase` before `step` sees it. So the suite does the same.
     const event = arrived.type === "AppendEntries" ? trimToBase(arrived, this.node.log) : arrived
 
-    // If the message's term is older than that of the log's base, trimming has made it name an entry that its sender
-    // never had. Treat it as lost.
+    // `trimToBase` may set prevLogTerm to the term of the log's base. If that term is newer than the message, no real
+    // leader could have sent the result, so the message is treated as lost.
     if (event.type === "AppendEntries" && event.prevLogTerm > event.term) return
 
+    // Before project 7, the suite handles terms: it drops a stale message, and moves the server to a newer term.
     if ("term" in event && !hasElections()) {
       if (event.term < this.node.currentTerm) return
       this.enterTerm(event.term)
@@ -137,7 +148,7 @@ export class WatchedServer {
 
     const before = this.node
     if (settings().stage !== 5 && !("lead" in exported())) {
-      // `restarted` has only the contract's fields, so any more are the student's own.
+      // `restarted` returns exactly the contract's fields. If the state has more fields, the student has added them.
       this.mayHaveStaleFields = Object.keys(before).length > Object.keys(restarted(before)).length
       this.node = leader(id, { ...before, nextIndex: {}, matchIndex: {} })
       this.leaders.record(term, before.log)
@@ -168,18 +179,19 @@ export class WatchedServer {
     }
   }
 
-  /** Replaces the server's state, as the code of a later project would. */
+  /** Replaces the server's state, as the code of a later project would. `description` says why, in the trace. */
   replaceState(description: string, node: RaftNode): void {
     this.#trace.push(() => `${this.id} ${description}`)
     this.node = node
   }
 
-  /** Yields a step to be judged, and then adopts its result. */
+  /** Yields a step for the tests to judge. If the run goes on, the step was safe, and its result becomes the state. */
   *#submit(step: WatchedStep): Generator<WatchedStep> {
     const { before, after } = step
     this.#trace.push(() => `afterwards, ${formatNode(after)}`)
     yield step
-    this.#trace.pop() // only the last state is shown
+    // The step was safe. The trace shows the state afterwards only for the unsafe step at its end.
+    this.#trace.pop()
 
     this.node = after
     const hasNewLeaderLog = after.role === "leader" && (after.log !== before.log || before.role !== "leader")

@@ -1,7 +1,7 @@
 /**
- * Generates a random run for the safety tests in which every server runs the project's code, and gets the messages that
- * the others have really sent. That finds mistakes with two halves, such as a follower that puts a matchIndex in a
- * refusal and a leader that believes it.
+ * Generates a random run of a whole cluster, for the safety tests (see `safety-test.ts`). Every server runs the
+ * project's code, and receives the messages that the others have really sent. This finds bugs that need a mistake on
+ * both sides, such as a follower that puts a matchIndex in a refusal and a leader that believes it.
  */
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
@@ -16,6 +16,7 @@ import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.
 
 const elect = { name: "elect", weight: 1 } as const
 
+/** The kinds of move, that is, of things that can happen next. `again` delivers earlier messages a second time. */
 const moves = [
   elect,
   { name: "deliver", weight: 8 },
@@ -29,6 +30,7 @@ const moves = [
 
 type Move = (typeof moves)[number]["name"]
 
+/** The length of a run, in groups of choices: a few for the starting state, and then one for each move. */
 const maxRunLength = 45
 
 /** Removes up to four consecutive messages from a list, and returns them. */
@@ -89,7 +91,10 @@ export function* wholeClusterRun(choose: Choices, trace: Trace): Generator<Watch
   }
 }
 
-/** Before project 7: makes a server the leader if a quorum would vote for it (section 5.4.1). */
+/**
+ * Replaces an election in projects 5 and 6, which have none yet. Makes `winner` the leader of a new term if its log is
+ * at least as up to date as those of a quorum (section 5.4.1).
+ */
 function* appoint(winner: WatchedServer, servers: readonly WatchedServer[]): Generator<WatchedStep> {
   const { log } = winner.node
   const voters = servers.filter(({ node }) => {

@@ -1,3 +1,7 @@
+/**
+ * An alternative solution to project 4, which the suite must accept (see `variants.diff`). It validates its arguments,
+ * and also handles a message that begins before the log's base.
+ */
 import type { AppendResult, Entry, Index, Json, Log, Term } from "../../../../projects/04-the-log/contract.ts"
 
 export type { AppendResult, Entry, Index, Json, Log, Term } from "../../../../projects/04-the-log/contract.ts"
@@ -64,7 +68,10 @@ export function appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entrie
   return { success: true, log: { ...log, entries: kept.concat(entries.slice(conflict)) } }
 }
 
-/** Entries up to the base were committed before they were discarded, so a correct leader has the same ones. */
+/**
+ * Handles a message that begins before the log's base, by skipping its entries up to the base. Those entries were
+ * committed before they were discarded, so a correct leader sends the same ones.
+ */
 function appendAcrossBase(log: Log, prevIndex: Index, prevTerm: Term, entries: readonly Entry[]): AppendResult {
   const gone = log.base.index - prevIndex
   const lastGoneTerm = entries.slice(0, gone).at(-1)?.term ?? prevTerm
@@ -72,7 +79,7 @@ function appendAcrossBase(log: Log, prevIndex: Index, prevTerm: Term, entries: r
   return appendEntries(log, log.base.index, lastGoneTerm, entries.slice(gone))
 }
 
-/** Converts a log index to a position in the `entries` array. */
+/** Converts a log index to an index into the `entries` array. */
 function arrayIndexOf(log: Log, index: Index): number {
   return index - log.base.index - 1
 }

@@ -1,4 +1,6 @@
-// Figure 2, literally: broadcast from nextIndex on every proposal. Only replies move nextIndex.
+// An alternative solution to project 5, which the suite must accept (see `variants.diff`). It follows Figure 2
+// literally: on every proposal, the leader sends each follower the entries from its nextIndex on. Only replies move
+// nextIndex.
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"
 import type { Change, Effect, Feature, RaftNode, Step } from "../../../../projects/03-planning/contract.ts"

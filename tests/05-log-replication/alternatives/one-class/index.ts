@@ -1,3 +1,7 @@
+/**
+ * An alternative solution to project 5, which the suite must accept (see `variants.diff`). All its logic is in one
+ * class with mutable fields.
+ */
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"
 import type {
@@ -19,20 +23,21 @@ import type { ReplicationEvent } from "../../../../projects/05-log-replication/c
 
 export type { ReplicationEvent } from "../../../../projects/05-log-replication/contract.ts"
 
-/** Provided: the maximum number of entries in one AppendEntries. */
+/** The maximum number of entries in one AppendEntries. */
 export const maxEntries = 100
 
 /**
- * Both sides of AppendEntries. Each event gets a new instance, made from the server's state and turned back into plain
- * data. There are no triggers: each handler sends what has become necessary. At most one batch is in flight to a
- * follower. The next batch goes out after the answer, and a lost batch is sent again with a heartbeat.
+ * Implements both the leader's and the follower's side of AppendEntries. For each event, a new instance is made from
+ * the server's state, and `#toChange` turns it back into plain data. There are no triggers: each handler sends its own
+ * messages. At most one batch of entries is in flight to a follower. The next batch is sent after the reply, and a lost
+ * batch is sent again with a heartbeat.
  */
 class Replicator {
   readonly #node: RaftNode
   #role: Role
   #leader: ServerId | null
   #log: Log
-  // Maps, since a server may be called `constructor`.
+  // These are Maps and not objects, because a server may be named `constructor`.
   readonly #nextIndex: Map<ServerId, Index>
   readonly #matchIndex: Map<ServerId, Index>
   readonly #effects: Effect[] = []
@@ -92,7 +97,7 @@ class Replicator {
       to: from,
       term: this.#node.currentTerm,
       success,
-      // Not the end of this log: entries after the new ones may be from another leader.
+      // This is the message's last entry. Any later entries in this log may be from another leader.
       matchIndex: success ? prevLogIndex + entries.length : 0,
     } as const
     this.#effects.push({
@@ -112,8 +117,8 @@ class Replicator {
       if (matchIndex < lastIndex(this.#log)) this.#send(from)
     }
     if (!success && next > match + 1) {
-      // Back to the index that the follower names, or halfway to matchIndex. The base is tried before a snapshot is
-      // sent.
+      // Move nextIndex back: to the index in the follower's `conflict` hint or, without a hint, halfway to matchIndex.
+      // Stop at the log's first entry before going lower, because any lower nextIndex needs a snapshot.
       const base = this.#log.base.index
       const lowest = Math.max(match, next > base + 1 ? base : 0) + 1
       const guess = conflict?.index ?? Math.floor((match + next) / 2)
@@ -145,6 +150,7 @@ class Replicator {
     })
   }
 
+  /** The hint in a refusal: the term of the conflicting entry and that term's first index, or where this log ends. */
   #conflictAt(prevLogIndex: Index): Conflict {
     const term = termAt(this.#log, prevLogIndex)
     if (term === null) return { term, index: lastIndex(this.#log) + 1 }
@@ -181,5 +187,5 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
   },
 }
 
-/** Provided: one server's reaction to one event. */
+/** One server's reaction to one event. */
 export const step: Step<RaftNode, ReplicationEvent, Effect> = compose(replication)

@@ -1,4 +1,6 @@
-// Handlers only mark a follower as due, and one trigger sends. One batch is in flight; only replies move nextIndex.
+// An alternative solution to project 5, which the suite must accept (see `variants.diff`). Its handlers only note which
+// followers need a message, and a single trigger sends those messages. The leader waits for a reply or a heartbeat
+// before it sends a follower more entries. Only replies move nextIndex.
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"
 import type { Change, Effect, Feature, RaftNode, Step } from "../../../../projects/03-planning/contract.ts"
@@ -8,6 +10,7 @@ export type { ReplicationEvent } from "../../../../projects/05-log-replication/c
 
 export const maxEntries = 100
 
+/** A follower needs no message (`idle`), needs one now (`due`), or has not yet replied to a batch (`waiting`). */
 type Status = "idle" | "due" | "waiting"
 type Leader = RaftNode & { readonly status?: Readonly<Record<string, Status>> }
 
@@ -47,7 +50,10 @@ function sameForEach<T>(ids: readonly string[], value: T): Record<string, T> {
   return Object.fromEntries(ids.map((id) => [id, value]))
 }
 
-/** Limits a jump back: never below what is confirmed, and try the base before giving up on the log. */
+/**
+ * Returns the new nextIndex after a refusal: `wanted`, but below the old nextIndex and above matchIndex. It stops at
+ * the log's first entry before it goes lower, because any lower nextIndex needs a snapshot.
+ */
 function backTo(node: RaftNode, wanted: number, next: number, match: number): number {
   const first = node.log.base.index + 1
   return Math.max(Math.min(wanted, next - 1), match + 1, next > first ? first : 1)

@@ -1,3 +1,7 @@
+/**
+ * An alternative solution to project 7, which the suite must accept (see `variants.diff`). All its logic is in one
+ * class with mutable fields.
+ */
 import { compose, isMessage, isQuorum, others } from "#03-planning"
 import { lastIndex, lastTerm } from "#04-the-log"
 import { lead, replication } from "#05-log-replication"
@@ -24,7 +28,8 @@ import type { ElectionEvent } from "../../../../projects/07-leader-election/cont
 export type { ElectionEvent } from "../../../../projects/07-leader-election/contract.ts"
 
 /**
- * A server's part in elections. Each event gets a new instance, made from the state and turned back into plain data.
+ * Implements elections for one server. For each event, a new instance is made from the server's state, and `#toChange`
+ * turns it back into plain data.
  */
 class Elector {
   readonly #node: RaftNode
@@ -34,7 +39,8 @@ class Elector {
   #leader: ServerId | null
   readonly #votesGranted: ServerId[]
   /**
-   * Only a leader uses its `nextIndex`. On other servers, it only shows how far the last known leader has got.
+   * The spec leaves open what a follower keeps in `nextIndex`. This solution stores there where the leader's latest
+   * message ended, so that a test that depends on the field would be noticed.
    */
   #nextIndex: Readonly<Record<ServerId, Index>>
   readonly #effects: Effect[] = []
@@ -49,7 +55,10 @@ class Elector {
     this.#nextIndex = node.nextIndex
   }
 
-  /** Section 5.1. Only messages of this server's own term reach the other handlers. */
+  /**
+   * Adopts a newer term, and refuses a message from an older one (section 5.1). So the other handlers see only messages
+   * of the server's own term.
+   */
   compareTerms(message: Envelope): Verdict<RaftNode, Effect> | undefined {
     if (message.term === this.#currentTerm) return undefined
     if (message.term < this.#currentTerm) {
@@ -84,7 +93,7 @@ class Elector {
     return this.#toChange()
   }
 
-  /** Section 5.4.1. */
+  /** Grants the vote if it is still free and the candidate's log is at least as up to date (section 5.4.1). */
   onRequestVote({ from, lastLogIndex, lastLogTerm }: RequestVote): Change<RaftNode, Effect> {
     const { log } = this.#node
     let voteGranted = this.#votedFor === null || this.#votedFor === from
@@ -106,8 +115,8 @@ class Elector {
   }
 
   /**
-   * A new leader appends a no-op entry at once, so that older entries are committed without waiting for a client
-   * (section 8).
+   * Makes a candidate the leader once a quorum has voted for it. The new leader appends a no-op entry at once, so that
+   * older entries are committed without waiting for a client (section 8).
    */
   win(): Change<RaftNode, Effect> | undefined {
     if (this.#role !== "candidate") return undefined
@@ -116,7 +125,7 @@ class Elector {
     const leader = { ...this.#node, ...led.set, votesGranted: [] }
     const proposed = replication.handlers.propose(leader, { type: "propose", command: null })
     for (const effect of led.effects ?? []) this.#effects.push(effect)
-    // No client proposed this entry, so there is no answer.
+    // No client proposed the no-op entry, so its `accepted` effect is dropped.
     for (const effect of proposed?.effects ?? []) if (effect.type !== "accepted") this.#effects.push(effect)
     return { set: { ...leader, ...proposed?.set }, effects: this.#effects }
   }
@@ -128,7 +137,7 @@ class Elector {
     this.#votesGranted.length = 0
   }
 
-  /** The answer to a request with a stale term. The sender learns the current term from it. */
+  /** Refuses a request with a stale term. The reply tells the sender the current term. */
   #refuse({ type, from: to }: Envelope): void {
     if (type === "RequestVote") this.#answerVote(to, false)
     if (type !== "AppendEntries") return
@@ -172,5 +181,5 @@ export const election: Feature<RaftNode, ElectionEvent, Effect> = {
   triggers: { win: (node) => new Elector(node).win() },
 }
 
-/** Provided: one server's reaction to one event. Terms are compared before anything else sees a message. */
+/** One server's reaction to one event. Terms are compared before anything else sees a message. */
 export const step: Step<RaftNode, RaftEvent, Effect> = compose(election, replication, commitment)

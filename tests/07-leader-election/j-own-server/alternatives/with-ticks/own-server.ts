@@ -1,3 +1,7 @@
+/**
+ * An alternative solution to project 7's own server, which the suite must accept (see `variants.diff`). It counts the
+ * ticks of a single timer, and appends each change of its persistent state to a file.
+ */
 import { randomInt } from "node:crypto"
 import * as fs from "node:fs"
 import { decodeMessage, encodeMessage, initialNode, type Effect, type RaftEvent, type RaftNode } from "#03-planning"
@@ -37,6 +41,7 @@ class TickingServer implements Server {
   }
 
   #postponeElection(): void {
+    // 15 to 30 ticks are 1,500 to 3,000 ms.
     this.#electionTick = this.#ticks + randomInt(15, 31)
   }
 
