@@ -308,8 +308,9 @@ export function shrink(recording: Recording, tries: number, fails: (simpler: Rec
 
     // Remove blocks of consecutive groups, long blocks first. Then lower each choice that remains.
     for (const count of [16, 4, 2, 1]) {
-      for (let groupIndex = best.length - count; groupIndex > 0; groupIndex -= count)
+      for (let groupIndex = best.length - count; groupIndex > 0; groupIndex -= count) {
         attempt(best.toSpliced(groupIndex, count))
+      }
     }
     for (const [groupIndex, choices] of best.entries()) {
       for (const choiceIndex of choices.keys()) lowerChoice(groupIndex, choiceIndex)
