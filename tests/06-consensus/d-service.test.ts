@@ -1,3 +1,4 @@
+// Tests of `serve`, which passes committed commands to the state machine and answers the clients' proposals.
 // These tests are tables. Their notation is explained in `service.ts`.
 import fc from "fast-check"
 import { test, exactly, forAll, group, isEqual, matches, refuses, same } from "#suite"
@@ -236,10 +237,10 @@ group("6g", "Corner cases in the service", () => {
       }
       if (undecided.length > 0) expected.push(`waiting ${undecided.toSorted().join(" ")}`)
 
-      const position = (index: number, term: number) => `${index + offsets.indexes}/${term + offsets.terms}`
+      const indexAndTerm = (index: number, term: number) => `${index + offsets.indexes}/${term + offsets.terms}`
       const cell = (phrases: readonly string[]) => phrases.join(", ") || "none"
-      const before = named.map(({ name, index, term }) => `${name} ${position(index, term)}`)
-      serveRow(`${cell(before)} | apply ${position(appliedIndex, appliedTerm)} | ${cell(expected)}`)
+      const before = named.map(({ name, index, term }) => `${name} ${indexAndTerm(index, term)}`)
+      serveRow(`${cell(before)} | apply ${indexAndTerm(appliedIndex, appliedTerm)} | ${cell(expected)}`)
     })
   })
 

@@ -1,3 +1,7 @@
+/**
+ * Tests of the student's simulated cluster: `begin`, `restart`, `act` and `replay`. A `World` is a state of the whole
+ * cluster. `expect-act.ts` explains `expectAct`.
+ */
 import { test, deepFreeze, forSeeds, group, holds, matches, refuses, same, show } from "#suite"
 import type { Action, Raft, World } from "../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../raft/build.ts"
@@ -16,6 +20,7 @@ import { formatAction, formatSchedule, canonicalJson } from "./format.ts"
 const voteTwice = await withBug("vote-twice")
 const ownStructure = await withVariant("own-structure")
 
+// Three different messages. Only their receivers matter: m1 goes to n2, m2 to n3, and m3 to n1.
 const m1 = requestVote("n1", "n2", 1)
 const m2 = requestVote("n1", "n3", 1)
 const m3 = vote("n2", "n1", 1)
@@ -141,11 +146,11 @@ group("8b", "The cluster", () => {
   })
 
   test("8b.6", [14], "messages that a server sends are appended to those in flight, in order", () => {
-    const answers = [m2, m1, m2]
+    const sends = [m2, m1, m2]
     expectAct({
       inFlight: [],
       action: timeout("n1"),
-      answers,
+      sends,
       receives: ["n1", { type: "electionTimeout" }],
       after: [m2, m1, m2],
     })
@@ -153,7 +158,7 @@ group("8b", "The cluster", () => {
     expectAct({
       inFlight: [m3],
       action: heartbeat("n2"),
-      answers,
+      sends,
       receives: ["n2", { type: "heartbeatTimeout" }],
       after: [m3, m2, m1, m2],
     })
@@ -161,12 +166,12 @@ group("8b", "The cluster", () => {
     expectAct({
       inFlight: [m1, m3],
       action: propose("n3", "x"),
-      answers,
+      sends,
       receives: ["n3", { type: "propose", command: "x" }],
       after: [m1, m3, m2, m1, m2],
     })
 
-    expectAct({ inFlight: [m3, m1], action: deliver(m1), answers, receives: ["n2", m1], after: [m3, m2, m1, m2] })
+    expectAct({ inFlight: [m3, m1], action: deliver(m1), sends, receives: ["n2", m1], after: [m3, m2, m1, m2] })
   })
 
   test("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {

@@ -1,3 +1,4 @@
+/** Tests of `shrink`, which removes actions from a failing schedule until every remaining action is needed. */
 import { test, forSeeds, group, holds, matches, refuses, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Action, Always, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
@@ -24,7 +25,10 @@ const planted = await withBugs([
   "vote-length-only",
 ])
 
-/** The violation's description includes every server's count, so it changes when actions are removed. */
+/**
+ * A property that is broken when a server has counted three heartbeats. Its description includes every server's count,
+ * so it changes when actions are removed. `shrink` must therefore compare violations by their property's name.
+ */
 const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
   const counts = nodes.map(({ commitIndex }) => commitIndex)
   return Math.max(...counts) >= 3 ? `the servers have counted ${counts.join(", ")}` : null
@@ -72,13 +76,14 @@ function expectShrinksTo(
  * A property for servers that log commands. It is broken when n1 logs the command "now" and `passes` returns true for
  * the commands that n1 logged earlier. This allows arbitrary dependencies between actions.
  */
-function puzzle(passes: (logged: ReadonlySet<Json>) => boolean): Always {
+function brokenByCommands(passes: (logged: ReadonlySet<Json>) => boolean): Always {
   return noServer("the puzzle", ({ id, log }) => {
     const logged = log.entries.map(({ command }) => command)
     return id === "n1" && logged.at(-1) === "now" && passes(new Set(logged.slice(0, -1)))
   })
 }
 
+/** A schedule that proposes these commands to n1, followed by the command "now". */
 function proposals(commands: readonly Json[]): Schedule {
   return { servers: 2, actions: [...commands, "now"].map((command) => ({ type: "propose", server: "n1", command })) }
 }
@@ -146,7 +151,7 @@ group("8d", "Shrink", () => {
   test("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
     const n = 12
     /** Command 1 can always be removed, command 2 only after command 1, and so on. */
-    const chain = puzzle((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
+    const chain = brokenByCommands((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
     const up = oneTo(n)
     const scattered = [12, 1, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6]
 
@@ -162,7 +167,7 @@ group("8d", "Shrink", () => {
       const random = new Random(seed)
       const n = 4 + random.below(12)
       const clauses = Array.from({ length: n }, () => randomClause(random, n))
-      const property = puzzle((logged) => clauses.every((clause) => isSatisfied(clause, logged)))
+      const property = brokenByCommands((logged) => clauses.every((clause) => isSatisfied(clause, logged)))
 
       const needs = clauses.map(({ a, b, relation }) => `${a} ${relation} ${b}`)
       const commands = oneTo(n).toSorted(() => random.next() - 0.5)

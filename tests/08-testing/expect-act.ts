@@ -1,4 +1,4 @@
-/** Tests of `act`, which performs one action on a cluster state. */
+/** Helpers for the tests of `act`, which performs one action on a cluster state (a `World`). */
 import { holds, matches, same } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../projects/08-testing/contract.ts"
@@ -9,7 +9,10 @@ import { emptyHistory } from "../raft/reference.ts"
 import { project } from "./project.ts"
 import { formatAction, canonicalJson } from "./format.ts"
 
-/** Each message is copied, since messages that are equal need not be the same object. */
+/**
+ * Makes a cluster state with these messages in flight. The messages are copied, so that code which compares messages by
+ * identity and not by value fails.
+ */
 export function worldOf(
   inFlight: readonly Message[],
   nodes: readonly RaftNode[] = servers(3).map((id) => server(id)),
@@ -34,7 +37,7 @@ export interface ActCase {
   readonly inFlight: readonly Message[]
   readonly action: Action
   /** What a server sends after any event. Default: nothing. */
-  readonly answers?: readonly Message[]
+  readonly sends?: readonly Message[]
   /** The server that must receive an event, and that event. */
   readonly receives: readonly [ServerId, RaftEvent] | null
   /** What must be in flight afterwards. */
@@ -42,12 +45,13 @@ export interface ActCase {
   readonly inAnyOrder?: boolean
 }
 
-export function expectAct({ inFlight, action, answers = [], receives, after, inAnyOrder = false }: ActCase): void {
+/** Performs the action of a test case. Checks which server received which event, and what is in flight afterwards. */
+export function expectAct({ inFlight, action, sends = [], receives, after, inAnyOrder = false }: ActCase): void {
   const got: unknown[] = []
   const effects: readonly Effect[] = [{ type: "resetElectionTimer" }, { type: "refused", leader: null }]
   const raft = toyProtocol((node, event) => {
     got.push([node.id, event])
-    return { set: { commitIndex: node.commitIndex + 1 }, send: answers.map((message) => ({ ...message })), effects }
+    return { set: { commitIndex: node.commitIndex + 1 }, send: sends.map((message) => ({ ...message })), effects }
   })
 
   const world = worldOf(inFlight)

@@ -1,3 +1,4 @@
+/** Project 8 as its tests call it, with a check of every result's type, and helpers for the student's properties. */
 import * as z from "zod"
 import { fail, recordCall, returns, subject, deepFreeze, settings, show } from "#suite"
 import type { Action, Always, Transition, Project, Sometimes } from "../../projects/08-testing/contract.ts"
@@ -63,8 +64,9 @@ const unwrapped = subject<Project>({
 })
 
 /**
- * Returns a copy of `value` whose functions stop working once the project is loaded again, so that a project cannot
- * keep them for later. A value that contains no functions is returned as it is.
+ * Returns a copy of `value` whose functions stop working once the project is loaded again. The suite reloads the
+ * project between Rafts, so this keeps a student's code from saving one Raft to compare with the next. A value that
+ * contains no functions is returned as it is.
  */
 export function revocable<T>(value: T, owner = exported()): T {
   if (typeof value === "function") {
@@ -98,14 +100,14 @@ export const project: Project = intercept(unwrapped, (call, args) => {
 
 /** The student's `always` property with the given name. */
 export function alwaysProperty(name: string): Always {
-  const property = project.properties.find((candidate) => candidate.name === name)
+  const property = project.properties.find((listed) => listed.name === name)
   recordCall(name)
   if (property?.kind === "always") return property
   return fail("broken", `\`properties\` has no property of kind "always" named "${name}"`)
 }
 
 export function sometimesProperty(name: string): Sometimes {
-  const property = project.properties.find((candidate) => candidate.name === name)
+  const property = project.properties.find((listed) => listed.name === name)
   recordCall(name)
   if (property?.kind === "sometimes") return property
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
@@ -116,9 +118,9 @@ export function sometimesProperty(name: string): Sometimes {
  * @returns what is wrong, or null
  */
 export function violationOf(name: string, transition: Transition): string | null {
-  const answer: unknown = alwaysProperty(name).broken(deepFreeze(transition))
-  if (answer === null || (typeof answer === "string" && answer !== "")) return answer
-  return fail("shape", `\`broken\` of "${name}" returned ${show(answer)}, but it must return null or a sentence`)
+  const returnValue: unknown = alwaysProperty(name).broken(deepFreeze(transition))
+  if (returnValue === null || (typeof returnValue === "string" && returnValue !== "")) return returnValue
+  return fail("shape", `\`broken\` of "${name}" returned ${show(returnValue)}, but it must return null or a sentence`)
 }
 
 /** Whether `text` contains `word` as a whole word or number, not just as part of a longer one. */

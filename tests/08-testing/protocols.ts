@@ -1,3 +1,4 @@
+/** The protocols that the tests of the model checker explore, each with a description for failure messages. */
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { toyProtocol } from "../raft/toy-protocol.ts"
 import { correct, withBugs } from "./rafts.ts"
@@ -5,14 +6,15 @@ import * as toyProtocols from "./toy-protocols.ts"
 
 export interface Protocol {
   /** A description for failure messages. */
-  readonly what: string
+  readonly description: string
   readonly raft: Raft
 }
 
-const protocol = (what: string, raft: Raft): Protocol => ({ what, raft })
+const protocol = (description: string, raft: Raft): Protocol => ({ description, raft })
 
-/** For a protocol with a parameter, which its description calls n. */
-const withNumber = (what: string, make: (n: number) => Raft) => (n: number) => protocol(`${what}; n is ${n}`, make(n))
+/** Like `protocol`, for a protocol that takes a number. The description refers to that number as n. */
+const withNumber = (description: string, make: (n: number) => Raft) => (n: number) =>
+  protocol(`${description}; n is ${n}`, make(n))
 
 /** The toy protocols that the model checker explores in place of Raft, and the reference Raft. */
 export const protocols = {

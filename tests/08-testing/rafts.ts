@@ -12,6 +12,7 @@ import { watched } from "../raft/toy-protocol.ts"
 
 const mutants = raftMutants()
 
+/** The reference Raft. */
 export const correct: RaftUnderTest = watched(await loadRaft(referenceSource), keepAlive)
 
 /** Returns one version of the reference Raft for each of the given planted bugs from projects 4 to 7. */
@@ -25,7 +26,7 @@ export const withVariant = async (id: string): Promise<RaftUnderTest> => (await 
 
 async function loadMutant(kind: "bugs" | "variants", id: string) {
   for (const { stage, ...lists } of mutants) {
-    const mutant = lists[kind].find((candidate) => candidate.id === id)
+    const mutant = lists[kind].find((listed) => listed.id === id)
     if (!mutant) continue
 
     const raft = await loadMutantRaft(stage, mutant)

@@ -5,7 +5,7 @@
  */
 import type { Json, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { accepted, appendEntries, requestVote, vote } from "../raft/build.ts"
+import { successReply, appendEntries, requestVote, vote } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { toyProtocol, type Reaction } from "../raft/toy-protocol.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -30,7 +30,10 @@ export const throwsOnTimeout = toyProtocol(({ commitIndex }, { type }) => {
   return type === "heartbeatTimeout" ? { set: { commitIndex: commitIndex + 1 } } : undefined
 })
 
-/** The first call of `initialNode` after a step throws a RangeError, so a crash makes `act` throw. */
+/**
+ * Wraps a Raft so that restarting a server fails: the first call of `initialNode` after any step throws a RangeError.
+ * Tests use this to cause an error in `act` that does not come from `step`.
+ */
 export function failingRestart({ initialNode, step }: Raft): Raft {
   let hasStepped = false
   let hasThrown = false
@@ -118,11 +121,11 @@ export const heartbeatRecorders = toyProtocol((node, event) => {
   if (event.type !== "AppendEntries") return undefined
 
   const known = votesGranted.includes(event.from) ? votesGranted : [...votesGranted, event.from]
-  return { set: { votesGranted: known }, send: [accepted(id, event.from, 0, 0)] }
+  return { set: { votesGranted: known }, send: [successReply(id, event.from, 0, 0)] }
 })
 
 export function pingPong(n: number): Raft {
-  const message = (from: ServerId, to: ServerId, count: number) => accepted(from, to, 0, count)
+  const message = (from: ServerId, to: ServerId, count: number) => successReply(from, to, 0, count)
   return toyProtocol((node, event) => {
     const { id, commitIndex } = node
     if (event.type === "heartbeatTimeout") {
@@ -156,7 +159,7 @@ export const voteAnnouncers = toyProtocol((node, event) => {
 })
 
 /** How a server in a random protocol reacts to an event in one state. */
-interface ToyStep {
+interface ToyReaction {
   /** The next state, which is kept in `commitIndex`. */
   readonly state: number
   /** Whether an election timeout increments the term. */
@@ -169,9 +172,10 @@ interface ToyStep {
   readonly voteGranted: boolean
 }
 
+/** The kinds of event that a random protocol distinguishes. The last two are replies to a RequestVote. */
 const kinds = ["electionTimeout", "heartbeatTimeout", "propose", "granted", "refused"]
 
-/** A server with a longer log ignores all events. */
+/** A server of a random protocol ignores all events once its log is longer than this, which keeps the states finite. */
 const maxEntries = 3
 
 function kindOf(event: RaftEvent): string {
@@ -179,23 +183,26 @@ function kindOf(event: RaftEvent): string {
   return event.voteGranted ? "granted" : "refused"
 }
 
-/** A random protocol, generated from a seed. It does not depend on the servers' names. */
+/**
+ * Generates a random protocol from a seed. Its servers have two or three states, and a table gives a random reaction
+ * for each state and kind of event. No reaction depends on a server's name, so symmetry reduction is valid.
+ */
 export function randomProtocol(seed: number): Raft {
   const random = new Random(seed)
   const states = 2 + random.below(2)
-  const table = Array.from({ length: states }, () => kinds.map(() => randomToyStep(random, states)))
+  const table = Array.from({ length: states }, () => kinds.map(() => randomToyReaction(random, states)))
 
   return toyProtocol((node, event) => {
     const column = kinds.indexOf(kindOf(event))
-    const toyStep = table[node.commitIndex]?.[column]
-    if (!toyStep || lastIndex(node.log) > maxEntries) return undefined
+    const reaction = table[node.commitIndex]?.[column]
+    if (!reaction || lastIndex(node.log) > maxEntries) return undefined
 
-    return react(node, event, toyStep)
+    return react(node, event, reaction)
   })
 }
 
-function react(node: RaftNode, event: RaftEvent, toyStep: ToyStep): Reaction {
-  const { state, incrementsTerm, role, records, send, voteGranted } = toyStep
+function react(node: RaftNode, event: RaftEvent, reaction: ToyReaction): Reaction {
+  const { state, incrementsTerm, role, records, send, voteGranted } = reaction
   const from = "from" in event ? event.from : null
   const isNewTerm = event.type === "electionTimeout" && incrementsTerm
   const addsSender = records && from !== null && !node.votesGranted.includes(from)
@@ -216,7 +223,7 @@ function react(node: RaftNode, event: RaftEvent, toyStep: ToyStep): Reaction {
   }
 }
 
-function randomToyStep(random: Random, states: number): ToyStep {
+function randomToyReaction(random: Random, states: number): ToyReaction {
   return {
     state: random.below(states),
     incrementsTerm: random.chance(0.7),

@@ -1,3 +1,4 @@
+// Tests of the simulated clients. A client *thinks* (waits) between its requests.
 // The shorthand for simulations is explained in `expect-run.ts`.
 // By default, a run lasts 1,000 ms, a message takes 5 ms, and a client thinks for 50 ms and gives up after 500 ms.
 import { test, group, holds, matches, same, show } from "#suite"
@@ -10,6 +11,7 @@ import { applyAtOnce, instantApplier, recording, stepsOf, toyProtocol, type Reco
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
+/** By how much an observed fraction may differ from the expected one. */
 const shareTolerance = 0.06
 
 /** Checks that just the given names occur in `values`, each with about its share of the total. */
@@ -207,7 +209,7 @@ group("9e", "The run", () => {
       { propose: { n1: every(210, { from: 190, to: 820 }) } },
     )
 
-    const { what, node } = protocols.refusing
+    const { description, node } = protocols.refusing
     const workload = { ...oneClient, think: constant(2_000), timeoutMs: 300 }
     const result = run({ node, servers: 1, workload, duration: 30_000 })
     const asked = stepTimes(result, "n1", "propose")
@@ -215,7 +217,11 @@ group("9e", "The run", () => {
     const isDuringRequest = (at: number) =>
       result.history.some(({ invoked }) => at >= invoked && at <= invoked + lastArrivalMs)
     const late = asked.filter((at) => !isDuringRequest(at))
-    same(late, [], `${what}; messages take 5 ms, timeout 300 ms, think time 2,000 ms: requests sent after giving up`)
+    same(
+      late,
+      [],
+      `${description}; messages take 5 ms, timeout 300 ms, think time 2,000 ms: requests sent after giving up`,
+    )
   })
 
   test("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {

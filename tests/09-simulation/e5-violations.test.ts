@@ -1,3 +1,4 @@
+// Tests of how `simulate` detects violations of safety and liveness, and rejects invalid options.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, holds, matches, refuses, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
@@ -7,7 +8,7 @@ import { observer, stateProperty } from "../08-testing/toy-properties.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
-import { constant, between, crash, never, pause, run } from "./runs.ts"
+import { constant, between, crash, neverMs, pause, run } from "./runs.ts"
 import { counter, reset, numberedMessage, stepsOf, toyProtocol } from "./toy-protocols.ts"
 
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
@@ -93,7 +94,7 @@ group("9e", "The run", () => {
       servers: 3,
       duration: 1_000,
       node: both,
-      timers: { election: constant(never), heartbeat: 100 },
+      timers: { election: constant(neverMs), heartbeat: 100 },
       workload: null,
     })
     const label = "three servers become leaders of term 1 at 100, and no `properties` are given: violation"

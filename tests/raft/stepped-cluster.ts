@@ -1,7 +1,8 @@
+/** A simulated cluster whose servers run the project's `step`. A test drives it one event at a time. */
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { TestFailure, fail, inFull, lastCall, rethrow, show } from "#suite"
 import type { Stepper } from "./any-step.ts"
-import { accepted, restarted, sent } from "./build.ts"
+import { successReply, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
 import { differing, formatActed, formatEvent, formatNode, formatStateAtThrow, formatStep } from "./format.ts"
@@ -15,13 +16,16 @@ export type { Stepper }
  */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
-  readonly #terms: "project" | "suite"
+  readonly #termsHandledBy: "project" | "suite"
 
-  /** @param terms  whether terms are handled by the project's own guards or (before project 7) by this cluster */
-  constructor(project: Stepper, nodes: readonly RaftNode[], terms: "project" | "suite" = "project") {
+  /**
+   * @param termsHandledBy  who compares the terms of messages: the project's own guards, or (before project 7) this
+   * class
+   */
+  constructor(project: Stepper, nodes: readonly RaftNode[], termsHandledBy: "project" | "suite" = "project") {
     super()
     this.#project = project
-    this.#terms = terms
+    this.#termsHandledBy = termsHandledBy
     for (const node of nodes) this.begin(node)
   }
 
@@ -35,6 +39,7 @@ export class Cluster extends Network<RaftNode, Message> {
     const before = this.node(id)
 
     let acted: readonly string[] | undefined
+    // A failure is either about this step alone, or about a safety property of the whole cluster.
     let isStepAtFault = true
     try {
       const { state, effects, because } = this.#project.step(before, event)
@@ -51,15 +56,15 @@ export class Cluster extends Network<RaftNode, Message> {
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      // The earlier steps were right, so a wrong one can be understood without them.
+      // If this step alone is wrong, the message shows only this step, since all earlier ones were checked.
       const trace = isStepAtFault && !inFull() ? formatStep(before, event) : this.trace()
       return rethrow(failure, trace + formatActed(acted) + formatStateAtThrow(failure), { callTrace: lastCall() })
     }
   }
 
   /** Sets a server's state directly, bypassing the project's code. */
-  replaceState(id: ServerId, what: string, node: RaftNode, effects: readonly Effect[] = []): void {
-    this.note(() => `${id} ${what}`)
+  replaceState(id: ServerId, description: string, node: RaftNode, effects: readonly Effect[] = []): void {
+    this.note(() => `${id} ${description}`)
     const before = this.node(id)
     this.set(node)
 
@@ -93,7 +98,7 @@ export class Cluster extends Network<RaftNode, Message> {
 
   protected override handleMessage(message: Message): void {
     const node = this.node(message.to)
-    if (this.#terms === "suite" && message.term !== node.currentTerm) {
+    if (this.#termsHandledBy === "suite" && message.term !== node.currentTerm) {
       if (message.term < node.currentTerm) return // project 7 handles stale terms
       this.replaceState(node.id, `learns of term ${message.term}`, inTerm(node, message.term))
     }
@@ -101,12 +106,12 @@ export class Cluster extends Network<RaftNode, Message> {
   }
 
   /**
-   * Fails if a server's triggers have not settled, that is, if an event that the server should ignore causes changes or
-   * effects.
+   * Fails if a server's last step ended while one of its triggers could still fire. To find out, this gives each server
+   * a message that it must ignore. Triggers run after every event, so any change or effect comes from them.
    */
   requireTriggersSettled(): void {
     for (const node of this.nodes) {
-      const ignorable = accepted("elsewhere", node.id, node.currentTerm, 0)
+      const ignorable = successReply("elsewhere", node.id, node.currentTerm, 0)
       const { state, effects } = this.#project.step(node, ignorable)
       const { got } = differing(state, node)
       if (effects.length === 0 && Object.keys(got).length === 0) continue

@@ -7,29 +7,36 @@
 import { Random } from "../../../workshop/lib/random.ts"
 
 /**
- * The choices of a run, as rows of numbers: a few rows for its start, and one for each move. 0 is always the simplest
- * choice. A replay that needs more choices than were recorded gets 0.
+ * All choices of a run, as numbers. They are stored in groups: a few groups for the starting state, and then one group
+ * for each move. The number 0 always stands for the simplest choice. If a replay needs more choices than were recorded,
+ * the missing ones are 0.
  */
 export type Recording = readonly (readonly number[])[]
 
-/** Boundary values, at which a number gains a digit or a bit, or reaches a limit that someone might choose. */
-const roundCounts = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
-const largeCounts = [500, 1000, 1000, 1024, 5000]
+/**
+ * The values from which an ordinary run picks its *boundary*: the number around which many of its lengths and distances
+ * lie. Bugs tend to hide where a number gains a digit or a bit, or reaches a limit that a programmer might choose, such
+ * as 100 entries in a message. A value is repeated to make it likelier.
+ */
+const boundaries = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
+/** The boundaries for the rare runs that have long logs. */
+const largeBoundaries = [500, 1000, 1000, 1024, 5000]
+/** Powers of 2 and 10. Large indexes and terms are chosen near these, to expose overflows and comparisons as text. */
 const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9, 2 ** 31, 2 ** 32, 2 ** 40]
 
-/** One seed in this many makes a run with one of the `largeCounts`. */
+/** Every 24th seed makes a long run, whose boundary is one of the `largeBoundaries`. */
 const seedsPerLongRun = 24
 
-/** A run with more entries than this gets no more long batches. */
-const maxLoadForLongBatch = 400
+/** Once a run has generated more entries than this, all its further batches of entries are short. */
+const maxEntriesForLongBatch = 400
 
-/** A run with more entries than this is slow, and is given fewer moves. */
-export const slowLoad = 2000
+/** A run that has generated more entries than this is slow, so it is given fewer moves. */
+export const slowRunEntries = 2000
 
-/** Most sizes and counts are below this. */
+/** Most results of `usuallySmall` and `batchLength` are below this limit. */
 const smallLimit = 4
 
-/** A size whose maximum is above this may be near any of the `roundNumbers`. */
+/** If a number's maximum is above this, the number may be chosen near any of the `roundNumbers`. */
 const wideRange = 100_000
 
 /** By how many entries a long batch exceeds the run's boundary. */
@@ -42,73 +49,93 @@ export interface WeightedMove<Name extends string> {
 }
 
 /**
- * Draws choices from a seed, or replays a recording. In a list to pick from, a value is repeated to make it likelier.
+ * Makes the random choices of one run, and records them. It either draws them from a seed, or replays an earlier
+ * recording. Callers name their instance `choose`, so that a call reads as `choose.pick([1, 1, 2])`. They repeat a
+ * value in such a list to make it likelier.
  */
 export class Choices {
-  #row: number[] = []
-  readonly made: number[][] = [this.#row]
-  /** Like `made`, the recording so far, but without the numbers from `derived`, which must not be repeated. */
+  /** The group of choices that is being recorded: the last one in `recorded`. */
+  #group: number[] = []
+  /** The choices made so far. Passing them to the constructor replays the run. */
+  readonly recorded: number[][] = [this.#group]
+  /** A copy of `recorded` without the numbers from `recordComputed`. A repeated move copies its choices from here. */
   readonly #drawn: number[][] = [[]]
-  readonly #recording: Recording | undefined
+  /** The recording that is being replayed, or `undefined` if the choices are drawn from a seed. */
+  readonly #replayed: Recording | undefined
   readonly #random: Random
 
-  /** How often a size is large. Runs that differ in this and in their mix of moves find more bugs than uniform ones. */
-  readonly #largeSizeChance: number
+  /**
+   * The probability that `usuallySmall` returns a number of any magnitude. It differs from run to run, like the weights
+   * of the moves, because varied runs find more bugs than runs that all use the same probabilities.
+   */
+  readonly #largeNumberChance: number
   /** This run's factor for the weight of each kind of move. */
   readonly #moveFactors = new Map<string, number>()
   /**
-   * The run's boundary value. Many of its numbers are near this one, so that a batch, a log and a distance reach one
-   * limit together.
+   * This run's boundary (see `boundaries`). Many numbers of the run are near it, so that, for example, both the length
+   * of a batch and a follower's lag are about 100.
    */
   readonly #boundary: number
   /** How many more long batches of entries the run may have. */
   #longBatchesLeft: number
   /**
-   * The next `left` moves mostly repeat the choices made `period` rows earlier. Repetition exposes code that caches a
+   * The next `left` moves mostly repeat the choices made `period` moves earlier. Repetition exposes code that caches a
    * result for too long, or that misbehaves after counting many equal events.
    */
   #repetition = { period: 0, left: 0 }
-  /** How slow each step is: the number of log entries generated so far. Huge commands count as many entries. */
-  entryLoad = 0
+  /**
+   * The number of log entries generated so far, which indicates how slow each step is. A batch with huge commands adds
+   * `slowRunEntries` to it.
+   */
+  entriesGenerated = 0
 
   constructor(source: number | Recording) {
-    this.#recording = typeof source === "number" ? undefined : source
+    this.#replayed = typeof source === "number" ? undefined : source
     const seed = typeof source === "number" ? source : 0
     this.#random = new Random(seed)
-    this.#largeSizeChance = this.#random.pick([0, 0.2, 0.4, 0.8])
+    this.#largeNumberChance = this.#random.pick([0, 0.2, 0.4, 0.8])
 
     const isLong = seed % seedsPerLongRun === seedsPerLongRun - 1
     const longRunNumber = Math.floor(seed / seedsPerLongRun)
-    this.#boundary = isLong ? itemOf(largeCounts, longRunNumber % largeCounts.length) : this.#random.pick(roundCounts)
+    this.#boundary = isLong
+      ? itemOf(largeBoundaries, longRunNumber % largeBoundaries.length)
+      : this.#random.pick(boundaries)
     this.#longBatchesLeft = isLong ? 1 : this.#random.pick([0, 0, 1, 2, 2])
   }
 
-  /** Begins a row. If shrinking changes the number of choices in one row, those in the next keep their meaning. */
-  newRow(): this {
-    this.#row = []
-    this.made.push(this.#row)
+  /**
+   * Begins a new group of choices. A replay reads each group from its start, so if shrinking changes how many choices
+   * one move needs, the later moves still get their own choices.
+   */
+  beginGroup(): this {
+    this.#group = []
+    this.recorded.push(this.#group)
     this.#drawn.push([])
     return this
   }
 
-  /** Begins the next move. Returns false if the run has `maxRows` rows already, or about half as many if it is slow. */
-  beginMove(maxRows: number): boolean {
+  /**
+   * Begins the group of choices for the next move, and sometimes starts a repetition of earlier moves.
+   * @returns false if the run is over: it has `maxGroups` groups (about half as many if it is slow), or the replayed
+   * recording has ended. A repetition that is under way may exceed `maxGroups`.
+   */
+  beginMove(maxGroups: number): boolean {
     this.#repetition.left--
-    const isSlow = this.entryLoad > slowLoad
+    const isSlow = this.entriesGenerated > slowRunEntries
     const isRepeating = this.#repetition.left > 0 && !isSlow
 
-    let limit = maxRows
-    if (this.#recording) limit = this.#recording.length
+    let limit = maxGroups
+    if (this.#replayed) limit = this.#replayed.length
     else if (isRepeating) limit = Infinity
-    else if (isSlow) limit = maxRows / 2 + 3
-    if (this.made.length >= limit) return false
+    else if (isSlow) limit = maxGroups / 2 + 3
+    if (this.recorded.length >= limit) return false
 
     if (!isRepeating && this.#random.chance(0.1)) {
       const period = this.#random.pick([1, 1, 1, 2, 3, 5])
       this.#repetition = { period, left: period === 1 ? this.#random.pick([1, 2, 12, 12]) : period }
     }
 
-    this.newRow()
+    this.beginGroup()
     return true
   }
 
@@ -122,7 +149,7 @@ export class Choices {
     return itemOf(list, at)
   }
 
-  /** Picks the name of a move, by its weight. */
+  /** Picks a kind of move, with a probability proportional to its weight times this run's factor for it. */
   move<Name extends string>(moves: readonly WeightedMove<Name>[]): Name {
     const at = this.#choose(moves.length - 1, () => {
       const weights = moves.map(({ name, weight }) => weight * this.#factorFor(name))
@@ -132,46 +159,53 @@ export class Choices {
   }
 
   /** A number from 0 to `max`, which is usually below 4, but may be of any magnitude. */
-  size(max = 2 ** 41): number {
+  usuallySmall(max = 2 ** 41): number {
     return this.#choose(max, () => {
-      const isLarge = this.#random.chance(this.#largeSizeChance)
-      return isLarge ? this.#anySize(max) : this.#random.below(smallLimit)
+      const isLarge = this.#random.chance(this.#largeNumberChance)
+      return isLarge ? this.#anyMagnitude(max) : this.#random.below(smallLimit)
     })
   }
 
-  /** A number of entries. Long logs are slow, above all in another language, so a run has few long batches. */
-  count(): number {
-    const boundary = this.#recording ? Math.max(...largeCounts) : this.#boundary
-    const max = this.entryLoad > maxLoadForLongBatch ? smallLimit - 1 : boundary + Math.max(...overshoots)
+  /**
+   * The number of entries in a new batch: usually 0 to 3, and sometimes a little more than the run's boundary. A run
+   * has at most two long batches, because long logs are slow, above all for a solution in another language.
+   */
+  batchLength(): number {
+    const boundary = this.#replayed ? Math.max(...largeBoundaries) : this.#boundary
+    const max = this.entriesGenerated > maxEntriesForLongBatch ? smallLimit - 1 : boundary + Math.max(...overshoots)
 
     const count = this.#choose(max, () => {
-      const wantsLong = this.#random.chance(this.entryLoad < this.#boundary ? 0.7 : 0.25)
+      const wantsLong = this.#random.chance(this.entriesGenerated < this.#boundary ? 0.7 : 0.25)
       if (!wantsLong || this.#longBatchesLeft === 0) return this.#random.below(smallLimit)
 
       this.#longBatchesLeft--
       return this.#boundary + this.#random.pick(overshoots)
     })
 
-    this.entryLoad += count
+    this.entriesGenerated += count
     return count
   }
 
-  /** A number from 0 to `max`, often at or near one of the two. */
+  /** A number from 0 to `max`. It is often at or near 0 or `max`, and sometimes it is the run's boundary. */
   upTo(max: number): number {
     return this.#choose(max, () => {
       if (max >= this.#boundary && this.#random.chance(0.2)) return this.#boundary
-      const distance = this.#random.chance(0.5) ? this.#random.pick([0, 0, 0, 1, 2]) : this.#anySize(max)
+      const distance = this.#random.chance(0.5) ? this.#random.pick([0, 0, 0, 1, 2]) : this.#anyMagnitude(max)
       return this.#random.chance(0.6) ? distance : max - distance
     })
   }
 
-  /** Records a number that was computed from earlier choices, so that it keeps its value when those are shrunk. */
-  derived(value: number): number {
-    const kept = this.#recordedChoice() ?? value
-    this.#row.push(kept)
+  /**
+   * Records a number that was not drawn, but computed from earlier choices. A replay returns the recorded number and
+   * ignores `value`, so the number stays the same when shrinking changes those earlier choices.
+   */
+  recordComputed(value: number): number {
+    const kept = this.#replayedChoice() ?? value
+    this.#group.push(kept)
     return kept
   }
 
+  /** Draws an index into `weights`, with a probability proportional to the weight there. */
   #weightedIndex(weights: readonly number[]): number {
     const total = weights.reduce((sum, weight) => sum + weight)
     let roll = this.#random.next() * total
@@ -182,8 +216,11 @@ export class Choices {
     return 0 // only after a rounding error
   }
 
-  /** A size near a round number, or else one from a distribution in which all magnitudes are equally likely. */
-  #anySize(max: number): number {
+  /**
+   * Draws a number near the run's boundary or one of the `roundNumbers`, or else a number up to `max` from a
+   * log-uniform distribution, in which 1 to 10 is as likely as 100 to 1,000.
+   */
+  #anyMagnitude(max: number): number {
     const random = this.#random
     const round = max > wideRange && random.chance(0.7) ? random.pick(roundNumbers) : this.#boundary
     const isNearRound = round <= max && !random.chance(0.3)
@@ -192,34 +229,39 @@ export class Choices {
     return Math.floor((max + 2) ** random.next()) - 1
   }
 
+  /** This run's factor for the weight of a kind of move. It is drawn when it is first needed. */
   #factorFor(name: string): number {
     if (!this.#moveFactors.has(name)) this.#moveFactors.set(name, this.#random.pick([0.2, 1, 1, 3]))
     return this.#moveFactors.get(name) ?? 1
   }
 
-  /** Makes one choice from 0 to `max`, and records it. */
+  /**
+   * Makes one choice from 0 to `max`, and records it. `draw` is called only if the choice is neither replayed nor
+   * repeated.
+   */
   #choose(max: number, draw: () => number): number {
-    const wanted = this.#recordedChoice() ?? this.#repeatedChoice() ?? draw()
+    const wanted = this.#replayedChoice() ?? this.#repeatedChoice() ?? draw()
     const value = max > 0 ? Math.max(0, Math.min(wanted, max)) : 0
-    this.#row.push(value)
+    this.#group.push(value)
     this.#drawn.at(-1)?.push(value)
     return value
   }
 
-  #recordedChoice(): number | undefined {
-    if (!this.#recording) return undefined
+  #replayedChoice(): number | undefined {
+    if (!this.#replayed) return undefined
 
-    const row = this.#recording[this.made.length - 1]
-    return row?.[this.#row.length] ?? 0
+    const group = this.#replayed[this.recorded.length - 1]
+    return group?.[this.#group.length] ?? 0
   }
 
+  /** During a repetition, returns the corresponding choice of the move that is being repeated, 98 times out of 100. */
   #repeatedChoice(): number | undefined {
     const { period, left } = this.#repetition
     const repeats = left > 0 && this.#random.chance(0.98)
     if (!repeats) return undefined
 
-    const position = this.#drawn.at(-1)?.length ?? 0
-    return this.#drawn.at(-1 - period)?.[position]
+    const choiceIndex = this.#drawn.at(-1)?.length ?? 0
+    return this.#drawn.at(-1 - period)?.[choiceIndex]
   }
 }
 
@@ -230,8 +272,10 @@ function itemOf<T>(list: readonly T[], at: number): T {
 }
 
 /**
- * Makes a recording shorter and its choices smaller, until that no longer works or it has tried `tries` times.
- * @param fails  makes a run from a recording, and says whether it still fails
+ * Shrinks the recording of a failing run: removes groups of choices and lowers single choices, as long as the run still
+ * fails. It stops when nothing can be simplified, or after `tries` attempts. It returns nothing: the caller collects
+ * the simpler runs in `fails`.
+ * @param fails  makes a run from a recording, and says whether that run still fails
  */
 export function shrink(recording: Recording, tries: number, fails: (simpler: Recording) => boolean): void {
   let best = recording
@@ -246,14 +290,14 @@ export function shrink(recording: Recording, tries: number, fails: (simpler: Rec
     return true
   }
 
-  const lower = (row: number, at: number): void => {
-    const choices = best[row] ?? []
-    const value = choices[at] ?? 0
+  const lowerChoice = (groupIndex: number, choiceIndex: number): void => {
+    const choices = best[groupIndex] ?? []
+    const value = choices[choiceIndex] ?? 0
     const smaller = [0, 1, 2, 3, 10, 100, 1000, Math.floor(value / 2), value - 1]
-    for (const candidate of new Set(smaller)) {
-      if (candidate < 0 || candidate >= value) continue
+    for (const smallerValue of new Set(smaller)) {
+      if (smallerValue < 0 || smallerValue >= value) continue
 
-      const simpler = best.with(row, choices.with(at, candidate))
+      const simpler = best.with(groupIndex, choices.with(choiceIndex, smallerValue))
       if (attempt(simpler)) return
     }
   }
@@ -262,12 +306,14 @@ export function shrink(recording: Recording, tries: number, fails: (simpler: Rec
   while (previous !== best && triesLeft > 0) {
     previous = best
 
-    // Remove blocks of rows, long ones first. Then lower each choice that remains.
+    // Remove blocks of consecutive groups, long blocks first. Then lower each choice that remains.
     for (const count of [16, 4, 2, 1]) {
-      for (let row = best.length - count; row > 0; row -= count) attempt(best.toSpliced(row, count))
+      for (let groupIndex = best.length - count; groupIndex > 0; groupIndex -= count) {
+        attempt(best.toSpliced(groupIndex, count))
+      }
     }
-    for (const [row, choices] of best.entries()) {
-      for (const at of choices.keys()) lower(row, at)
+    for (const [groupIndex, choices] of best.entries()) {
+      for (const choiceIndex of choices.keys()) lowerChoice(groupIndex, choiceIndex)
     }
   }
 }

@@ -14,7 +14,7 @@ import type { CallTrace } from "../../../workshop/suite/protocol.ts"
 import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
-/** The lines that describe a run. They are functions, so that they are formatted only for a failure. */
+/** The lines that describe a run in a failure message. Each is a function, so that it is formatted only if needed. */
 export type Trace = (() => string)[]
 
 /** What the project did in one step of a run. */
@@ -24,11 +24,14 @@ export interface Observation {
   readonly shape: z.ZodType
 }
 
-/** Runs the project, adds what happens to `trace`, and yields after each step. It is resumed only after a safe step. */
-export type Run<T> = (choose: Choices, trace: Trace) => Iterable<T>
+/**
+ * Generates one random run. It calls the project's code, describes what happens in `trace`, and yields an observation
+ * after each step. If a step is unsafe, the generator is not resumed.
+ */
+export type RunGenerator<T> = (choose: Choices, trace: Trace) => Iterable<T>
 
 /** Looks for a safety violation in one step. Returns its description, or `null` if the step is safe. */
-export type ViolationFinder<T> = (seen: T) => string | null
+export type ViolationFinder<T> = (observation: T) => string | null
 
 /**
  * What the code must do at least once to pass a safety test. Without this, code that does nothing would pass, since it
@@ -36,30 +39,34 @@ export type ViolationFinder<T> = (seen: T) => string | null
  */
 export interface MinimumProgress<T> {
   /** Completes the sentence "your code never …". */
-  readonly what: string
-  readonly isDone: (seen: T) => boolean
+  readonly description: string
+  readonly isDone: (observation: T) => boolean
 }
 
 /** Combines several finders into one, which reports the first violation that it finds. */
 export function anyOf<T>(...finders: readonly ViolationFinder<T>[]): ViolationFinder<T> {
-  return (seen) => {
+  return (observation) => {
     for (const findViolation of finders) {
-      const found = findViolation(seen)
+      const found = findViolation(observation)
       if (found !== null) return found
     }
     return null
   }
 }
 
+/** One safety test: its id, the violation that it looks for, and what the code must do at least once to pass. */
 interface Invariant<T> {
   readonly id: SafetyId
   readonly findViolation: ViolationFinder<T>
   readonly progress: MinimumProgress<T>
 }
 
-/** A kind of run, and its number of seeds. The seeds are fixed, so the same code always gets the same verdict. */
+/**
+ * A generator of runs, and how many runs to make with it. The seeds are 0, 1, 2 and so on, so the same code always gets
+ * the same verdict.
+ */
 interface Runs<T> {
-  readonly run: Run<T>
+  readonly run: RunGenerator<T>
   readonly seeds: number
 }
 
@@ -80,8 +87,8 @@ export function defineSafetyTests<T extends Observation>(
     const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...testOptions }
 
     test(id, rules, title, options, () => {
-      const { exercised, firstError } = sharedRuns().complete()
-      const unsafeRun = sharedRuns().simplest(id)
+      const { exercised, firstError } = sharedRuns().runAll()
+      const unsafeRun = sharedRuns().simplestFailingRun(id)
       const violation = unsafeRun?.violations.get(id)
       if (unsafeRun && violation !== undefined) {
         const { trace, callTrace } = unsafeRun
@@ -90,12 +97,12 @@ export function defineSafetyTests<T extends Observation>(
 
       if (exercised.has(id)) return
       if (firstError) throw firstError
-      fail("not-written", `your code never ${progress.what}, so its safety cannot be judged yet`)
+      fail("not-written", `your code never ${progress.description}, so its safety cannot be judged yet`)
     })
   }
 }
 
-/** A long trace is shown with a gap in the middle. */
+/** A failure shows the first `beforeGap` lines of a long trace, and enough of its last lines to make up `total`. */
 const linesShown = { total: 20, beforeGap: 8 }
 
 function formatTrace(trace: Trace): string {
@@ -107,7 +114,7 @@ function formatTrace(trace: Trace): string {
 
 /** A run whose last step violates at least one invariant. */
 interface UnsafeRun<T> {
-  readonly run: Run<T>
+  readonly run: RunGenerator<T>
   readonly choices: Choices
   readonly trace: Trace
   readonly steps: readonly T[]
@@ -116,29 +123,37 @@ interface UnsafeRun<T> {
   readonly callTrace: CallTrace
 }
 
+/** Whether all results in a run have the types that the contract demands. Only such a run counts as a violation. */
 const isWellFormed = ({ steps }: UnsafeRun<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
 
 const shortestFirst = (a: UnsafeRun<Observation>, b: UnsafeRun<Observation>): number =>
-  a.trace.length - b.trace.length || a.choices.entryLoad - b.choices.entryLoad
+  a.trace.length - b.trace.length || a.choices.entriesGenerated - b.choices.entriesGenerated
 
-/** Each endless loop takes a long time to notice, so after this many, a test judges what it has seen so far. */
-const maxLoops = 3
+/**
+ * After the project has run into this many endless loops, no more runs are made, and the tests judge the runs so far.
+ * Each endless loop takes a long time to detect.
+ */
+const maxEndlessLoops = 3
 
-/** Whether project 3's `compose` gave up on a feature that never settles, or a call to Python or Go timed out. */
-const isLoop = ({ cause }: TestFailure): boolean =>
+/**
+ * Whether a failure comes from an endless loop: project 3's `compose` gave up on triggers that kept firing, or a call
+ * to a solution in Python or Go timed out.
+ */
+const isEndlessLoop = ({ cause }: TestFailure): boolean =>
   hasCode(cause, ["ENDLESS_TRIGGERS"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
+/** Shrinking may always replay a failing run this many times. */
 const minShrinkTries = 30
 
-/** The effort that further tries at shrinking may take, in steps times log entries. */
+/** The budget for replays beyond `minShrinkTries`. A replay costs its number of steps times its number of entries. */
 const shrinkBudget = 400_000
 
-/** What any run costs, however short it is, in the same units. */
+/** These are added to a run's steps and entries when its cost is estimated, since even an empty run takes some time. */
 const overhead = { steps: 5, entries: 50 }
 
 function shrinkTriesFor({ steps, choices }: UnsafeRun<Observation>): number {
-  const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.entryLoad)
+  const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.entriesGenerated)
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
@@ -149,9 +164,10 @@ class SharedRuns<T extends Observation> {
   /** The first call that threw or did not return. */
   firstError: TestFailure | undefined
   readonly #invariants: readonly Invariant<T>[]
-  readonly #pending: { readonly run: Run<T>; readonly seed: number }[]
+  /** The runs that are still to be made. */
+  readonly #pending: { readonly run: RunGenerator<T>; readonly seed: number }[]
   readonly #unsafeRuns: UnsafeRun<T>[] = []
-  #loops = 0
+  #endlessLoops = 0
 
   constructor(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]) {
     this.#invariants = invariants
@@ -161,28 +177,29 @@ class SharedRuns<T extends Observation> {
   }
 
   /** Makes the runs that have not been made yet. A run that hangs is skipped. */
-  complete(): this {
+  runAll(): this {
     let timeFactor = 1
     while (!endsInTime(() => this.#runPending(), timeFactor)) {
-      // The time limit has stopped the runs. The suite's record of calls still shows whether one took most of the time.
+      // The time limit has interrupted the runs. If a single call of the project's code took most of the time, that
+      // call hangs. Otherwise the code may only be slow, so it gets twice the time.
       if (!isInOneCall()) {
-        timeFactor *= 2 // the code may only be slow
+        timeFactor *= 2
         continue
       }
 
       this.firstError ??= new TestFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
       this.#pending.shift()
-      this.#loops++
+      this.#endlessLoops++
     }
     return this
   }
 
   /**
-   * A time limit may stop this method anywhere, and it is then called again. So a run stays in `#pending` until it is
-   * over.
+   * Makes the pending runs. The time limit may interrupt this method at any point, and `runAll` then calls it again. So
+   * a run is removed from `#pending` only when it is over.
    */
   #runPending(): void {
-    while (this.#loops < maxLoops) {
+    while (this.#endlessLoops < maxEndlessLoops) {
       const [next] = this.#pending
       if (!next) return
 
@@ -195,55 +212,60 @@ class SharedRuns<T extends Observation> {
     }
   }
 
-  /** Shrinks the shortest run that fails a test. */
-  simplest(id: SafetyId): UnsafeRun<T> | undefined {
+  /** Takes the shortest run that fails the test `id`, and returns it shrunk. Returns `undefined` if no run fails it. */
+  simplestFailingRun(id: SafetyId): UnsafeRun<T> | undefined {
     const failing = this.#unsafeRuns.filter(({ violations }) => violations.has(id))
     const first = failing.toSorted(shortestFirst).find(isWellFormed)
     if (!first || settings().isVerdictOnly) return first
 
     const reductions = [first]
     const stillFails = (simpler: Recording): boolean => {
-      if (this.#loops >= maxLoops) return false
+      if (this.#endlessLoops >= maxEndlessLoops) return false
 
-      const candidate = this.#tryRun(first.run, new Choices(simpler))
-      if (!candidate?.violations.has(id)) return false
-      if (candidate.trace.length > first.trace.length) return false
+      const simplerRun = this.#tryRun(first.run, new Choices(simpler))
+      if (!simplerRun?.violations.has(id)) return false
+      if (simplerRun.trace.length > first.trace.length) return false
 
-      reductions.push(candidate)
+      reductions.push(simplerRun)
       return true
     }
 
-    // Whether shrinking ends in time does not matter: `stillFails` has collected what it found until then.
+    // If the time limit interrupts the shrinking, `reductions` still has the simpler runs that were found until then.
     const timeFactor = 2
-    endsInTime(() => shrink(first.choices.made, shrinkTriesFor(first), stillFails), timeFactor)
+    endsInTime(() => shrink(first.choices.recorded, shrinkTriesFor(first), stillFails), timeFactor)
     return reductions.findLast(isWellFormed)
   }
 
-  #tryRun(run: Run<T>, choose: Choices): UnsafeRun<T> | undefined {
+  /** Makes one run, and checks every invariant after each step. Returns the run if it ends with a violation. */
+  #tryRun(run: RunGenerator<T>, choose: Choices): UnsafeRun<T> | undefined {
     const trace: Trace = []
     const steps: T[] = []
     const violations = new Map<SafetyId, string>()
 
     try {
-      for (const seen of run(choose, trace)) {
-        steps.push(seen)
+      for (const observation of run(choose, trace)) {
+        steps.push(observation)
         for (const { id, findViolation, progress } of this.#invariants) {
-          const what = findViolation(seen)
-          if (what !== null) violations.set(id, what)
-          if (!this.exercised.has(id) && progress.isDone(seen)) this.exercised.add(id)
+          const violation = findViolation(observation)
+          if (violation !== null) violations.set(id, violation)
+          if (!this.exercised.has(id) && progress.isDone(observation)) this.exercised.add(id)
         }
         if (violations.size > 0) return { run, choices: choose, trace, steps, violations, callTrace: lastCall() }
       }
     } catch (error) {
-      if (!(error instanceof TestFailure)) return undefined // a result of the wrong shape, which other tests report
+      // Any other error means that the suite has tripped over a result of the wrong type. Other tests report that.
+      if (!(error instanceof TestFailure)) return undefined
       this.firstError ??= error
-      if (isLoop(error)) this.#loops++
+      if (isEndlessLoop(error)) this.#endlessLoops++
     }
     return undefined
   }
 }
 
-/** Runs `body` for at most half of the time limit, times `timeFactor`. In the debugger, there is no limit. */
+/**
+ * Runs `body` for at most half of a test's time limit, multiplied by `timeFactor`. Returns whether it finished. In the
+ * debugger, there is no limit.
+ */
 function endsInTime(body: () => void, timeFactor = 1): boolean {
   const { inspect, timeLimits } = settings()
   if (inspect) {

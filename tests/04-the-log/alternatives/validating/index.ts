@@ -1,3 +1,7 @@
+/**
+ * An alternative solution to project 4, which the suite must accept (see `variants.diff`). It validates its arguments,
+ * and also handles a message that begins before the log's base.
+ */
 import type { AppendResult, Entry, Index, Json, Log, Term } from "../../../../projects/04-the-log/contract.ts"
 
 export type { AppendResult, Entry, Index, Json, Log, Term } from "../../../../projects/04-the-log/contract.ts"
@@ -15,7 +19,7 @@ export function lastTerm({ base, entries }: Log): Term {
 export function termAt(log: Log, index: Index): Term | null {
   requireNatural("index", index)
   if (index === log.base.index) return log.base.term
-  return log.entries[position(log, index)]?.term ?? null
+  return log.entries[arrayIndexOf(log, index)]?.term ?? null
 }
 
 export function entriesFrom(log: Log, index: Index, max?: number): readonly Entry[] {
@@ -27,9 +31,9 @@ export function entriesFrom(log: Log, index: Index, max?: number): readonly Entr
       `index ${String(index)} is not in the log, which has entries ${String(first)} to ${String(end - 1)}`,
     )
   }
-  if (max === undefined) return log.entries.slice(position(log, index))
+  if (max === undefined) return log.entries.slice(arrayIndexOf(log, index))
   requireNatural("max", max)
-  return log.entries.slice(position(log, index), position(log, index) + max)
+  return log.entries.slice(arrayIndexOf(log, index), arrayIndexOf(log, index) + max)
 }
 
 export function appendNewCommand(log: Log, term: Term, command: Json): Log {
@@ -54,7 +58,7 @@ export function appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entrie
   if (termAt(log, prevIndex) !== prevTerm) return { success: false, log }
 
   // Step 3: remove entries only on a *conflict*. A message may be late or contain fewer entries than we already have.
-  const from = position(log, prevIndex + 1)
+  const from = arrayIndexOf(log, prevIndex + 1)
   const conflict = entries.findIndex(({ term }, i) => log.entries[from + i]?.term !== term)
   if (conflict === -1) return { success: true, log }
 
@@ -64,7 +68,10 @@ export function appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entrie
   return { success: true, log: { ...log, entries: kept.concat(entries.slice(conflict)) } }
 }
 
-/** Entries up to the base were committed before they were discarded, so a correct leader has the same ones. */
+/**
+ * Handles a message that begins before the log's base, by skipping its entries up to the base. Those entries were
+ * committed before they were discarded, so a correct leader sends the same ones.
+ */
 function appendAcrossBase(log: Log, prevIndex: Index, prevTerm: Term, entries: readonly Entry[]): AppendResult {
   const gone = log.base.index - prevIndex
   const lastGoneTerm = entries.slice(0, gone).at(-1)?.term ?? prevTerm
@@ -72,8 +79,8 @@ function appendAcrossBase(log: Log, prevIndex: Index, prevTerm: Term, entries: r
   return appendEntries(log, log.base.index, lastGoneTerm, entries.slice(gone))
 }
 
-/** Converts a log index to a position in the `entries` array. */
-function position(log: Log, index: Index): number {
+/** Converts a log index to an index into the `entries` array. */
+function arrayIndexOf(log: Log, index: Index): number {
   return index - log.base.index - 1
 }
 
