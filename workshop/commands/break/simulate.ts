@@ -154,7 +154,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
 
     const plan = planRun(options, next, untilFailure)
     const { raft, edgeCase } = withClusterForSeed({ ...chosen, raft: watched }, plan.servers, next)
-    const setting = { ...tools, raft, isProgram: program !== undefined, isEdgeCaseSeed: edgeCase !== undefined, onTime }
+    const setting = { ...tools, raft, isProgram: program !== undefined, isEdgeCase: edgeCase !== undefined, onTime }
     const checksOnlyRecentEntries = tools.areReference && plan.faults !== "nemesis"
     return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)
   }

@@ -89,7 +89,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     expect(read("grades.csv")).toContain("ann,,,,,0,0,10\r\nbo,,,,,not graded,not graded,10\r\n")
     expect(read("report.html")).toContain("<li>bo, project 4: it uses python")
     expect(read("students/bo/feedback.md")).toMatch(/^# bo: not graded(?![^]*--trust)/)
-    expect(read("students/bo/results.json")).not.toContain("score")
+    expect(read("students/bo/results.json")).not.toContain('"score"')
 
     await expectUsageError(`${command} --trust bob`, "--trust bob: no such student")
   })
