@@ -12,7 +12,7 @@ export async function openSocket(after: After, port: number): Promise<Socket> {
 
   const refused = (error: unknown) =>
     fail(
-      "broken",
+      "wrong-result",
       `nothing accepts connections on 127.0.0.1, port ${port} (${String(error)}): is the server listening there by now?`,
     )
   await awaiting("the server to accept a connection", once(socket, "connect").catch(refused))

@@ -164,7 +164,7 @@ group("2b", "Buttons", () => {
       const got = project.lights(crossing)
       const expected = modelLights(model)
       if (got.NS === expected.NS && got.EW === expected.EW) return
-      fail("broken", `expected ${formatLights(expected)}, got ${formatLights(got)}`, {
+      fail("wrong-result", `expected ${formatLights(expected)}, got ${formatLights(got)}`, {
         scenario: `${formatEvents(events)} (found by searching all states; no shorter sequence shows a difference)`,
         expected: formatLights(expected),
         got: formatLights(got),

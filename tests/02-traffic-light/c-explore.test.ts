@@ -45,7 +45,7 @@ function withDeadline<Event>(exploration: Exploration<number, Event>): Explorati
     const shouldMeasure = state % 100 === 0 && !settings().inspect // `cpuTime` is too slow for every step
     if (shouldMeasure && cpuTime() - start > limit) {
       fail(
-        "broken",
+        "wrong-result",
         `\`explore\` is too slow: it reached only ${state} of 20,000 states in ${limit / 1000} s. Does it do more work for each state the more states it has seen, such as searching a list or copying a path?`,
       )
     }

@@ -55,7 +55,7 @@ export class FakeClock implements Clock {
 
 /** A controller with a timer of its own would keep a test waiting for lights that change half a minute later. */
 function failWithoutTimer(): never {
-  return fail("broken", "the controller never calls `options.clock.every`", {
+  return fail("wrong-result", "the controller never calls `options.clock.every`", {
     scenario: "the controller has started, and the test is about to move the clock that it was given",
     expected: "a call of `options.clock.every`, for the ticks",
     got: "none. A test cannot move a real timer, such as one from `setInterval`",

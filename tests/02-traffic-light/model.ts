@@ -118,7 +118,7 @@ export function expectLights(events: readonly CrossingEvent[], expected: Lights)
   if (got.NS === expected.NS && got.EW === expected.EW) return
 
   const first = firstWrong(events) ?? { events, expected, got }
-  fail("broken", `expected ${formatLights(first.expected)}, got ${formatLights(first.got)}`, {
+  fail("wrong-result", `expected ${formatLights(first.expected)}, got ${formatLights(first.got)}`, {
     scenario: `from the start: ${formatEvents(first.events)}`,
     expected: formatLights(first.expected),
     got: formatLights(first.got),

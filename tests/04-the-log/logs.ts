@@ -127,7 +127,7 @@ export function sameLog(got: Log, expected: Log, scenario: string): void {
     return
   }
 
-  fail("broken", `expected ${formatLog(expected)}, got ${formatLog(got)}`, {
+  fail("wrong-result", `expected ${formatLog(expected)}, got ${formatLog(got)}`, {
     scenario,
     expected: formatLog(expected),
     got: formatLog(got),

@@ -229,7 +229,7 @@ group("5g", "The whole cluster", () => {
     for (let moves = 0; moves < 30 && cluster.inFlight.length > 0; moves++) {
       const message = cluster.inFlight[0]
       if (!message || message.type === "RequestVote" || message.type === "RequestVoteResponse") {
-        fail("broken", "a message unrelated to replication")
+        fail("wrong-result", "a message unrelated to replication")
       }
 
       const node = cluster.node(message.to)

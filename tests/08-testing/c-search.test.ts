@@ -90,7 +90,7 @@ function expectFinds(what: string, options: SearchOptions & Pick<Required<Search
   const searched = project.search(options)
   const { found, schedules } = searched
   const scenario = `${what}\n${formatOptions(options)}`
-  if (!found) return fail("broken", "no violation found", { scenario, got: `none in ${schedules} schedules` })
+  if (!found) return fail("wrong-result", "no violation found", { scenario, got: `none in ${schedules} schedules` })
 
   const { schedule, violation } = found
   const again = replay(options.raft, schedule, options.properties)

@@ -39,7 +39,7 @@ export function watchedFigure8(): Required<Pick<SearchOptions, "raft" | "onProgr
 
 function failTooShallow(halfwayCount: number): never {
   const got = `${halfwayCount} of the first ${count(halfway.ofFirst, "schedule")}`
-  return fail("broken", `the schedules do not get far enough for Figure 8: only ${got} get halfway`, {
+  return fail("wrong-result", `the schedules do not get far enough for Figure 8: only ${got} get halfway`, {
     scenario: "a search for Figure 8, which begins when a leader commits an entry from an older term",
     expected: "most schedules to get that far. That takes many deliveries, and few crashes, losses and timeouts",
     got: `${got}. Look at how often you choose each kind of action`,

@@ -17,7 +17,7 @@ import {
 
 /** Checks that none of the student's tests throws on a correct Raft. */
 function requireNoFailure(failure: FailedTest | null, what: string): void {
-  if (failure?.hung) fail("hung", `your test "${failure.test}" did not finish on ${what}`)
+  if (failure?.hung) fail("cpu-timeout", `your test "${failure.test}" did not finish on ${what}`)
   if (failure) holds(false, what, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
 }
 
@@ -36,7 +36,7 @@ async function findCaughtBug(): Promise<MutantRaft> {
     const failure = await runTestsOn(bug)
     if (failure) return bug
   }
-  return fail("broken", "none of your tests finds a bug from the catalogue")
+  return fail("wrong-result", "none of your tests finds a bug from the catalogue")
 }
 
 /** The CPU time budget, in milliseconds, for each test in this file that runs the student's tests on many Rafts. */

@@ -69,7 +69,7 @@ const unwrapped = subject<Project>({
 export function revocable<T>(value: T, owner = exported()): T {
   if (typeof value === "function") {
     return function (this: unknown, ...args: unknown[]): unknown {
-      if (exported() !== owner) fail("broken", "your code kept one of the suite's functions")
+      if (exported() !== owner) fail("wrong-result", "your code kept one of the suite's functions")
       return Reflect.apply(value, this, args)
     } as T
   }
@@ -101,14 +101,14 @@ export function alwaysProperty(name: string): Always {
   const property = project.properties.find((candidate) => candidate.name === name)
   recordCall(name)
   if (property?.kind === "always") return property
-  return fail("broken", `\`properties\` has no property of kind "always" named "${name}"`)
+  return fail("wrong-result", `\`properties\` has no property of kind "always" named "${name}"`)
 }
 
 export function sometimesProperty(name: string): Sometimes {
   const property = project.properties.find((candidate) => candidate.name === name)
   recordCall(name)
   if (property?.kind === "sometimes") return property
-  return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
+  return fail("wrong-result", `\`properties\` has no property of kind "sometimes" named "${name}"`)
 }
 
 /**
@@ -118,7 +118,10 @@ export function sometimesProperty(name: string): Sometimes {
 export function violationOf(name: string, transition: Transition): string | null {
   const answer: unknown = alwaysProperty(name).broken(deepFreeze(transition))
   if (answer === null || (typeof answer === "string" && answer !== "")) return answer
-  return fail("shape", `\`broken\` of "${name}" returned ${show(answer)}, but it must return null or a sentence`)
+  return fail(
+    "type-mismatch",
+    `\`broken\` of "${name}" returned ${show(answer)}, but it must return null or a sentence`,
+  )
 }
 
 /** Whether `text` contains `word` as a whole word or number, not just as part of a longer one. */

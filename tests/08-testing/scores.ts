@@ -222,7 +222,10 @@ function allTests(): typeof project.tests {
   const { tests } = project
   const [issue] = shape.safeParse(tests).error?.issues ?? []
   if (!issue) return tests
-  return fail("shape", `\`tests\` has the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`)
+  return fail(
+    "type-mismatch",
+    `\`tests\` has the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`,
+  )
 }
 
 // ---- How many of the bugs outside the catalogue are caught. ----

@@ -45,7 +45,7 @@ function createPacer(total: number, scenario: string): () => void {
 
     const allowed = limit * (paceSlack + done / total)
     if (cpuTime() - start > allowed && !settings().inspect) {
-      fail("broken", "the clock is too slow", { scenario })
+      fail("wrong-result", "the clock is too slow", { scenario })
     }
   }
 }

@@ -49,7 +49,7 @@ function expectPasses(what: string, options: SimulateOptions): Simulated {
   const verdict = checkLinearizable(simulated.history)
   if (!verdict.linearizable) {
     const { key, explanation } = verdict
-    return fail("broken", `the client history of ${key} is not linearizable`, {
+    return fail("wrong-result", `the client history of ${key} is not linearizable`, {
       scenario: `${what}; ${describeOptions(options)}`,
       expected: `a linearizable history for ${key}`,
       got: explanation,

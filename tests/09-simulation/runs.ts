@@ -150,7 +150,7 @@ export function parseTraceLine(line: string): TraceEvent {
 
   const issue = shape.safeParse(json).error?.issues[0]
   const path = issue?.path.map(String).join(".") ?? ""
-  return fail("shape", `invalid line in the trace: ${issue?.message ?? "not a TraceEvent"}`, {
+  return fail("type-mismatch", `invalid line in the trace: ${issue?.message ?? "not a TraceEvent"}`, {
     expected: "a TraceEvent (contract.ts) as JSON",
     got: `at \`${path}\` of ${line}`,
   })

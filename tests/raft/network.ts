@@ -168,7 +168,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   settleOrFail(): void {
     if (this.settle()) return
 
-    fail("broken", "the servers never stop sending: each message triggers more messages", {
+    fail("wrong-result", "the servers never stop sending: each message triggers more messages", {
       scenario: this.trace(),
       expected: "the servers to stop sending when there are no further events",
       got: `${this.inFlight.length} messages still in flight after ${maxDeliveries} deliveries`,

@@ -70,5 +70,5 @@ function requireNone(violation: Violation | null): void {
 
 /** Fails the test, reporting that `what` breaks `property`. */
 export function failProperty(property: string, what: string): never {
-  return fail("broken", what, { expected: property, got: what })
+  return fail("wrong-result", what, { expected: property, got: what })
 }

@@ -286,7 +286,7 @@ export function recover(
     if (leader && isDone(leader)) return
   }
 
-  fail("broken", "the cluster never recovered", {
+  fail("wrong-result", "the cluster never recovered", {
     scenario: `all faults have ended, and every server has timed out four times\n${cluster.trace()}`,
     expected,
     got: cluster.format(),

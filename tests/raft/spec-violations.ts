@@ -45,7 +45,7 @@ export function findSpecViolation(step: PlayedStep): Failure | undefined {
 
   const { got } = breach
   const summary = `expected ${expected}, got ${got}`
-  return { kind: "broken", summary, expected, got, rules: project === stage ? rules : [] }
+  return { kind: "wrong-result", summary, expected, got, rules: project === stage ? rules : [] }
 }
 
 /** Some invariants demand more than Figure 2 does. These are the spec's rules to cite when one of them is violated. */

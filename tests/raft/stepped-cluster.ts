@@ -111,7 +111,7 @@ export class Cluster extends Network<RaftNode, Message> {
       const { got } = differing(state, node)
       if (effects.length === 0 && Object.keys(got).length === 0) continue
 
-      fail("broken", "after a step, the triggers still had work to do", {
+      fail("wrong-result", "after a step, the triggers still had work to do", {
         scenario: `${this.trace()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
         expected: "no change and no effects: the previous step should have left no work",
         got: show({ changed: got, effects }),

@@ -213,4 +213,4 @@ export const isSafetyId = (id: string): id is SafetyId => Object.hasOwn(safetyTe
  * or does not get far enough to be judged.
  */
 export const showsSafetyViolation = (id: string, failure: { readonly kind: string } | undefined): boolean =>
-  isSafetyId(id) && failure?.kind === "broken"
+  isSafetyId(id) && failure?.kind === "wrong-result"

@@ -15,7 +15,13 @@ type RunAlone = (
 ) => Promise<readonly TestOutcome[]>
 
 /** The failures that leftover state can cause. A timeout is not listed, since it has had its second try already. */
-const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set(["broken", "threw", "shape", "mutated", "stuck"])
+const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set([
+  "wrong-result",
+  "threw",
+  "type-mismatch",
+  "mutated",
+  "deadlock",
+])
 
 /**
  * Returns the tests, with `passesAlone` set on those that fail only after other tests.

@@ -123,7 +123,8 @@ const easyToRead = { lines: 12, rules: 2 }
 
 /** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
 function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
-  const hasValue = ({ failure }: TestOutcome): boolean => failure?.kind !== "late" && failure?.kind !== "stuck"
+  const hasValue = ({ failure }: TestOutcome): boolean =>
+    failure?.kind !== "wait-timeout" && failure?.kind !== "deadlock"
   const isShort = ({ failure }: TestOutcome): boolean =>
     (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
   const hasOneEvent = ({ failure }: TestOutcome): boolean => (failure?.callTrace?.events.length ?? 0) <= 1
@@ -151,10 +152,11 @@ export function brokenRules(
   const { rules, failure } = test
   if (failure?.kind === "missing") return []
 
-  if (failure?.kind === "shape") {
+  if (failure?.kind === "type-mismatch") {
     // A wrong shape that fails the whole group is about no rule. If only some cases fail, it is about their rules.
     const others = tests.filter((other) => other.id !== test.id && groupOf(other) === groupOf(test))
-    if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
+    if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "type-mismatch"))
+      return []
   }
 
   if (failure?.kind === "mutated" && !exerciseTestedBy(test)) {

@@ -131,7 +131,7 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
   } catch (thrown) {
     // The failure is described from the latest calls, so this must come before the clean-up, which makes more calls.
     const error = toTestFailure(thrown, undefined)
-    const isTimeout = ["hung", "stuck", "late"].includes(error.failure.kind)
+    const isTimeout = ["cpu-timeout", "deadlock", "wait-timeout"].includes(error.failure.kind)
     const scenario = isTimeout ? describePendingCall() : undefined
     throw withDefaults(error, { callTrace: currentCallTrace(), ...(scenario !== undefined && { scenario }) })
   } finally {

@@ -41,7 +41,7 @@ export function timeouts(): Timeouts {
 
 const isTimedByParent = (): boolean => usedTime() !== undefined
 
-export function countLateWait(): void {
+export function countWaitTimeout(): void {
   if (!isTimedByParent()) timeouts().waits++
 }
 
@@ -104,17 +104,17 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
     if (isInOneCall() || loops >= 2) looping.add(culprit())
   }
 
-  const failure = hungFailure()
+  const failure = cpuTimeoutFailure()
   throw new TestFailure(hadLessTime ? markCutShort(failure) : failure)
 }
 
-function hungFailure(): Failure {
+function cpuTimeoutFailure(): Failure {
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the test"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
   const measured = running.test.remark === undefined ? "" : ` ${running.test.remark}`
   const summary = `${name} did not return${where}: an infinite loop, or too slow?${measured}`
-  return outer ? { kind: "hung", summary, functionName: outer.name } : { kind: "hung", summary }
+  return outer ? { kind: "cpu-timeout", summary, functionName: outer.name } : { kind: "cpu-timeout", summary }
 }
 
 /** The maximum timeout, no matter how busy the machine is, as a multiple of the usual limit. */

@@ -21,7 +21,7 @@ const verbs: Readonly<Record<Origin, { readonly did: string; readonly must: stri
  * @returns undefined if `value` has the shape. The members of an object with methods, and a promise's result, are not
  *   examined
  */
-export function shapeFailure(name: string, origin: Origin, value: unknown, shape: Shape): Failure | undefined {
+export function typeMismatchFailure(name: string, origin: Origin, value: unknown, shape: Shape): Failure | undefined {
   const mismatch = typeMismatchOf(value, shape)
   if (!mismatch) return undefined
   if (types.isPromise(value)) value.catch(() => undefined) // nobody will await it
@@ -32,14 +32,14 @@ export function shapeFailure(name: string, origin: Origin, value: unknown, shape
   if (path === "") {
     const advice = origin === "property" ? "" : adviceFor(value, shape)
     return {
-      kind: "shape",
+      kind: "type-mismatch",
       summary: `\`${name}\` ${did} ${got}, but it must ${must} ${expected}${advice}`,
       functionName: name,
     }
   }
 
   const summary = `\`${name}\` ${did} a value in which \`${path}\` is ${got}, but that must be ${expected}`
-  return { kind: "shape", summary, got: show(value), functionName: name }
+  return { kind: "type-mismatch", summary, got: show(value), functionName: name }
 }
 
 function typeMismatchOf(value: unknown, shape: Shape): TypeMismatch | undefined {

@@ -1,4 +1,4 @@
-import { countLateWait, timeouts } from "./time-limit.ts"
+import { countWaitTimeout, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { TestFailure } from "./failure.ts"
 import { setBackgroundInterval, isIdle } from "./idle.ts"
@@ -102,10 +102,10 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
       silent = isIdle() ? silent + tick : 0
 
       if (silent >= silence) {
-        reject(new TestFailure(stuckFailure()))
+        reject(new TestFailure(deadlockFailure()))
       } else if (isLate()) {
-        countLateWait()
-        const failure: Failure = { kind: "late", summary: `waited ${limit / 1000} s for ${describeAwaited()}` }
+        countWaitTimeout()
+        const failure: Failure = { kind: "wait-timeout", summary: `waited ${limit / 1000} s for ${describeAwaited()}` }
         const wasShortened = limit < timeFactor * waiting
         reject(new TestFailure(wasShortened ? markCutShort(failure) : failure))
       }
@@ -124,11 +124,11 @@ function describeAwaited(): string {
   return typeof awaited === "string" ? awaited : `the Promise that \`${awaited.name}\` returned`
 }
 
-function stuckFailure(): Failure {
+function deadlockFailure(): Failure {
   const what = describeAwaited()
   const isCall = typeof lastAwaited() === "object"
   const summary = isCall
     ? `${what} never settles: nothing is left that would resolve or reject it`
     : `your code has stopped doing anything, but the test is still waiting for ${what}`
-  return { kind: "stuck", summary }
+  return { kind: "deadlock", summary }
 }

@@ -70,7 +70,7 @@ export async function runPlantedBug(
   { config }: ProjectOptions,
 ): Promise<readonly TestOutcome[]> {
   const tests = await run(bug)
-  const late = tests.filter(({ failure }) => failure?.kind === "late").map(({ id }) => id)
+  const late = tests.filter(({ failure }) => failure?.kind === "wait-timeout").map(({ id }) => id)
   if (late.length === 0) return tests
 
   const control = await run(referenceSource, { select: (all) => all.filter(({ id }) => late.includes(id)) })

@@ -59,7 +59,7 @@ export class TestServer {
     this.#ports = ports
     this.#socket.send = (data: unknown, ...rest: unknown[]) => this.#recordSend(data, rest)
     this.#socket.bind = () =>
-      fail("broken", "the socket already listens on this server's port: do not bind it", { rules: [25] })
+      fail("wrong-result", "the socket already listens on this server's port: do not bind it", { rules: [25] })
 
     const print = (line: string) => this.#printed.push({ line: String(line), ...this.#observe() })
     const options = { id: "n1", ports, socket: this.#socket, clock: this.#clock, folder: this.#folder, print }
@@ -92,7 +92,7 @@ export class TestServer {
 
     const reply = this.#sent[count]
     if (reply) return reply
-    return fail("broken", "no reply was sent", {
+    return fail("wrong-result", "no reply was sent", {
       scenario: `a datagram arrives: ${request.type} from ${request.from}, as JSON`,
       expected: "a call of `socket.send` with the reply, at once and with no `await`",
       got: "no call",
@@ -105,7 +105,9 @@ export class TestServer {
     runCallbacks("a timer fires", () => this.#clock.advance(milliseconds, () => hasTooManyTimers() || isDone()))
 
     if (hasTooManyTimers()) {
-      fail("broken", `more than ${maxTimers} timers are running: a reset must stop the old timer`, { rules: [27] })
+      fail("wrong-result", `more than ${maxTimers} timers are running: a reset must stop the old timer`, {
+        rules: [27],
+      })
     }
   }
 
@@ -118,7 +120,7 @@ export class TestServer {
 
     const request = findRequest()
     if (request) return request
-    return fail("broken", "no election was started", {
+    return fail("wrong-result", "no election was started", {
       scenario: `n1 is not the leader, and hears nothing for ${electionMs.max} ms`,
       expected: "an `electionTimeout`, and so a RequestVote to n2",
       got: `none. Timers that are running on \`clock\`: ${this.#clock.running}`,
@@ -151,7 +153,7 @@ function parseDatagram(data: unknown): Message {
   try {
     return messageShape.parse(JSON.parse(text)) as Message
   } catch {
-    return fail("broken", "a datagram is not a message as JSON", {
+    return fail("wrong-result", "a datagram is not a message as JSON", {
       scenario: "the first argument of `socket.send`",
       expected: "the effect's `message`, as JSON text",
       got: data instanceof Uint8Array ? text : show(data),
@@ -187,7 +189,7 @@ function withoutRealTimers<T>(body: () => T): T {
   }
 
   return fail(
-    "broken",
+    "wrong-result",
     "your server calls `setTimeout` or `setInterval`. Use `clock.every`, which the tests can move",
     { rules: [26, 28] },
   )

@@ -61,7 +61,7 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
   } catch (failure) {
     if (!(failure instanceof TestFailure)) throw failure
     const { kind, summary } = failure.failure
-    holds(kind !== "shape", scenario, "an error", `a result: ${summary}`)
+    holds(kind !== "type-mismatch", scenario, "an error", `a result: ${summary}`)
     if (kind !== "threw" || !(failure.cause instanceof Error)) return rethrow(failure, scenario)
 
     const { message } = failure.cause

@@ -58,6 +58,6 @@ export async function awaitOrFail<T>(what: string, promise: Promise<T>, scenario
     const [summary = "", ...details] = error.message.split("\n")
     requireWritten(details)
     const lines = scenario === undefined ? details : [scenario, ...details]
-    return fail("broken", summary, { scenario: lines.join("\n") })
+    return fail("wrong-result", summary, { scenario: lines.join("\n") })
   }
 }

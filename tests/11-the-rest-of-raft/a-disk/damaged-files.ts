@@ -26,7 +26,7 @@ export function checkDamaged(files: Files, allowed: readonly Saved[], file: stri
     const { message } = cause
     const hasPosition = /\d/.test(message.replaceAll(file, ""))
     if (!message.includes(folderName) || !message.includes(file) || !hasPosition) {
-      fail("broken", "an error that does not say which file is damaged, or where", {
+      fail("wrong-result", "an error that does not say which file is damaged, or where", {
         scenario,
         expected: `an error that mentions ${folderName}, ${file} and the position in the file`,
         got: message,

@@ -218,7 +218,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     this.#machines.set(node.lastApplied, known)
     if (known === machine) return
 
-    fail("broken", "two servers applied the same entries, but their machines differ", {
+    fail("wrong-result", "two servers applied the same entries, but their machines differ", {
       scenario: `both have applied all entries up to ${node.lastApplied}; one of them is ${node.id}`,
       expected: known,
       got: machine,

@@ -64,7 +64,7 @@ export function compactedAfter(requests: readonly Request[]): {
 
   const machine = machines[snapshotSource.node.snapshot.lastIncludedIndex]
   if (snapshotSource.node.snapshot.lastIncludedIndex === 0 || !machine) {
-    return fail("broken", "a log with 4 or more applied entries is not compacted (compactAt 4)", {
+    return fail("wrong-result", "a log with 4 or more applied entries is not compacted (compactAt 4)", {
       scenario: `${requests.length} requests to a single server`,
     })
   }

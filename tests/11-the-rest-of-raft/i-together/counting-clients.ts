@@ -100,5 +100,5 @@ function countIn(reply: RespValue): number {
 }
 
 function failWithReply(scenario: string, expected: string, reply: RespValue): never {
-  return fail("broken", `a client got ${show(reply)}`, { scenario, expected, got: show(reply) })
+  return fail("wrong-result", `a client got ${show(reply)}`, { scenario, expected, got: show(reply) })
 }

@@ -176,7 +176,7 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
     effects.push(...cluster.handle("n1", refusal))
   }
 
-  return fail("broken", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
+  return fail("wrong-result", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
     scenario: cluster.trace(),
     expected: `${id} to be sent matching entries or an InstallSnapshot`,
     got: "neither",
@@ -211,7 +211,7 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
     handleText(cluster, "n1", `received ${end}, from ${id}`)
   }
 
-  return fail("broken", `${id} acknowledges each chunk of the snapshot, but never receives the last one`, {
+  return fail("wrong-result", `${id} acknowledges each chunk of the snapshot, but never receives the last one`, {
     scenario: cluster.trace(),
     expected: "a chunk with `done` set",
     got: "none",

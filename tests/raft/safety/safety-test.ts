@@ -85,7 +85,7 @@ export function defineSafetyTests<T extends Observation>(
       const violation = unsafeRun?.violations.get(id)
       if (unsafeRun && violation !== undefined) {
         const { trace, callTrace } = unsafeRun
-        return fail("broken", violation, { scenario: formatTrace(trace), got: violation, rules, callTrace })
+        return fail("wrong-result", violation, { scenario: formatTrace(trace), got: violation, rules, callTrace })
       }
 
       if (exercised.has(id)) return
@@ -170,7 +170,10 @@ class SharedRuns<T extends Observation> {
         continue
       }
 
-      this.firstError ??= new TestFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
+      this.firstError ??= new TestFailure({
+        kind: "cpu-timeout",
+        summary: "your code did not return: an infinite loop?",
+      })
       this.#pending.shift()
       this.#loops++
     }

@@ -162,8 +162,8 @@ export const notPublic = "not public"
 /** The line that threw, or else the summary without its numbers. `undefined` for a wrong result. */
 function errorOf({ kind, location, thrownAt, summary }: Failure): string | undefined {
   if (summary === notPublic) return notPublic
-  if (kind === "broken") return undefined
-  if (kind === "hung") return kind
+  if (kind === "wrong-result") return undefined
+  if (kind === "cpu-timeout") return kind
 
   return (
     studentLine(thrownAt && formatLocation(thrownAt)) ??

@@ -48,12 +48,20 @@ export class NeedsTrust extends NotGraded {
 }
 
 const suiteWasChanged: Failure = {
-  kind: "broken",
+  kind: "wrong-result",
   summary: "result invalid: a test designed to fail has passed, so this project has tampered with the suite",
 }
 
 /** The failures that a fault in the machine, the sandbox or the suite could also cause. */
-const doubtfulKinds: readonly FailureKind[] = ["threw", "load", "hung", "stuck", "late", "crashed", "harness"]
+const doubtfulKinds: readonly FailureKind[] = [
+  "threw",
+  "load",
+  "cpu-timeout",
+  "deadlock",
+  "wait-timeout",
+  "crashed",
+  "harness",
+]
 
 /** A submission can have a file where we need a folder, or the reverse, or a name that this file system refuses. */
 const badPathCodes = [
@@ -212,7 +220,7 @@ export class SubmissionJudge {
       const isForged = byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure
       if (isForged) return all.map((test) => ({ ...test, failure: suiteWasChanged }))
 
-      const notRun: Failure = { kind: "hung", summary: `not run: the project had used up its ${seconds} s` }
+      const notRun: Failure = { kind: "cpu-timeout", summary: `not run: the project had used up its ${seconds} s` }
       return all.map((test) => byId.get(test.id) ?? { ...test, failure: notRun })
     })
   }

@@ -55,7 +55,7 @@ async function withoutConsoleLog<T>(work: () => Promise<T>): Promise<T> {
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   const next = nextToFix(outcome)
   if (!next?.failure || !reproducibleStages.includes(outcome.stage) || exerciseTestedBy(next)) return false
-  return !["not-written", "hung", "load"].includes(next.failure.kind)
+  return !["not-written", "cpu-timeout", "load"].includes(next.failure.kind)
 }
 
 /** A search runs all of the student's Raft, so it would also find the faults of projects that the tests did not use. */

@@ -112,5 +112,5 @@ function formatOneLine({ scenario, summary }: Failure): string {
  * scenario.
  */
 function reasonOf(failure: Failure): string {
-  return failure.kind === "broken" ? formatOneLine(failure) : failure.summary
+  return failure.kind === "wrong-result" ? formatOneLine(failure) : failure.summary
 }

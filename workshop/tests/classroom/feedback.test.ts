@@ -35,7 +35,7 @@ function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
 
 const ada = { student: "ada", id: null, email: null, place: "ada", commit: null, submitted: null, remarks: [] }
 const studentWith = (...stages: StageResult[]): StudentRecord => ({ ...ada, stages })
-const wrong = (summary: string): Failure => ({ kind: "broken", summary })
+const wrong = (summary: string): Failure => ({ kind: "wrong-result", summary })
 const threw = (summary: string, location: Location): Failure => ({
   kind: "threw",
   summary,

@@ -46,7 +46,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
 
   test("code that sleeps forever fails its own tests", async () => {
     const sleepForever = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"
-    expect(await failureKinds(sleepForever)).toEqual(["hung", undefined])
+    expect(await failureKinds(sleepForever)).toEqual(["cpu-timeout", undefined])
   })
 
   test.each(["for (;;);", "fs.closeSync(0)"])(

@@ -101,7 +101,7 @@ test.each(raftStages)("in project $n, passing one more test never lowers the sco
   const all = await judge.testsOf(stage)
   const ids = all.map(({ id }) => id)
 
-  const kinds = fc.constantFrom<FailureKind>("broken", "not-written", "threw", "hung")
+  const kinds = fc.constantFrom<FailureKind>("wrong-result", "not-written", "threw", "cpu-timeout")
   const someId = fc.oneof(fc.constantFrom(...ids), fc.constantFrom(...ids.filter(isSafetyId)))
   const failures = fc.array(fc.tuple(someId, kinds), { minLength: 1, maxLength: ids.length, size: "max" })
   const fewFailures = failures.map((list) => list.slice(0, 3))
@@ -132,7 +132,7 @@ test("the score cap can be changed or turned off, and lateness is deducted after
 
   async function markWithLimit(percent: number, submitted: number | null = null) {
     const scheme = { ...readScheme(), unsafe: percent, due }
-    const record = await recordOf(parseStage("4"), failOnly("4i.8", "broken"), scheme, submitted)
+    const record = await recordOf(parseStage("4"), failOnly("4i.8", "wrong-result"), scheme, submitted)
     return record.mark
   }
 
@@ -166,7 +166,7 @@ test("verify objects to a bug whose score is capped when it should not be, or th
   /** Whether `verify` objects to a bug with this annotation, for each result of a safety test. */
   const objections = (line: string) => ({
     passed: hasProblem(line),
-    broken: hasProblem(line, "broken"),
+    broken: hasProblem(line, "wrong-result"),
     threw: hasProblem(line, "threw"),
   })
 

@@ -207,7 +207,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
         "the solution",
       ),
     },
-    ["shape", "threw", "hung", "mutated"],
+    ["type-mismatch", "threw", "cpu-timeout", "mutated"],
   ],
 ])("test and grade agree on a project that %s", async (_, sources, kinds) => {
   const files = filesOf(sources, "projects/04-the-log/")

@@ -133,7 +133,7 @@ describe("the way in which code is written", () => {
       files: halfOf11,
       expected: {
         "11b.1": "not-written",
-        "11c.1": "broken",
+        "11c.1": "wrong-result",
         "11c.5": "passes",
         "11c.8": "not-written",
         "11g.1": "passes",
@@ -241,7 +241,7 @@ describe("optional work does not make required tests fail", () => {
   test("an optional part that looks finished fails no required test", async () => {
     const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
     await expectResults(edited(solved(1), "resp.ts", wrong), {
-      "1a.1": "broken",
+      "1a.1": "wrong-result",
       "1d.1": "passes",
     })
   })

@@ -9,7 +9,7 @@ import { usualOptions, type Failure } from "../../suite/protocol.ts"
 const stage = parseStage("7")
 
 function testOf(id: string, rules: readonly number[], failure?: Partial<Failure>): TestOutcome {
-  const whole: Failure | undefined = failure && { kind: "broken", summary: "", ...failure }
+  const whole: Failure | undefined = failure && { kind: "wrong-result", summary: "", ...failure }
   return { ...usualOptions, id, title: "", group: "", rules, failure: whole }
 }
 
@@ -20,7 +20,7 @@ describe("the failure that is shown", () => {
   const longRun = "a step\n".repeat(20)
 
   test.each<[string, readonly number[], Partial<Failure>]>([
-    ["a timeout", [6], { kind: "late" }],
+    ["a timeout", [6], { kind: "wait-timeout" }],
     ["a long run", [6], { scenario: longRun, rules: [6] }],
     ["a failure of many rules", [6, 7, 8], {}],
   ])("a plain wrong value comes before %s", (_, rules, failure) => {
@@ -28,7 +28,7 @@ describe("the failure that is shown", () => {
   })
 
   test("but not before a failure in an earlier step of the page", () => {
-    expect(shownOf(testOf("7a.1", [1], { kind: "late" }), testOf("7b.2", [6], {}))).toBe("7a.1")
+    expect(shownOf(testOf("7a.1", [1], { kind: "wait-timeout" }), testOf("7b.2", [6], {}))).toBe("7a.1")
   })
 
   test("a late test that has seen an early rule broken is about that rule's step", () => {

@@ -103,7 +103,7 @@ test.each(["log-max-32-bit", "log-position-32-bit"])("%s is also found with an i
     config: { seedShift: 4711 },
   })
 
-  expect(tests.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
+  expect(tests.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(wrong-result|threw)$/)])
 })
 
 /** Few random examples, and generous time limits. */

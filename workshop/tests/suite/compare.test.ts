@@ -39,7 +39,7 @@ describe.each([same, matches])("both comparisons", (assert) => {
     { got: { matchIndex: { n2: 1, constructor: 1 } }, expected: { matchIndex: { n2: 1 } } },
     { got: { command: { a: 1, b: 2 } }, expected: { command: { a: 1 } } },
   ])("reject $got for $expected", ({ got, expected }) => {
-    expect(verdict(assert, got, expected)).toBe("broken")
+    expect(verdict(assert, got, expected)).toBe("wrong-result")
   })
 })
 
@@ -47,10 +47,10 @@ test("only `matches` allows additional fields", () => {
   const got = [{ a: { x: 1, y: 2 } }]
   const expected = [{ a: { x: 1 } }]
 
-  expect(verdict(same, got, expected)).toBe("broken")
-  expect(verdict(same, { x: 1 }, {})).toBe("broken")
+  expect(verdict(same, got, expected)).toBe("wrong-result")
+  expect(verdict(same, { x: 1 }, {})).toBe("wrong-result")
   expect(verdict(matches, got, expected)).toBe("passes")
-  expect(verdict(matches, got, [{ a: exactly({ x: 1 }) }])).toBe("broken")
+  expect(verdict(matches, got, [{ a: exactly({ x: 1 }) }])).toBe("wrong-result")
 })
 
 test("an empty pattern is a bug in the suite, at any depth", () => {

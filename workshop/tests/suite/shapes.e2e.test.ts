@@ -116,7 +116,7 @@ test.each(stages)(
       expect(failure?.kind, `${id}: ${report}`).not.toBe("harness")
       expect(report, id).not.toMatch(stackFrame)
     }
-    expect(tests.some(({ failure }) => failure?.kind === "shape")).toBe(true)
+    expect(tests.some(({ failure }) => failure?.kind === "type-mismatch")).toBe(true)
   },
 )
 

@@ -6,7 +6,7 @@ import type { Bug } from "../../suite/mutants.ts"
 import { type Failure } from "../../suite/protocol.ts"
 import { makeResults, makeRule } from "../helpers/outcomes.ts"
 
-const broken: Failure = { kind: "broken", summary: "expected 1, got 2" }
+const broken: Failure = { kind: "wrong-result", summary: "expected 1, got 2" }
 const harness: Failure = { kind: "harness", summary: "oops" }
 const notWritten: Failure = { kind: "not-written", summary: "`f` is not written yet" }
 

@@ -4,7 +4,7 @@ import { runPlantedBug } from "../../verify/run-jobs.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 
 test.each([
-  { machine: "idle", isBusy: false, kind: "late" },
+  { machine: "idle", isBusy: false, kind: "wait-timeout" },
   { machine: "busy", isBusy: true, kind: undefined },
 ])("$machine machine: a planted bug's timeout is compared with the reference", async ({ isBusy, kind }) => {
   const bug = { ...referenceSource, edits: {} }
@@ -14,7 +14,7 @@ test.each([
   const runSuite: Parameters<typeof runPlantedBug>[0] = (source, options) => {
     const hasUsualLimits = options?.config?.timeLimits === undefined
     const isLate = hasUsualLimits && (isBusy || source === bug)
-    return Promise.resolve([{ ...test, failure: isLate ? { kind: "late", summary: "" } : undefined }])
+    return Promise.resolve([{ ...test, failure: isLate ? { kind: "wait-timeout", summary: "" } : undefined }])
   }
 
   const [found] = await runPlantedBug(runSuite, bug, {})

@@ -124,7 +124,7 @@ test("a failure that names a rule is about that rule, whichever its test cites",
 
   function rulesNamedBy(expected: string) {
     const stage = parseStage("11")
-    const failure = withCitations({ kind: "broken", summary: "", expected }, stage.n)
+    const failure = withCitations({ kind: "wrong-result", summary: "", expected }, stage.n)
     return brokenRules({ stage, tests: [] }, { ...test, failure })
   }
 
