@@ -29,7 +29,7 @@ async function loadMutant(kind: "bugs" | "variants", id: string) {
     if (!mutant) continue
 
     const raft = await loadMutantRaft(stage, mutant)
-    return { id, what: mutant.what, raft: watched(raft, keepAlive) }
+    return { id, what: mutant.description, raft: watched(raft, keepAlive) }
   }
   throw new Error(`"${id}" is not among the ${kind} of projects 4 to 7`)
 }

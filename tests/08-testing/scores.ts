@@ -31,7 +31,7 @@ const mutants = raftMutants()
 export const correctVariants: readonly (MutantRaft & { readonly why: string })[] = mutants.flatMap(
   ({ stage, variants }) =>
     variants.map((variant) => {
-      const { id, what, why } = variant
+      const { id, description: what, why } = variant
       return { stage: stage.n, id, what, why, raft: loadOnce(() => loadMutantRaft(stage, variant)) }
     }),
 )
@@ -147,7 +147,7 @@ export const { inCatalogue, notInCatalogue } = splitByCatalogue()
 export const instructorBugs: readonly MutantRaft[] = privateBugs().map(({ stage, bug }) => planted(stage, bug))
 
 function planted(stage: Stage, bug: Bug): MutantRaft {
-  const { id, what } = bug
+  const { id, description: what } = bug
   return { stage: stage.n, id, what, raft: loadOnce(() => loadMutantRaft(stage, bug)) }
 }
 

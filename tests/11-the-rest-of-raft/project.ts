@@ -33,7 +33,7 @@ export const project = subject<Project>({
       "folder",
       { list: returns(z.array(z.string())), read: returns(byteArray), close: anyFunction },
       // The project's own storage calls these methods, so their errors must reach it, and not become test failures.
-      { keepsErrors: true },
+      { rethrowsErrors: true },
     ),
   ),
   maxChunk: z.number(),

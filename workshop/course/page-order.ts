@@ -24,7 +24,7 @@ export function lessonStepOf({ rules }: Rules, test: OrderedTest): number {
   const cited = rules.filter(({ number }) => test.rules.includes(number))
   const steps = stepsOfGroup({ rules }, groupOf(test))
   const earliest = isLong(test) ? steps.at(-1) : steps[0]
-  return Math.max(earliest ?? 0, ...cited.map(({ step }) => step))
+  return Math.max(earliest ?? 0, ...cited.map(({ lessonStep }) => lessonStep))
 }
 
 export const firstLessonStepOf = (spec: Rules, group: string): number => stepsOfGroup(spec, group)[0] ?? 0
@@ -33,11 +33,11 @@ export const firstLessonStepOf = (spec: Rules, group: string): number => stepsOf
 function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
   const inGroup = rules.filter((rule) => rule.group === group)
   const required = inGroup.filter(({ isOptional }) => !isOptional)
-  if (required.length > 0) return required.map(({ step }) => step)
-  if (inGroup.length > 0) return inGroup.map(({ step }) => step)
+  if (required.length > 0) return required.map(({ lessonStep }) => lessonStep)
+  if (inGroup.length > 0) return inGroup.map(({ lessonStep }) => lessonStep)
 
   const previous = rules.findLast((rule) => rule.group < group && !rule.isOptional)
-  return previous ? [previous.step] : []
+  return previous ? [previous.lessonStep] : []
 }
 
 /**
@@ -47,13 +47,13 @@ function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
  */
 export function inPageOrder<T extends OrderedTest>(spec: Rules, tests: readonly T[]): readonly T[] {
   const withSteps = tests.map((test) => {
-    const step = lessonStepOf(spec, test)
-    const hasWaited = !spec.rules.some((rule) => rule.step === step && rule.group === groupOf(test))
-    return { test, step, hasWaited: Number(hasWaited), isLong: Number(isLong(test)) }
+    const lessonStep = lessonStepOf(spec, test)
+    const hasWaited = !spec.rules.some((rule) => rule.lessonStep === lessonStep && rule.group === groupOf(test))
+    return { test, lessonStep, hasWaited: Number(hasWaited), isLong: Number(isLong(test)) }
   })
 
   return withSteps
-    .toSorted((a, b) => a.step - b.step || a.hasWaited - b.hasWaited || a.isLong - b.isLong)
+    .toSorted((a, b) => a.lessonStep - b.lessonStep || a.hasWaited - b.hasWaited || a.isLong - b.isLong)
     .map(({ test }) => test)
 }
 
@@ -62,9 +62,9 @@ export function inPageOrder<T extends OrderedTest>(spec: Rules, tests: readonly 
  * A test in the first step of its group never waits.
  */
 export function waitsFor<T extends OrderedTest>(spec: Rules, test: OrderedTest, others: readonly T[]): T | undefined {
-  const step = lessonStepOf(spec, test)
-  if (step === firstLessonStepOf(spec, groupOf(test))) return undefined
-  return inPageOrder(spec, others).find((other) => lessonStepOf(spec, other) < step)
+  const lessonStep = lessonStepOf(spec, test)
+  if (lessonStep === firstLessonStepOf(spec, groupOf(test))) return undefined
+  return inPageOrder(spec, others).find((other) => lessonStepOf(spec, other) < lessonStep)
 }
 
 /**
@@ -81,7 +81,9 @@ export function hintsFor(
   const cited = optional.length > 0 ? optional : named
 
   const group = groupOf(test)
-  const ranked = cited.toSorted((a, b) => Number(b.group === group) - Number(a.group === group) || b.step - a.step)
+  const ranked = cited.toSorted(
+    (a, b) => Number(b.group === group) - Number(a.group === group) || b.lessonStep - a.lessonStep,
+  )
   const matching = ranked.flatMap(({ number }) => hints.filter((hint) => hint.rules.includes(number)))
   return [...new Set(matching)]
 }

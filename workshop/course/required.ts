@@ -41,7 +41,7 @@ export function requiredFirst<T extends Pick<TestResult, "rules">>(
 }
 
 /** Whether a test needs no code of the student's. It passes from the start, so it must not be worth a point. */
-export function isOfGivenCode(
+export function testsOnlyProvidedCode(
   spec: Pick<Spec, "rules">,
   test: Pick<TestResult, "rules"> & { readonly points: number },
 ): boolean {
@@ -57,9 +57,11 @@ export function splitRequired<T extends TestResult>(
   spec: Pick<Spec, "rules" | "hasChapters">,
   tests: readonly T[],
 ): RequiredAndOptional<T> {
-  const candidates = tests.filter((test) => !isOptional(spec, test))
-  const chapter = spec.hasChapters ? chapterWithBestPassRate(candidates) : undefined
-  const required = new Set(chapter === undefined ? candidates : candidates.filter((test) => groupOf(test) === chapter))
+  const nonOptional = tests.filter((test) => !isOptional(spec, test))
+  const chapter = spec.hasChapters ? chapterWithBestPassRate(nonOptional) : undefined
+  const required = new Set(
+    chapter === undefined ? nonOptional : nonOptional.filter((test) => groupOf(test) === chapter),
+  )
   return { required: [...required], optional: tests.filter((test) => !required.has(test)) }
 }
 

@@ -7,7 +7,7 @@ import { codeSourceOf } from "../run/load-mutants.ts"
 import { runWithin } from "../suite/time-limit.ts"
 import { loadForPage } from "../raft/loader/find-code.ts"
 import { loadCrossing } from "../raft/loader/loader.ts"
-import { isWhose } from "../course/whose.ts"
+import { isMineOrReference } from "../course/whose.ts"
 import { findBug } from "../raft/loader/changed-rafts.ts"
 
 type Lamps = ReturnType<Project["lights"]>
@@ -50,10 +50,10 @@ const timeLimit = 2_000
 /** @param name  `mine`, `reference`, a folder, or a planted bug in project 2 */
 export async function loadCrossingGraph(name: string): Promise<CrossingGraph> {
   const isPath = /[./\\]/.test(name) || existsSync(name)
-  if (!isWhose(name) && !isPath) {
+  if (!isMineOrReference(name) && !isPath) {
     const { bug } = findBug(name, [stage])
     const crossing = await loadCrossing(codeSourceOf(stage, bug))
-    return graphOf(crossing, `the reference crossing with a planted bug: ${bug.what}`)
+    return graphOf(crossing, `the reference crossing with a planted bug: ${bug.description}`)
   }
 
   try {

@@ -2,7 +2,7 @@
  * Registers a function that cleans up, for example by stopping a server. These functions run in reverse order of
  * registration.
  */
-export type After = (undo: () => unknown) => void
+export type After = (cleanup: () => unknown) => void
 
 /** By the shell's convention, 128 plus the signal's number. */
 const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
@@ -18,25 +18,25 @@ export function isInterrupted(): boolean {
 
 /** Runs `work`, then runs its clean-up steps in reverse order, even after an error or Ctrl-C. */
 export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promise<T> {
-  const steps: (() => unknown)[] = []
-  let undoing: Promise<void> | undefined
-  const undo = (): Promise<void> => (undoing ??= undoAll(steps))
+  const cleanups: (() => unknown)[] = []
+  let cleaningUp: Promise<void> | undefined
+  const cleanup = (): Promise<void> => (cleaningUp ??= runCleanups(cleanups))
 
   if (running.length === 0) switchSignalHandlers("on")
-  running.push(undo)
+  running.push(cleanup)
 
   try {
-    return await work((step) => {
-      steps.push(step)
-      if (undoing) void undoAll(steps) // registered during clean-up, so undo it immediately
+    return await work((newCleanup) => {
+      cleanups.push(newCleanup)
+      if (cleaningUp) void runCleanups(cleanups) // registered during clean-up, so undo it immediately
     })
   } finally {
-    await undo()
+    await cleanup()
 
     // The clean-up may have caused an error in `work`. That error is not reported because the process is about to exit.
     if (interrupted) await new Promise(() => undefined)
 
-    running.splice(running.indexOf(undo), 1)
+    running.splice(running.indexOf(cleanup), 1)
     if (running.length === 0) switchSignalHandlers("off")
   }
 }
@@ -48,15 +48,15 @@ function switchSignalHandlers(how: "on" | "off"): void {
 function cleanUpAndExit(signal: keyof typeof exitCodes): void {
   interrupted = true
   void (async () => {
-    for (const undo of running.toReversed()) await undo()
+    for (const cleanup of running.toReversed()) await cleanup()
     process.exit(exitCodes[signal])
   })()
 }
 
-async function undoAll(steps: (() => unknown)[]): Promise<void> {
-  for (let undo = steps.pop(); undo; undo = steps.pop()) {
+async function runCleanups(cleanups: (() => unknown)[]): Promise<void> {
+  for (let cleanup = cleanups.pop(); cleanup; cleanup = cleanups.pop()) {
     try {
-      await undo()
+      await cleanup()
     } catch (error) {
       console.error(`could not clean up: ${String(error)}`)
     }

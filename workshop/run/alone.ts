@@ -11,7 +11,7 @@ import { failuresOf, type TestOutcome } from "./outcome.ts"
 
 type RunAlone = (
   tests: readonly TestInfo[],
-  isEnough: (test: TestOutcome) => boolean,
+  shouldStop: (test: TestOutcome) => boolean,
 ) => Promise<readonly TestOutcome[]>
 
 /** The failures that leftover state can cause. A timeout is not listed, since it has had its second try already. */

@@ -153,14 +153,14 @@ function partsKeptOut(
 function notWritten({ n }: Stage, untouched: readonly Fallback[], testedRules: readonly number[]): Failure {
   const stubs = untouched.flatMap(({ stubs }) => stubs)
   const stubForTest = stubs.find(({ rules }) => rules.some((rule) => testedRules.includes(rule)))
-  const { what = "", rules = [] } = stubForTest ?? stubs[0] ?? {}
+  const { label = "", rules = [] } = stubForTest ?? stubs[0] ?? {}
 
   const common = rules.filter((rule) => testedRules.includes(rule))
   const named = common.length > 0 ? common : rules
   const where = formatNumbered("rule", named.map(String))
   return {
     kind: "not-written",
-    summary: `\`${what}\` is not written yet: see project ${n}, ${where}`,
-    functionName: what,
+    summary: `\`${label}\` is not written yet: see project ${n}, ${where}`,
+    functionName: label,
   }
 }

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto"
 import { writeSync } from "node:fs"
 import { createInterface, type Interface } from "node:readline"
 import { hasCode } from "../lib/files.ts"
-import { usualOptions, type TestInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
+import { defaultTestOptions, type TestInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
 import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "./code-source.ts"
 
@@ -47,7 +47,7 @@ export type TestReport = Extract<SuiteReport, { ran: string }>
 
 /** A test that only passes if the project has tampered with the suite's comparisons. */
 export const mustFail: TestInfo = {
-  ...usualOptions,
+  ...defaultTestOptions,
   id: "must fail",
   title: "must fail",
   group: "",
@@ -70,9 +70,9 @@ const write = writeSync // a test may temporarily replace the original
 const stdoutDescriptor = 1
 
 /** Sends a report to the parent. The first one is sent before any project is loaded. */
-export function report(what: SuiteReport): void {
+export function report(message: SuiteReport): void {
   // Avoid Buffer, because buffers share a memory pool that a project could read.
-  const bytes = new TextEncoder().encode(`${reportStart}${secret}${JSON.stringify(what)}\n`)
+  const bytes = new TextEncoder().encode(`${reportStart}${secret}${JSON.stringify(message)}\n`)
 
   let written = 0
   while (written < bytes.length) {

@@ -91,19 +91,19 @@ function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutco
   const decided = tests.filter(({ failure }) => failure && !isUndecided(failure))
   const withSteps = decided.map((test) => withLessonStep(outcome, test))
 
-  const firstStep = Math.min(...withSteps.map(({ step }) => step))
-  const inFirstStep = withSteps.filter(({ step }) => step === firstStep)
-  const candidates = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ test }) => test)
+  const firstStep = Math.min(...withSteps.map(({ lessonStep }) => lessonStep))
+  const inFirstStep = withSteps.filter(({ lessonStep }) => lessonStep === firstStep)
+  const ordered = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ test }) => test)
 
-  const [first] = candidates
+  const [first] = ordered
   if (!first || !isWrong(first)) return first
-  return clearestOf(outcome, candidates.filter(isWrong))
+  return clearestOf(outcome, ordered.filter(isWrong))
 }
 
 /** A failed test and the step that its failure is about. `rules` has the cited and the broken ones. */
 interface FailureInLessonStep extends OrderedTest {
   readonly test: TestOutcome
-  readonly step: number
+  readonly lessonStep: number
 }
 
 function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLessonStep {
@@ -113,9 +113,9 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
 
   // A test that has seen for itself which rules are broken is about their step, however late it comes.
   const seen = spec.rules.filter(({ number }) => failure?.rules?.includes(number))
-  const step = seen.length > 0 ? Math.max(...seen.map((rule) => rule.step)) : lessonStepOf(spec, ordered)
+  const lessonStep = seen.length > 0 ? Math.max(...seen.map((rule) => rule.lessonStep)) : lessonStepOf(spec, ordered)
 
-  return { ...ordered, test, step }
+  return { ...ordered, test, lessonStep }
 }
 
 /** A student can follow a scenario of this many lines, and read this many rules. */

@@ -128,7 +128,7 @@ function hasEmptyPart(pattern: unknown, strict: StrictFields, field = ""): boole
 }
 
 /** If a pattern contains `{}`, throws an ordinary error, which is reported as a bug in the suite. */
-export function refuseEmpty(pattern: unknown, strict: StrictFields): void {
+export function rejectEmptyPattern(pattern: unknown, strict: StrictFields): void {
   if (!hasEmptyPart(pattern, strict)) return
 
   const text = showOnOneLine(withoutExactWrappers(pattern))

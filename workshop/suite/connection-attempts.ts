@@ -14,7 +14,7 @@ Reflect.set(Socket.prototype, "connect", function (this: Socket, ...args: readon
 })
 
 /** Counts the project's attempts to connect to a port on this machine. */
-export function countConnections(after: (undo: () => unknown) => void, port: number): { readonly count: number } {
+export function countConnections(after: (cleanup: () => unknown) => void, port: number): { readonly count: number } {
   const attempts = { count: 0 }
   const listener = (address: string) => {
     if (new RegExp(`\\b${port}\\b`).test(address)) attempts.count++

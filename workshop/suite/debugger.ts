@@ -29,7 +29,7 @@ export async function waitForDebugger(announce: (url: string) => void): Promise<
  * code, as `step = compose(…)` is, so every one of their lines gets a breakpoint. All of these are removed when the
  * first is reached.
  */
-export async function stopInOwnCode(): Promise<void> {
+export async function breakInStudentCode(): Promise<void> {
   const inspector = await import("node:inspector")
   const session = new inspector.Session()
   const scripts: Debugger.ScriptParsedEventDataType[] = []

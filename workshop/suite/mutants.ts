@@ -19,7 +19,7 @@ export interface Edit {
 export interface Variant {
   /** Unique within its stage, e.g. `truncate-always`. */
   readonly id: string
-  readonly what: string
+  readonly description: string
   /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
   readonly edit: readonly Edit[]
@@ -89,10 +89,10 @@ export function parseMutants(text: string, where: string, replaceWholeFile?: Rep
     if (line === "") continue
 
     const location = `${where}:${i + 1}`
-    const [, id, rules = "", file = "index.ts", what] = heading.exec(line) ?? []
-    if (id !== undefined && what !== undefined) {
+    const [, id, rules = "", file = "index.ts", description] = heading.exec(line) ?? []
+    if (id !== undefined && description !== undefined) {
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
-      mutants.push({ id, what, why: "", breaks, edit: [emptyEdit(file, location, id)], line: i + 1 })
+      mutants.push({ id, description, why: "", breaks, edit: [emptyEdit(file, location, id)], line: i + 1 })
     } else {
       addBodyLine(mutants.at(-1), line, location, replaceWholeFile)
     }

@@ -27,7 +27,7 @@ export interface ObjectShape {
    * Whether its methods' errors reach the caller as they are, not as failures. Needed if the student's own code calls
    * them too, or if errors are part of the contract.
    */
-  readonly keepsErrors: boolean
+  readonly rethrowsErrors: boolean
 }
 
 interface ClassShape {
@@ -50,8 +50,8 @@ export function returns(result: Shape, how?: "sampled"): FunctionShape {
 export const promiseOf = (result: Shape): Shape => ({ kind: "promise", result })
 
 /** An object with methods. Each member is examined when a test uses it. */
-export function objectWith(name: string, members: Members, { keepsErrors = false } = {}): ObjectShape {
-  return { kind: "object", name, members, keepsErrors }
+export function objectWith(name: string, members: Members, { rethrowsErrors = false } = {}): ObjectShape {
+  return { kind: "object", name, members, rethrowsErrors }
 }
 
 export const classWith = (members: Members): Shape => ({ kind: "class", members })

@@ -1,13 +1,13 @@
 import type { After } from "../lib/clean-up.ts"
 import { withTimeLimit } from "./time-limit.ts"
 import { describePendingCall, running } from "./calls.ts"
-import { stopInOwnCode } from "./debugger.ts"
-import { TestFailure, toTestFailure, withCall, withDefaults, withPosition } from "./failure.ts"
+import { breakInStudentCode } from "./debugger.ts"
+import { TestFailure, toTestFailure, withCallAsScenario, withDefaults, withSourceLocation } from "./failure.ts"
 import { withBuildFor } from "./load-project.ts"
-import { usualOptions, type TestInfo, type Failure, detailsOf } from "./protocol.ts"
+import { defaultTestOptions, type TestInfo, type Failure, detailsOf } from "./protocol.ts"
 import { currentCallTrace, startCallTrace } from "./call-trace.ts"
 import { settings } from "./settings.ts"
-import { endPauses, neverAborted, turn, withDeadline } from "./waiting.ts"
+import { cancelPendingWaits, neverAborted, turn, withDeadline } from "./waiting.ts"
 import { keepAlive } from "./watchdog.ts"
 
 export interface Test {
@@ -78,12 +78,12 @@ export function test(
   }
 
   const options = { ...currentGroup.options, ...overrides }
-  const unknown = Object.keys(options).find((name) => !Object.hasOwn(usualOptions, name))
+  const unknown = Object.keys(options).find((name) => !Object.hasOwn(defaultTestOptions, name))
   if (unknown !== undefined) {
-    throw new Error(`test ${id}: unknown option ${unknown}; expected ${Object.keys(usualOptions).join(", ")}`)
+    throw new Error(`test ${id}: unknown option ${unknown}; expected ${Object.keys(defaultTestOptions).join(", ")}`)
   }
 
-  const info: TestInfo = { id, title, group: currentGroup.name, rules, ...usualOptions, ...options }
+  const info: TestInfo = { id, title, group: currentGroup.name, rules, ...defaultTestOptions, ...options }
   collector.add({ info, run: (skip) => runTest(info, body, skip) })
 }
 
@@ -91,16 +91,16 @@ async function runTest({ id, rules, timeFactor }: TestInfo, body: Body, skip: (w
   keepAlive()
   startCallTrace()
   running.test = { id, rules }
-  running.unexamined = undefined
+  running.unvalidated = undefined
   running.isMuted = false // a timeout in an earlier test may have skipped the `finally` in `muted`
 
   try {
     await withBuildFor(id, async () => {
-      if (settings().inspect) await stopInOwnCode()
+      if (settings().inspect) await breakInStudentCode()
       await runBody(body, timeFactor)
     })
   } catch (thrown) {
-    const error = withPosition(withCall(toTestFailure(thrown, undefined)))
+    const error = withSourceLocation(withCallAsScenario(toTestFailure(thrown, undefined)))
     if (error.failure.kind === "not-written") skip(error.message)
     error.message = formatForVitest(error.failure, rules)
     throw error
@@ -119,15 +119,15 @@ function formatForVitest(failure: Failure, rules: readonly number[]): string {
 
 /** Runs a test's body within its time limits, and then its clean-up steps. */
 async function runBody(body: Body, timeFactor: number): Promise<void> {
-  const undo: (() => unknown)[] = []
-  const escaped = catchEscaped()
+  const cleanups: (() => unknown)[] = []
+  const uncaught = catchUncaughtErrors()
   running.awaited = new Set()
 
   try {
-    const work = withTimeLimit(() => body({ after: (step) => undo.push(step) }), timeFactor)
-    await withDeadline(Promise.resolve(work), escaped.error, timeFactor)
+    const work = withTimeLimit(() => body({ after: (cleanup) => cleanups.push(cleanup) }), timeFactor)
+    await withDeadline(Promise.resolve(work), uncaught.error, timeFactor)
     // An unhandled rejection is reported only on the next turn of the event loop.
-    await Promise.race([turn(), escaped.error])
+    await Promise.race([turn(), uncaught.error])
   } catch (thrown) {
     // The failure is described from the latest calls, so this must come before the clean-up, which makes more calls.
     const error = toTestFailure(thrown, undefined)
@@ -135,22 +135,22 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
     const scenario = isTimeout ? describePendingCall() : undefined
     throw withDefaults(error, { callTrace: currentCallTrace(), ...(scenario !== undefined && { scenario }) })
   } finally {
-    await withDeadline(undoAll(undo), neverAborted()).catch(() => undefined)
-    endPauses()
-    escaped.stop()
+    await withDeadline(runCleanups(cleanups), neverAborted()).catch(() => undefined)
+    cancelPendingWaits()
+    uncaught.stop()
   }
 }
 
-async function undoAll(undo: (() => unknown)[]): Promise<void> {
-  for (const step of undo.reverse()) {
+async function runCleanups(cleanups: (() => unknown)[]): Promise<void> {
+  for (const cleanup of cleanups.reverse()) {
     await Promise.resolve()
-      .then(step)
+      .then(cleanup)
       .catch(() => undefined)
   }
 }
 
 /** Node throws a socket's `error` event if it has no listener. */
-function advice(thrown: unknown): string {
+function socketErrorAdvice(thrown: unknown): string {
   const isSocket = thrown instanceof Error && "syscall" in thrown
   return isSocket ? " (does every socket have an `error` listener?)" : ""
 }
@@ -159,13 +159,13 @@ function advice(thrown: unknown): string {
  * Catches errors outside the test's own calls: in a callback, a socket's `error` event, or a promise that is not
  * awaited.
  */
-function catchEscaped(): { readonly error: Promise<never>; stop(): void } {
+function catchUncaughtErrors(): { readonly error: Promise<never>; stop(): void } {
   let report: (error: unknown) => void = () => undefined
   const error = new Promise<never>((_, reject) => {
     report = (thrown) => {
       const culprit = running.calls.at(-1)?.name ?? "a callback"
-      const { failure } = withCall(toTestFailure(thrown, culprit))
-      const note = failure.kind === "threw" ? `, and nothing caught it${advice(thrown)}` : ""
+      const { failure } = withCallAsScenario(toTestFailure(thrown, culprit))
+      const note = failure.kind === "threw" ? `, and nothing caught it${socketErrorAdvice(thrown)}` : ""
       reject(new TestFailure({ ...failure, summary: failure.summary + note }, thrown))
     }
   })

@@ -6,10 +6,10 @@ import { markCutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { usedTime } from "./watchdog.ts"
 
-/** Waits for `promise`. On a timeout, the failure message includes `what`. */
-export async function awaiting<T>(what: Call | string, promise: Promise<T>): Promise<T> {
+/** Waits for `promise`. On a timeout, the failure message includes `description`. */
+export async function awaiting<T>(description: Call | string, promise: Promise<T>): Promise<T> {
   const { awaited } = running
-  const entry = { what }
+  const entry = { description }
   awaited.add(entry)
   try {
     return await promise
@@ -18,37 +18,37 @@ export async function awaiting<T>(what: Call | string, promise: Promise<T>): Pro
   }
 }
 
-/** Waits until `condition` holds. On a timeout, the failure message includes `what`. */
-export async function until(what: string, condition: () => boolean): Promise<void> {
+/** Waits until `condition` holds. On a timeout, the failure message includes `description`. */
+export async function until(description: string, condition: () => boolean): Promise<void> {
   const wait = async (): Promise<void> => {
-    while (!condition()) await pause((resume) => setBackgroundInterval(1, resume), clearInterval)
+    while (!condition()) await cancellableWait((resume) => setBackgroundInterval(1, resume), clearInterval)
   }
-  await awaiting(what, wait())
+  await awaiting(description, wait())
 }
 
 /** The functions that cancel the timers of the pauses in progress. */
-const pauses = new Set<() => void>()
+const pendingWaits = new Set<() => void>()
 
 /**
  * Resolves when `begin` calls its argument. Once the test has ended, it never resolves, so that loops in the test
  * stop.
  */
-async function pause<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
-  let undo: () => void = () => undefined
+async function cancellableWait<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
+  let cancel: () => void = () => undefined
   await new Promise<void>((resolve) => {
     const begun = begin(resolve)
-    undo = () => {
+    cancel = () => {
       end(begun)
     }
-    pauses.add(undo)
+    pendingWaits.add(cancel)
   })
-  pauses.delete(undo)
-  undo()
+  pendingWaits.delete(cancel)
+  cancel()
 }
 
-export function endPauses(): void {
-  for (const end of pauses) end()
-  pauses.clear()
+export function cancelPendingWaits(): void {
+  for (const end of pendingWaits) end()
+  pendingWaits.clear()
 }
 
 /** Waits for several turns of the event loop, so that everything in flight on this machine arrives. */
@@ -57,7 +57,7 @@ export async function turns(): Promise<void> {
 }
 
 export async function turn(): Promise<void> {
-  await pause(setImmediate, clearImmediate)
+  await cancellableWait(setImmediate, clearImmediate)
 }
 
 /** How often a deadline is checked, in milliseconds. */
@@ -95,7 +95,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
     let silent = 0
     const start = usedTime() ?? 0
     // During grading, the time that the parent has measured must have reached the limit too.
-    const isLate = (): boolean => waited >= limit && (usedTime() ?? Infinity) - start >= limit
+    const isPastDeadline = (): boolean => waited >= limit && (usedTime() ?? Infinity) - start >= limit
 
     timer = setBackgroundInterval(tick, () => {
       waited += tick
@@ -103,7 +103,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
 
       if (silent >= silence) {
         reject(new TestFailure(deadlockFailure()))
-      } else if (isLate()) {
+      } else if (isPastDeadline()) {
         countWaitTimeout()
         const failure: Failure = { kind: "wait-timeout", summary: `waited ${limit / 1000} s for ${describeAwaited()}` }
         const wasShortened = limit < timeFactor * waiting
@@ -125,10 +125,10 @@ function describeAwaited(): string {
 }
 
 function deadlockFailure(): Failure {
-  const what = describeAwaited()
+  const description = describeAwaited()
   const isCall = typeof lastAwaited() === "object"
   const summary = isCall
-    ? `${what} never settles: nothing is left that would resolve or reject it`
-    : `your code has stopped doing anything, but the test is still waiting for ${what}`
+    ? `${description} never settles: nothing is left that would resolve or reject it`
+    : `your code has stopped doing anything, but the test is still waiting for ${description}`
   return { kind: "deadlock", summary }
 }

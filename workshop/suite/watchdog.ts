@@ -20,7 +20,7 @@ let lastHeartbeat = 0
 const now = performance.now.bind(performance) // a test may temporarily replace the original
 
 /** @param notify  tells the parent that this process is alive, and the time limit of the call that is running */
-export function watchFromOutside(notify: typeof notifyParent): void {
+export function startHeartbeats(notify: typeof notifyParent): void {
   notifyParent = notify
   setBackgroundInterval(heartbeatInterval, keepAlive)
 }

@@ -27,7 +27,7 @@ export interface FirstStep {
   /** The page of the spec that describes it. */
   readonly page: string
   /** The ids of the tests that the page says turn green. */
-  readonly green: readonly string[]
+  readonly mustPass: readonly string[]
   /** The id of the test that it names after that. */
   readonly next: string | undefined
   /** The group that its command selects, if any. */
@@ -41,19 +41,19 @@ export function firstStepsOf(stage: Stage): readonly FirstStep[] {
   const pages = readSpec(stage).pages.filter(({ firstStep }) => firstStep !== "")
 
   return pages.map((page) => {
-    const green = greenIn(page.firstStep)
+    const mustPass = testsThatMustPassIn(page.firstStep)
     const next = testAfterGreen.exec(page.firstStep)?.[1]
     const group = /(?:--test|workshop test) (\d+[a-z])\b/.exec(page.firstStep)?.[1]
 
     // A change in the diff is named after the tests that it turns green, with commas between them.
-    const step = steps.find(({ id }) => id.split(",")[0] === green[0])
+    const step = steps.find(({ id }) => id.split(",")[0] === mustPass[0])
     const edits = step && editsIn(() => folder("projects", stage), step.edit)
-    return { page: page.path, green, next, group, edits }
+    return { page: page.path, mustPass, next, group, edits }
   })
 }
 
 /** The tests that a text names before it says "green", as in "Tests 6a.1 to 6a.7 turn green". */
-function greenIn(text: string): readonly string[] {
+function testsThatMustPassIn(text: string): readonly string[] {
   const beforeGreen = text.slice(0, text.search(/ turns? green/))
 
   const ids = new Set<string>()
@@ -65,33 +65,33 @@ function greenIn(text: string): readonly string[] {
 
 /** The tests that must turn green, and then the others in the order in which their failures are shown. */
 export function testsOfFirstStep(stage: Stage, step: FirstStep, all: readonly TestInfo[]): readonly TestInfo[] {
-  const { green, group } = step
+  const { mustPass, group } = step
   const selected =
     group === undefined
       ? testsOfRequiredWork({ stage, chapter: undefined }, all)
       : all.filter((test) => groupOf(test) === group)
 
-  const rest = inPageOrder(readSpec(stage), selected).filter(({ id }) => !green.includes(id))
-  return [...all.filter(({ id }) => green.includes(id)), ...rest]
+  const rest = inPageOrder(readSpec(stage), selected).filter(({ id }) => !mustPass.includes(id))
+  return [...all.filter(({ id }) => mustPass.includes(id)), ...rest]
 }
 
 /** @param tests  the results up to the first failure that is not one of the green tests */
 export function firstStepProblems(
-  { page, green, next, edits }: FirstStep,
+  { page, mustPass, next, edits }: FirstStep,
   tests: readonly TestOutcome[],
 ): readonly string[] {
   const where = `${page}: the first step`
-  if (green.length === 0) return [`${where} does not say which tests turn green`]
-  if (!edits) return [`${where} has no code in ${path}: add a change named ${green.join(",")}`]
+  if (mustPass.length === 0) return [`${where} does not say which tests turn green`]
+  if (!edits) return [`${where} has no code in ${path}: add a change named ${mustPass.join(",")}`]
 
-  const unknown = green.filter((named) => !tests.some(({ id }) => id === named))
-  const red = tests.filter(({ id, failure }) => failure && green.includes(id))
+  const unknown = mustPass.filter((named) => !tests.some(({ id }) => id === named))
+  const failing = tests.filter(({ id, failure }) => failure && mustPass.includes(id))
   const problems = [
     ...unknown.map((id) => `${where} names ${id}, which is not in the suite`),
-    ...red.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
+    ...failing.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
   ]
 
-  const shown = tests.find(({ id, failure }) => failure && !green.includes(id))
+  const shown = tests.find(({ id, failure }) => failure && !mustPass.includes(id))
   if (!shown || shown.id !== next) {
     const actual = shown ? `${shown.id} (${shown.title})` : "none"
     problems.push(`${where} announces ${next ?? "no test"} as the next failure, but it is ${actual}`)

@@ -48,7 +48,7 @@ const nameOf = ({ stage, first }: Omit<LessonStepStart, "edits">): string => `${
 export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
   const rules = rulesOfRequiredWork(work)
-  const beginsStep = (rule: Rule): boolean => rules.find(({ step }) => step === rule.step) === rule
+  const beginsStep = (rule: Rule): boolean => rules.find(({ lessonStep }) => lessonStep === rule.lessonStep) === rule
   const firstRules = rules.filter(beginsStep).slice(1)
 
   // Go backwards, since the code before a step also lacks all later steps.
@@ -58,7 +58,7 @@ export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
     const removal = written.find(({ id }) => id === nameOf({ ...work, first }))
     if (removal) edits = [...edits, ...removal.edit.filter(hasDiffLines)]
 
-    if (removal?.what.startsWith(noCodeMarker) === true) continue
+    if (removal?.description.startsWith(noCodeMarker) === true) continue
     steps.unshift({ ...work, first, edits: removal ? edits : undefined })
   }
   return steps
@@ -66,7 +66,7 @@ export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
 
 /** The code of a student who has followed the page up to this step. */
 export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
-  const earlierRules = rulesOfRequiredWork(start).filter((rule) => rule.step < start.first.step)
+  const earlierRules = rulesOfRequiredWork(start).filter((rule) => rule.lessonStep < start.first.lessonStep)
   const sourceRoot = await makeStudentRoot((stage, exported) => {
     if (stage !== start.stage) return "skeleton"
     const isAskedFor = earlierRules.some(({ number }) => rulesOf(exported).includes(number))
@@ -82,13 +82,13 @@ export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
 }
 
 export const isOfLessonStep = ({ stage, first }: LessonStepStart, test: TestInfo): boolean =>
-  lessonStepOf(readSpec(stage), test) === first.step
+  lessonStepOf(readSpec(stage), test) === first.lessonStep
 
 /** The tests of the earlier steps, and then those of this one. */
 export function testsUpTo(start: LessonStepStart, all: readonly TestInfo[]): readonly TestInfo[] {
   const spec = readSpec(start.stage)
   return inPageOrder(spec, testsOfRequiredWork(start, all)).filter(
-    (test) => lessonStepOf(spec, test) <= start.first.step,
+    (test) => lessonStepOf(spec, test) <= start.first.lessonStep,
   )
 }
 

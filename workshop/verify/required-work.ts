@@ -83,7 +83,7 @@ export async function requiredAmongBrokenWork(work: RequiredWork & { readonly ro
 }
 
 /** Where a student's export comes from. A broken one has no stub left, so it looks finished. */
-type Version = "reference" | "skeleton" | "broken"
+type ExportOrigin = "reference" | "skeleton" | "broken"
 
 /** The name that a file of the reference solution has in a folder from `makeStudentRoot`. */
 export const nameOfReferenceCopy = (file: string): string => `reference-${file}`
@@ -97,18 +97,18 @@ const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fa
  * from a copy of the skeleton.
  */
 export async function makeStudentRoot(
-  choose: (stage: Stage, declaredExport: DeclaredExport) => Version,
+  choose: (stage: Stage, declaredExport: DeclaredExport) => ExportOrigin,
 ): Promise<string> {
   const sourceRoot = makeTempFolder("student")
   writeFiles(sourceRoot, Object.entries(readSkeletons()))
 
   for (const stage of stages) {
     const stubs = (await exportsDeclaredBy(stage)).filter(({ stubs }) => stubs.length > 0)
-    const versions = stubs.map((declaredExport) => ({ ...declaredExport, version: choose(stage, declaredExport) }))
-    if (versions.every(({ version }) => version === "skeleton")) continue
+    const origins = stubs.map((declaredExport) => ({ ...declaredExport, origin: choose(stage, declaredExport) }))
+    if (origins.every(({ origin }) => origin === "skeleton")) continue
 
     const projectFolder = join(sourceRoot, folder("projects", stage))
-    if (versions.some(({ version }) => version === "reference")) {
+    if (origins.some(({ origin }) => origin === "reference")) {
       // Copy all files of the reference solution, since some are helpers that the skeleton lacks.
       const referenceFiles = sourcesIn(".", join(root, folder("solutions", stage)))
       const texts = new Map(referenceFiles.map((file) => [file, solutionFile(stage, file) ?? ""]))
@@ -116,9 +116,9 @@ export async function makeStudentRoot(
     }
 
     for (const file of new Set(stubs.map(({ file }) => file))) {
-      const namesFrom = (wanted: Version): readonly string[] =>
-        versions
-          .filter((declaredExport) => declaredExport.file === file && declaredExport.version === wanted)
+      const namesFrom = (wanted: ExportOrigin): readonly string[] =>
+        origins
+          .filter((declaredExport) => declaredExport.file === file && declaredExport.origin === wanted)
           .map(({ name }) => name)
       writeFiles(projectFolder, mixedFile(stage, file, namesFrom))
     }
@@ -137,7 +137,7 @@ export const stubImport = 'import { notImplemented } from "../not-implemented.ts
 function mixedFile(
   stage: Stage,
   file: string,
-  namesFrom: (version: Version) => readonly string[],
+  namesFrom: (origin: ExportOrigin) => readonly string[],
 ): Map<string, string> {
   const skeleton = skeletonText(stage, file)
   if (namesFrom("reference").length + namesFrom("broken").length === 0) return new Map([[file, skeleton]])

@@ -12,7 +12,7 @@ import { testsOfFirstStep } from "./first-steps.ts"
 import { makeSkeletonRoot, sourceOf, type BugJob, type Job } from "./jobs.ts"
 import { testsUpTo, isOfLessonStep } from "./lesson-steps.ts"
 import { inParallel } from "../lib/concurrency.ts"
-import { isOfGivenCode } from "../course/required.ts"
+import { testsOnlyProvidedCode } from "../course/required.ts"
 import { isInExercise } from "../run/load-mutants.ts"
 import { readSpec } from "../course/spec.ts"
 
@@ -70,10 +70,10 @@ export async function runPlantedBug(
   { config }: ProjectOptions,
 ): Promise<readonly TestOutcome[]> {
   const tests = await run(bug)
-  const late = tests.filter(({ failure }) => failure?.kind === "wait-timeout").map(({ id }) => id)
-  if (late.length === 0) return tests
+  const timedOutIds = tests.filter(({ failure }) => failure?.kind === "wait-timeout").map(({ id }) => id)
+  if (timedOutIds.length === 0) return tests
 
-  const control = await run(referenceSource, { select: (all) => all.filter(({ id }) => late.includes(id)) })
+  const control = await run(referenceSource, { select: (all) => all.filter(({ id }) => timedOutIds.includes(id)) })
   if (control.every(({ failure }) => !failure)) return tests
   return await run(bug, { config: { ...config, timeLimits: generousLimits } })
 }
@@ -107,25 +107,28 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
         timeLimits: { ...defaultConfig.timeLimits, waiting: 1000 },
       },
       select: (all) => testsForBug(job, all, costs),
-      isEnough: ({ id, failure }) => !isSafetyId(id) && failure !== undefined && conclusiveKinds.has(failure.kind),
+      shouldStop: ({ id, failure }) => !isSafetyId(id) && failure !== undefined && conclusiveKinds.has(failure.kind),
     }
   }
 
   const longTimeoutOptions = { config: { timeLimits: generousLimits }, retries: "all" } as const
   if (job.kind === "skeleton") {
-    return { ...longTimeoutOptions, select: (all) => all.filter((test) => !isOfGivenCode(readSpec(job.stage), test)) }
+    return {
+      ...longTimeoutOptions,
+      select: (all) => all.filter((test) => !testsOnlyProvidedCode(readSpec(job.stage), test)),
+    }
   }
   if (job.kind === "first step") {
-    const isEnough = ({ id, failure }: TestOutcome): boolean => failure !== undefined && !job.green.includes(id)
-    return { ...longTimeoutOptions, select: (all) => testsOfFirstStep(job.stage, job, all), isEnough }
+    const shouldStop = ({ id, failure }: TestOutcome): boolean => failure !== undefined && !job.mustPass.includes(id)
+    return { ...longTimeoutOptions, select: (all) => testsOfFirstStep(job.stage, job, all), shouldStop }
   }
 
   // These run the reference's code again. The question is only what it needs, so a few seeds are enough.
   const briefOptions = { ...longTimeoutOptions, config: { ...longTimeoutOptions.config, thoroughness: full ? 1 : 0.1 } }
   if (job.kind === "required") return { ...briefOptions, select: (all) => testsOnRoute(job, all) }
   if (job.kind === "step") {
-    const isEnough = (test: TestOutcome): boolean => test.failure !== undefined && isOfLessonStep(job, test)
-    return { ...briefOptions, select: (all) => testsUpTo(job, all), isEnough }
+    const shouldStop = (test: TestOutcome): boolean => test.failure !== undefined && isOfLessonStep(job, test)
+    return { ...briefOptions, select: (all) => testsUpTo(job, all), shouldStop }
   }
   if (job.kind === "variants" && job.isEarlier) {
     return { ...briefOptions, select: (all) => testsOnEarlier(job.variants, full, all) }

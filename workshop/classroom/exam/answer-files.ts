@@ -17,7 +17,7 @@ export interface AnswerEntry {
   /** The exam paper's code, or an empty string. */
   readonly code: string
   /** Names, ids and email addresses. */
-  readonly who: readonly string[]
+  readonly identifiers: readonly string[]
   /** The answers that are not empty. */
   readonly answers: ExamAnswers
 }
@@ -103,7 +103,7 @@ function parseLabel(text: string, location: string, { papers: [{ questions }] }:
 
 function toEntry(location: string, cells: readonly Cell[]): AnswerEntry {
   let code = ""
-  const who: string[] = []
+  const identifiers: string[] = []
   const answers: Record<string, string> = {}
 
   for (const { label, text } of cells) {
@@ -113,7 +113,7 @@ function toEntry(location: string, cells: readonly Cell[]): AnswerEntry {
     if (label.kind === "code") {
       code ||= value.toUpperCase()
     } else if (label.kind === "who") {
-      who.push(value)
+      identifiers.push(value)
     } else if (label.kind === "field") {
       if (label.field in answers) {
         throw new UsageError(`${location}: there are two answers for ${label.field}; keep one`)
@@ -122,7 +122,7 @@ function toEntry(location: string, cells: readonly Cell[]): AnswerEntry {
     }
   }
 
-  return { location, code, who, answers }
+  return { location, code, identifiers, answers }
 }
 
 function entriesInTable(file: string, text: string, exam: Exam): readonly AnswerEntry[] {

@@ -10,27 +10,27 @@ import { html, type Markup } from "../../web/markup.ts"
 import { formatCsv } from "../csv.ts"
 import { roundToHundredths } from "../grade/marks.ts"
 import { formatPerson, type Person } from "../grade/person.ts"
-import { takeName } from "../grade/places.ts"
+import { takeName } from "../grade/student-folders.ts"
 import type { Exam } from "./exam.ts"
-import type { Sitting } from "./sittings.ts"
+import type { AnsweredPaper } from "./match-answers.ts"
 
 export interface GradedQuestion extends Graded {
   readonly question: ExamQuestion
   readonly number: number
 }
 
-export interface ExamResult extends Sitting {
+export interface ExamResult extends AnsweredPaper {
   readonly person: Person
   readonly graded: readonly GradedQuestion[]
 }
 
-export function gradeSitting(person: Person, sitting: Sitting, rafts: ExamRafts): ExamResult {
-  const graded = sitting.paper.questions.map((question, i) => ({
-    ...gradeQuestion(question, i + 1, sitting.answers, rafts),
+export function gradeAnsweredPaper(person: Person, answeredPaper: AnsweredPaper, rafts: ExamRafts): ExamResult {
+  const graded = answeredPaper.paper.questions.map((question, i) => ({
+    ...gradeQuestion(question, i + 1, answeredPaper.answers, rafts),
     question,
     number: i + 1,
   }))
-  return { ...sitting, person, graded }
+  return { ...answeredPaper, person, graded }
 }
 
 /** There is no total while a question has no points, since the sum of the others would count it as 0. */
@@ -69,12 +69,13 @@ function formatScores({ papers }: Exam, results: readonly ExamResult[]): string 
   const questionColumns = questions.map((_, i) => `question ${i + 1}`)
   const head = ["student", "id", "email", "paper", ...questionColumns, "total", "of", "look at"]
 
-  const rows = papers.map((student) => {
-    const result = results.find(({ person }) => person === student)
+  const rows = papers.map((ownPaper) => {
+    const { student: name, id, email } = ownPaper
+    const result = results.find(({ person }) => person === ownPaper)
     const points = result?.graded.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
-    const who = [student.student, student.id ?? "", student.email ?? "", result?.paper.code ?? ""]
+    const identityCells = [name, id ?? "", email ?? "", result?.paper.code ?? ""]
     const reviewNotes = result ? describeReviewNotes(result).join(" ") : ""
-    return [...who, ...points, examTotalOf(result), totalPoints(questions), reviewNotes]
+    return [...identityCells, ...points, examTotalOf(result), totalPoints(questions), reviewNotes]
   })
 
   return formatCsv([head, ...rows])

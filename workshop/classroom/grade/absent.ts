@@ -8,7 +8,7 @@ import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { person, type Person } from "./person.ts"
-import { matchLists } from "./places.ts"
+import { matchLists } from "./student-folders.ts"
 
 /** The list is kept with the scores, since later runs and `exam mark` write `grades.csv` again. */
 const listFile = (out: string): string => join(out, "class-list.json")

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../lib/usage-error.ts"
-import type { Class } from "./read-submission.ts"
+import type { ClassSubmissions } from "./read-submission.ts"
 import { parseKit } from "../../course/sealed/kit-info.ts"
 import { kitFile } from "../../course/stages.ts"
 import { git, reasonOf, remoteRef } from "../../lib/git.ts"
@@ -16,7 +16,7 @@ const courseBranches = ["HEAD", "main", "master"]
  * @param clone  a clone of the repository. Its files and local branches are not modified
  * @param scratch  a folder for archives of the branches. Each commit is archived only once
  */
-export function submissionsInBranches(clone: string, scratch: string): Class {
+export function submissionsInBranches(clone: string, scratch: string): ClassSubmissions {
   const runGit = (...args: readonly string[]): string => {
     try {
       return git(clone, args)

@@ -44,11 +44,11 @@ function formatScore(result: StageResult): string {
 
 /** One screen with the scores and each project's first thing to fix, and then the remarks about files. */
 export function formatOverview(student: StudentRecord): string {
-  const { stages, remarks } = student
+  const { student: name, stages, remarks } = student
   const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / stages.length) - 1)
   const projects = stages.flatMap((result) => formatOverviewItem(result, adviceLines))
 
-  const lines = [`# ${student.student}: ${formatTotal(student)}`, "", ...projects]
+  const lines = [`# ${name}: ${formatTotal(student)}`, "", ...projects]
   if (remarks.length > 0) lines.push("", "About your files:", "", ...remarks.map((remark) => `- ${remark}`))
   return lines.join("\n") + "\n"
 }

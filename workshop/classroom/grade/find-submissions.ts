@@ -8,7 +8,7 @@ import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { autograderMetadata, exportMetadata, findInAutograder, findInExport } from "./gradescope.ts"
 import { time } from "./marks.ts"
 import { formatPerson, isSamePerson, moodleId, personOf } from "./person.ts"
-import type { Class, Submission } from "./read-submission.ts"
+import type { ClassSubmissions, Submission } from "./read-submission.ts"
 import { submissionsInBranches } from "./branches.ts"
 import { isArchive, openArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
 
@@ -16,7 +16,7 @@ import { isArchive, openArchive, unpackInto, withoutExtension, listFolder } from
  * Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for
  * each student.
  */
-export function findSubmissions(path: string): Class {
+export function findSubmissions(path: string): ClassSubmissions {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
 
   const found = findInPath(path)
@@ -38,7 +38,7 @@ export function findSubmissions(path: string): Class {
   return { ...found, submissions: found.submissions.toSorted(byName) }
 }
 
-function findInPath(path: string): Class {
+function findInPath(path: string): ClassSubmissions {
   if (statSync(path).isDirectory()) return findInFolder(path)
   if (isArchive(path)) return findInFolder(unpacked(path))
   if (basename(path) === autograderMetadata) return findInAutograder(path)
@@ -65,7 +65,7 @@ function unpacked(file: string): string {
   return folder
 }
 
-function findInFolder(path: string): Class {
+function findInFolder(path: string): ClassSubmissions {
   const isRepository = stages.some((stage) => existsSync(join(path, folderOf("projects", stage))))
   if (isRepository && existsSync(join(path, ".git"))) {
     const found = submissionsInBranches(path, scratchRoot())
@@ -124,7 +124,7 @@ function isDownload(file: string): boolean {
 }
 
 /** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
-function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
+function groupByStudent(entries: ReturnType<typeof listFolder>): ClassSubmissions {
   const people = new Map<string, { student: string; id: string | null; folder: string }>()
   const skipped: string[] = []
   const scratch = scratchFolder()

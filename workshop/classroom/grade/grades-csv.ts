@@ -10,8 +10,15 @@ import { compareWithClassList, savedClassList } from "./absent.ts"
 import { replaceGradesFile } from "./edited-grades.ts"
 import { totalOf } from "./feedback.ts"
 import { person, personOf, type Person } from "./person.ts"
-import { matchLists } from "./places.ts"
-import { classRecords, isGraded, placesIn, projectsIn, refuseOutdatedRecords, type StudentRecord } from "./record.ts"
+import { matchLists } from "./student-folders.ts"
+import {
+  classRecords,
+  isGraded,
+  studentFolderNamesIn,
+  projectsIn,
+  refuseOutdatedRecords,
+  type StudentRecord,
+} from "./record.ts"
 
 const examMarks = z.object({
   name: z.string(),
@@ -40,7 +47,7 @@ export function requireGradesFolder(option: string, out: string): void {
   refuseOutdatedRecords(out)
 
   const names = readdirSync(out)
-  if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder)) {
+  if (names.length > 0 && studentFolderNamesIn(out).length === 0 && !names.includes(examsFolder)) {
     throw new UsageError(
       `the folder ${out} contains ${formatSome(names)}, but no earlier grades. Name a new folder, or the one with the grades, with ${option}`,
     )

@@ -7,7 +7,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf, oneLine } from "../../lib/text/style.ts"
 import { time } from "./marks.ts"
 import { formatPerson, isSamePerson, type Person } from "./person.ts"
-import { submissionsOf, type Class, type Submission } from "./read-submission.ts"
+import { submissionsOf, type ClassSubmissions, type Submission } from "./read-submission.ts"
 
 /** The file in an export that lists the students and the time for each submission. */
 export const exportMetadata = "submission_metadata.yml"
@@ -72,7 +72,7 @@ function readMetadata<T>(file: string, schema: z.ZodType<T>, parseText: (text: s
 }
 
 /** Finds the submissions in an export. Of a student who is in several, it takes the latest. */
-export function findInExport(path: string): Class {
+export function findInExport(path: string): ClassSubmissions {
   const entries = Object.entries(readMetadata(join(path, exportMetadata), exported, parseYaml))
   const folders = new Set(readdirSync(path).filter((name) => name !== exportMetadata && !name.startsWith(".")))
 
@@ -117,7 +117,7 @@ const forAutograder = z.object({
 })
 
 /** Finds the submission in an autograder. It is next to the file. An instructor's trial has no users. */
-export function findInAutograder(file: string): Class {
+export function findInAutograder(file: string): ClassSubmissions {
   const { created_at, users, previous_submissions } = readMetadata(file, forAutograder, JSON.parse)
   const folder = resolve(dirname(file), "submission")
   if (!existsSync(folder)) throw new UsageError(`${file}: expected the student's files in ${folder}`)
@@ -139,7 +139,7 @@ function toPerson(name: string | null, id: string | null, email: string | null, 
 const isOnlyName = (person: Person, everyone: readonly Person[]): boolean =>
   person.id === null && person.email === null && everyone.filter((other) => isSamePerson(other, person)).length > 1
 
-function latestOfEach(all: readonly Submission[]): Required<Pick<Class, "submissions" | "warnings">> {
+function latestOfEach(all: readonly Submission[]): Required<Pick<ClassSubmissions, "submissions" | "warnings">> {
   const submissions: Submission[] = []
   const warnings = new Set<string>()
 

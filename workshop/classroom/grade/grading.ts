@@ -12,7 +12,7 @@ import type { TestInfo } from "../../suite/protocol.ts"
 import { extensionsOf, toVersion, versionThatCounts, withExtensions } from "./lateness.ts"
 import { markOf, worthOf, type Scheme } from "./marks.ts"
 import { personOf, type Person } from "./person.ts"
-import type { Placed } from "./places.ts"
+import type { WithFolderName } from "./student-folders.ts"
 import { requireUsefulFiles } from "./private-tests.ts"
 import { addsTests, nothingPrivate, type PrivateFolder } from "./private.ts"
 import { readSubmission, type Submission, type SubmittedFiles } from "./read-submission.ts"
@@ -25,13 +25,13 @@ import {
   type RecordedOptions,
   type StageRecord,
   type StageResult,
-  type Version,
+  type SubmittedVersion,
 } from "./record.ts"
 import { withPublicMessages } from "./secrets.ts"
-import { NeedsTrust, SubmissionJudge, type JudgeOptions } from "./submission-judge.ts"
+import { NeedsTrust, SubmissionGrader, type GraderOptions } from "./submission-grader.ts"
 
-export interface GradeOptions extends Omit<JudgeOptions, "trust"> {
-  readonly submissions: readonly (Submission & Placed)[]
+export interface GradeOptions extends Omit<GraderOptions, "trust"> {
+  readonly submissions: readonly (Submission & WithFolderName)[]
   readonly stages: readonly Stage[]
   readonly out: string
   readonly jobs: number
@@ -67,38 +67,38 @@ export async function gradeSubmissions(
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })
 
-    const createJudges = (privateFolder: PrivateFolder, seedShift: number) =>
+    const createGraders = (privateFolder: PrivateFolder, seedShift: number) =>
       memoize((trust: boolean) => {
-        const judge = new SubmissionJudge({
+        const grader = new SubmissionGrader({
           ...options,
           private: privateFolder,
           config: { ...options.config, seedShift },
           trust,
         })
-        after(() => judge.close())
-        return judge
+        after(() => grader.close())
+        return grader
       })
 
-    const judgeFor = createJudges(options.private, options.scheme.seeds)
-    const publicJudgeFor = createJudges(nothingPrivate, 0)
+    const graderFor = createGraders(options.private, options.scheme.seeds)
+    const publicGraderFor = createGraders(nothingPrivate, 0)
 
     // Load every suite now, so that a mistake in the instructor's own tests is reported before anyone is graded.
     const trustsAll = trusted.length === submissions.length
-    const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).testsOf(stage)))
+    const all = await Promise.all(stages.map((stage) => graderFor(trustsAll).testsOf(stage)))
     for (const stage of stages.filter((project) => options.private.tests(project).length > 0)) {
-      await requireUsefulFiles(options.private, stage, await publicJudgeFor(trustsAll).testsOf(stage))
+      await requireUsefulFiles(options.private, stage, await publicGraderFor(trustsAll).testsOf(stage))
     }
 
-    const context: Context = { ...options, judgeFor, publicJudgeFor, graderHash: hashGrader(), runs: new Map() }
+    const context: Context = { ...options, graderFor, publicGraderFor, graderHash: hashGrader(), runs: new Map() }
     await inParallel([...submissions], jobs, (submission) => gradeStudent(context, submission, onProgress))
     return all.flat().filter(({ startsPrograms }) => startsPrograms)
   })
 }
 
 interface Context extends GradeOptions {
-  readonly judgeFor: (trust: boolean) => SubmissionJudge
+  readonly graderFor: (trust: boolean) => SubmissionGrader
   /** Without the instructor's tests and seeds. */
-  readonly publicJudgeFor: (trust: boolean) => SubmissionJudge
+  readonly publicGraderFor: (trust: boolean) => SubmissionGrader
   /** A hash of the suites, the solutions and the command. */
   readonly graderHash: string
   /** The runs that have been started, by key, so that a pair's work runs once. */
@@ -107,18 +107,19 @@ interface Context extends GradeOptions {
 
 async function gradeStudent(
   context: Context,
-  submission: Submission & Placed,
+  submission: Submission & WithFolderName,
   onProgress: (progress: GradeProgress) => void,
 ): Promise<void> {
   const { stages, out, scheme, submissions } = context
-  const { place, submitted, versions = [] } = submission
+  const { folderName, submitted, versions = [] } = submission
   const person = personOf(submission)
   const extended = withExtensions(scheme, extensionsOf(submission, submissions, scheme))
 
   // The scores are always recomputed, since the scheme may have changed.
-  const marked = (stage: Stage, run: Run, version: Version) => toStageRecord(stage, run, version, scheme, extended)
+  const marked = (stage: Stage, run: Run, version: SubmittedVersion) =>
+    toStageRecord(stage, run, version, scheme, extended)
 
-  const record = readRecord(out, place)
+  const record = readRecord(out, folderName)
   const results = new Map(record?.stages.map((result) => [result.stage, result]))
 
   // An extension also applies to a project that this run omits.
@@ -139,7 +140,7 @@ async function gradeStudent(
     try {
       files ??= readSubmission(submission, stages)
       const run = await runUnlessKnown(context, submission, stage, files, earlier)
-      const knownVersions: Version[] = versions.filter((known) => known.stage === stage.n)
+      const knownVersions: SubmittedVersion[] = versions.filter((known) => known.stage === stage.n)
       if (version) knownVersions.unshift(version)
 
       const current = toVersion(submitted, files.digest, run.checks)
@@ -155,13 +156,19 @@ async function gradeStudent(
 
     const sorted = [...results.values()].toSorted((a, b) => a.stage - b.stage)
     const { commit = null, remarks = [] } = files ?? {}
-    writeRecord(out, { ...person, place, commit, submitted, remarks, stages: sorted })
+    writeRecord(out, { ...person, folderName, commit, submitted, remarks, stages: sorted })
     onProgress({ person, result, isUnchanged: isGraded(result) && result.key === earlier?.key })
   }
 }
 
 /** @param extended  `scheme` with the student's own deadlines */
-function toStageRecord(stage: Stage, run: Run, version: Version, scheme: Scheme, extended: Scheme): StageRecord {
+function toStageRecord(
+  stage: Stage,
+  run: Run,
+  version: SubmittedVersion,
+  scheme: Scheme,
+  extended: Scheme,
+): StageRecord {
   const deadline = extended.due[stage.n]
   const isExtended = deadline !== scheme.due[stage.n]
   const due = deadline === undefined ? undefined : { time: Date.parse(deadline), isExtended }
@@ -186,15 +193,15 @@ async function runUnlessKnown(
   { files, digest, commit }: SubmittedFiles,
   earlier: StageRecord | undefined,
 ): Promise<Run> {
-  const { trusted, judgeFor, publicJudgeFor, runs } = context
+  const { trusted, graderFor, publicGraderFor, runs } = context
   const trust = trusted.includes(submission)
   const key = runKey(context, stage, digest, trust)
   if (earlier?.key === key) return earlier
 
   const start = async (): Promise<TestRecord[]> => {
-    const outcomes = await judgeFor(trust).judge(stage, files)
+    const outcomes = await graderFor(trust).grade(stage, files)
     if (!usesSecrets(context, stage)) return toTestRecords(stage, outcomes)
-    return await withPublicMessages(outcomes, publicJudgeFor(trust), stage, files)
+    return await withPublicMessages(outcomes, publicGraderFor(trust), stage, files)
   }
 
   const run = runs.get(key) ?? start()

@@ -71,10 +71,10 @@ export function formatReportPage(
 /** Formats each student's progress in large type, without failure details, for a screen that everyone can see. */
 export function formatWallPage(students: readonly StudentRecord[], graded: readonly number[]): string {
   const rows = students.map(
-    (student) =>
+    (record) =>
       html`<tr>
-        <th>${student.student}</th>
-        ${formatCells(student, graded)}
+        <th>${record.student}</th>
+        ${formatCells(record, graded)}
       </tr>`,
   )
 
@@ -179,7 +179,7 @@ function formatCommonFailures(title: string, records: readonly StageRecord[]): M
     </ul>`
 }
 
-const anchor = ({ place }: StudentRecord): string => `student-${Buffer.from(place).toString("hex")}`
+const anchor = ({ folderName }: StudentRecord): string => `student-${Buffer.from(folderName).toString("hex")}`
 
 const style = `
 :root { color-scheme: light dark; font: 16px/1.5 system-ui, sans-serif; }

@@ -3,8 +3,8 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { count, formatSome } from "../../lib/text/style.ts"
 import type { Extension, Scheme } from "./marks.ts"
 import { findPeople, formatPerson } from "./person.ts"
-import { authorsOf, type Class, type Submission } from "./read-submission.ts"
-import type { TestRecord, StageRecord, Version } from "./record.ts"
+import { authorsOf, type ClassSubmissions, type Submission } from "./read-submission.ts"
+import type { TestRecord, StageRecord, SubmittedVersion } from "./record.ts"
 
 const msPerMinute = 60_000
 const minutesPerDay = 24 * 60
@@ -34,7 +34,10 @@ export function withExtensions(scheme: Scheme, extensions: readonly Extension[])
  * Returns a warning for each extension that may not do what was meant.
  * @throws UsageError if one could be for two students
  */
-export function checkExtensions({ submissions, isPartOfClass = false }: Class, scheme: Scheme): readonly string[] {
+export function checkExtensions(
+  { submissions, isPartOfClass = false }: ClassSubmissions,
+  scheme: Scheme,
+): readonly string[] {
   return scheme.extensions.flatMap(({ student }) => {
     const found = findPeople(submissions, student)
     const what = `grading.json: the extension for "${student}"`
@@ -50,7 +53,7 @@ export function checkExtensions({ submissions, isPartOfClass = false }: Class, s
   })
 }
 
-export function toVersion(submitted: number | null, digest: string, tests: readonly TestRecord[]): Version {
+export function toVersion(submitted: number | null, digest: string, tests: readonly TestRecord[]): SubmittedVersion {
   return { submitted, digest, failed: tests.filter(({ passed }) => !passed).map(({ id }) => id) }
 }
 
@@ -58,7 +61,7 @@ export function toVersion(submitted: number | null, digest: string, tests: reado
  * A student submits all projects each time, also those that were due last week. So a project keeps the time of an
  * earlier version, unless the student has since made it pass a test that failed then.
  */
-export function versionThatCounts(now: Version, earlier: readonly Version[]): Version {
+export function versionThatCounts(now: SubmittedVersion, earlier: readonly SubmittedVersion[]): SubmittedVersion {
   let earliest = now
 
   for (const { submitted, digest, failed } of earlier) {

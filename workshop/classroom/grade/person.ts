@@ -41,10 +41,10 @@ export function isSamePerson(a: Person, b: Person): boolean {
 export function findPeople<T extends Person>(people: readonly T[], text: string): readonly T[] {
   const hasId = ({ id }: Person) => id === text || id === moodleId(text)
   const hasEmail = ({ email }: Person) => email !== null && foldCase(email) === foldCase(text)
-  const hasName = (candidate: Person) =>
-    [candidate.student, formatPerson(candidate)].some((name) => name.normalize() === text.normalize())
+  const hasName = (each: Person) =>
+    [each.student, formatPerson(each)].some((name) => name.normalize() === text.normalize())
 
-  const found = people.filter((candidate) => hasId(candidate) || hasEmail(candidate) || hasName(candidate))
+  const found = people.filter((each) => hasId(each) || hasEmail(each) || hasName(each))
   if (found.length > 0) return found
 
   return people.filter(({ student }) => foldCase(toFolderName(student)) === foldCase(text))

@@ -5,7 +5,7 @@ import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { pathFrom } from "./private-files.ts"
 import { nothingPrivate, type PrivateFolder } from "./private.ts"
-import { SubmissionJudge } from "./submission-judge.ts"
+import { SubmissionGrader } from "./submission-grader.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
 
 /**
@@ -43,11 +43,11 @@ export async function requireUsefulFiles(
 
 async function testsWith({ folder }: PrivateFolder, file: string, stage: Stage): Promise<readonly TestInfo[]> {
   const only = { ...nothingPrivate, folder, tests: () => [file], hasBugs: false }
-  const judge = new SubmissionJudge({ on: "mine", seconds: 0, memory: 0, trust: false, private: only })
+  const grader = new SubmissionGrader({ on: "mine", seconds: 0, memory: 0, trust: false, private: only })
 
   try {
-    return await judge.testsOf(stage)
+    return await grader.testsOf(stage)
   } finally {
-    judge.close()
+    grader.close()
   }
 }

@@ -14,7 +14,7 @@ import {
   type PathMapping,
 } from "./project-folders.ts"
 import type { Person } from "./person.ts"
-import type { Version } from "./record.ts"
+import type { SubmittedVersion } from "./record.ts"
 
 /** One student's work. A pair has two of these, with the same folder. */
 export interface Submission extends Person {
@@ -25,7 +25,7 @@ export interface Submission extends Person {
   /** In milliseconds since 1970, or `null` if unknown. */
   readonly submitted: number | null
   /** The earlier versions of the projects that the platform knows. */
-  readonly versions?: readonly (Version & { readonly stage: number })[]
+  readonly versions?: readonly (SubmittedVersion & { readonly stage: number })[]
   /** The commit that `folder` was made from. By default, it is read from the submission's `.git`. */
   readonly commit?: string
 }
@@ -46,7 +46,7 @@ export const withoutPartners = (all: readonly Submission[]): readonly Submission
   all.filter((submission) => authorsOf(submission, all)[0] === submission)
 
 /** A class's submissions, and the names of any other files in the folder. */
-export interface Class {
+export interface ClassSubmissions {
   readonly submissions: readonly Submission[]
   readonly skipped: readonly string[]
   /** What else the instructor should know about them. */
@@ -129,7 +129,7 @@ function readSources(all: readonly SubmittedFile[], mappings: readonly PathMappi
     }
 
     try {
-      files.set(to, withoutMaps(read()))
+      files.set(to, withoutSourceMapLinks(read()))
       totalBytes += size
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
@@ -151,7 +151,7 @@ function shortenRemarks(remarks: readonly string[], folder: string): readonly st
  * A project is graded with its own `given/`, as in `workshop test`. That may lack a correction that the suite expects.
  */
 function describeChangedGivenFiles(files: ProjectFiles): readonly string[] {
-  const textOf = (bytes: Buffer): string => String(withoutMaps(bytes)).replaceAll("\r\n", "\n")
+  const textOf = (bytes: Buffer): string => String(withoutSourceMapLinks(bytes)).replaceAll("\r\n", "\n")
 
   const other = [...files].filter(([path, bytes]) => {
     const courseFile = join(root, path)
@@ -179,7 +179,7 @@ function describeCopies(files: ProjectFiles): readonly string[] {
 }
 
 /** Changes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */
-const withoutMaps = (bytes: Buffer): Buffer =>
+const withoutSourceMapLinks = (bytes: Buffer): Buffer =>
   Buffer.from(bytes.toString("latin1").replaceAll("sourceMappingURL", "source_map"), "latin1")
 
 /** All files in a folder and in its archives, sorted by name. */

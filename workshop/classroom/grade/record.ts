@@ -105,7 +105,7 @@ const studentRecord = person.extend({
   stages: z.array(z.union([stageRecord, notGradedRecord])),
 })
 
-export type Version = z.infer<typeof version>
+export type SubmittedVersion = z.infer<typeof version>
 export type RecordedOptions = z.infer<typeof recordedOptions>
 export type Marks = z.infer<typeof marks>
 export type TestRecord = z.infer<typeof test>
@@ -114,7 +114,7 @@ export type NotGradedRecord = z.infer<typeof notGradedRecord>
 export type StageResult = StageRecord | NotGradedRecord
 export type StudentRecord = z.infer<typeof studentRecord> & {
   /** The name of the student's folders in `records/` and `students/`. It is not stored in the file. */
-  readonly place: string
+  readonly folderName: string
   /** What the projects are worth that others have handed in, and this student has not. It is not stored either. */
   readonly missed?: number
 }
@@ -210,19 +210,19 @@ function printable(raw: string): string {
 }
 
 /** The folder with the files that a student may get. */
-export const folderOf = (out: string, place: string): string => join(out, "students", place)
+export const feedbackFolderOf = (out: string, folderName: string): string => join(out, "students", folderName)
 
 /** A record has everything about the private tests, so it is not in the student's folder. */
-const recordFile = (out: string, place: string): string => join(out, "records", place, "result.json")
+const recordFile = (out: string, folderName: string): string => join(out, "records", folderName, "result.json")
 
 /**
  * Early releases kept a record in the student's folder. Ignoring such a record would drop its scores from the reports.
  * @throws UsageError if `out` has one
  */
 export function refuseOutdatedRecords(out: string): void {
-  for (const place of placesIn(out)) {
-    const outdated = join(folderOf(out, place), "result.json")
-    if (!existsSync(outdated) || existsSync(recordFile(out, place))) continue
+  for (const folderName of studentFolderNamesIn(out)) {
+    const outdated = join(feedbackFolderOf(out, folderName), "result.json")
+    if (!existsSync(outdated) || existsSync(recordFile(out, folderName))) continue
 
     throw new UsageError(
       `${outdated} is from before release 4, and is no longer read. Nothing was changed. Grade this student once with release 4.0.0, which converts the file, or use a new folder`,
@@ -230,28 +230,28 @@ export function refuseOutdatedRecords(out: string): void {
   }
 }
 
-export function readRecord(out: string, place: string): StudentRecord | undefined {
-  const file = recordFile(out, place)
+export function readRecord(out: string, folderName: string): StudentRecord | undefined {
+  const file = recordFile(out, folderName)
   if (!existsSync(file)) return undefined
 
   const result = studentRecord.safeParse(JSON.parse(readFileSync(file, "utf8")))
-  return result.success ? { ...result.data, place } : undefined
+  return result.success ? { ...result.data, folderName } : undefined
 }
 
-export function writeRecord(out: string, { place, ...record }: StudentRecord): void {
-  writeAtomically(recordFile(out, place), formatJson(record))
+export function writeRecord(out: string, { folderName, ...record }: StudentRecord): void {
+  writeAtomically(recordFile(out, folderName), formatJson(record))
 }
 
 /** The names of all students' folders in `out`, sorted. */
-export function placesIn(out: string): readonly string[] {
+export function studentFolderNamesIn(out: string): readonly string[] {
   const folders = ["records", "students"].map((name) => join(out, name)).filter(existsSync)
   const names = new Set(folders.flatMap((folder) => readdirSync(folder)))
   return [...names].toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
 }
 
 export const allRecords = (out: string): readonly StudentRecord[] =>
-  placesIn(out)
-    .map((place) => readRecord(out, place))
+  studentFolderNamesIn(out)
+    .map((folderName) => readRecord(out, folderName))
     .filter((record) => record !== undefined)
 
 /**

@@ -5,7 +5,7 @@ import { formatReportPage, formatWallPage } from "./html-reports.ts"
 import { formatFeedback, formatOverview, formatStageFeedback, formatProjectHeading, totalOf } from "./feedback.ts"
 import { writeGradesCsv } from "./grades-csv.ts"
 import type { Person } from "./person.ts"
-import { folderOf, isGraded, projectsIn, type StudentRecord } from "./record.ts"
+import { feedbackFolderOf, isGraded, projectsIn, type StudentRecord } from "./record.ts"
 import { forStudent } from "./secrets.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
@@ -21,7 +21,7 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
   if (isLive) writeFileSync(join(out, "wall.html"), formatWallPage(students, stages))
 
   for (const student of students) {
-    const folder = folderOf(out, student.place)
+    const folder = feedbackFolderOf(out, student.folderName)
     mkdirSync(folder, { recursive: true })
 
     const visible = forStudent(student)
@@ -35,7 +35,9 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
 /** A branch or a folder has no email address, but the class list may. */
 function formatAddresses(students: readonly StudentRecord[], classList: readonly Person[]): string {
   const { entries } = compareWithClassList(students, classList)
-  const lines = students.map((student) => `${student.place}\t${student.email ?? entries.get(student)?.email ?? ""}\n`)
+  const lines = students.map(
+    (student) => `${student.folderName}\t${student.email ?? entries.get(student)?.email ?? ""}\n`,
+  )
   return lines.join("")
 }
 

@@ -16,22 +16,22 @@ import {
   type StageResult,
   type StudentRecord,
 } from "./record.ts"
-import type { SubmissionJudge } from "./submission-judge.ts"
+import type { SubmissionGrader } from "./submission-grader.ts"
 
 /**
  * Records the results of a run with secrets.
- * @param publicJudge  a judge that has only the public tests and seeds
+ * @param publicGrader  a judge that has only the public tests and seeds
  */
 export async function withPublicMessages(
   outcomes: readonly TestOutcome[],
-  publicJudge: SubmissionJudge,
+  publicGrader: SubmissionGrader,
   stage: Stage,
   files: ProjectFiles,
 ): Promise<TestRecord[]> {
-  const publicIds = new Set((await publicJudge.testsOf(stage)).map(({ id }) => id))
+  const publicIds = new Set((await publicGrader.testsOf(stage)).map(({ id }) => id))
   const failed = new Set(outcomes.filter(({ id, failure }) => failure && publicIds.has(id)).map(({ id }) => id))
   const selectFailed = (all: readonly TestInfo[]) => all.filter(({ id }) => failed.has(id))
-  const rerun = failed.size === 0 ? [] : await publicJudge.judge(stage, files, selectFailed)
+  const rerun = failed.size === 0 ? [] : await publicGrader.grade(stage, files, selectFailed)
   const messages = new Map(rerun.map((test) => [test.id, toTestRecord(test).message]))
 
   // A project that does not load fails every test in the same way.

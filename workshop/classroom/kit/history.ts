@@ -9,10 +9,10 @@ import { commitTree, treeFrom } from "../../course/update/update.ts"
 const messages = { first: "Initial workshop files", later: "Updated workshop files" }
 
 /** Creates a git repository with one commit. Returns git's error message on failure. */
-export function initRepository(out: string, files: Files, address: string | undefined): string | undefined {
+export function initRepository(out: string, files: Files, repositoryUrl: string | undefined): string | undefined {
   try {
     git(out, ["init", "-b", "main"])
-    if (address !== undefined) git(out, ["remote", "add", "--", "origin", address])
+    if (repositoryUrl !== undefined) git(out, ["remote", "add", "--", "origin", repositoryUrl])
     addAll(out, out, files, {})
     git(out, ["commit", "-qm", messages.first])
     return undefined
@@ -25,7 +25,7 @@ export function initRepository(out: string, files: Files, address: string | unde
  * Records the files in `folder` as the kit's next version, without changing any branch.
  * @returns the commit
  */
-export function commitVersion(kit: string, folder: string, files: Files): string {
+export function commitKitFiles(kit: string, folder: string, files: Files): string {
   const byMessage = Object.values(messages).map((text) => `--grep=^${text}$`)
   const last = git(kit, ["log", "-1", "--format=%H", "--topo-order", ...byMessage])
 
@@ -38,10 +38,10 @@ export function commitVersion(kit: string, folder: string, files: Files): string
 
 /** Git is told which files are executable, since Windows does not record that. */
 function addAll(repository: string, folder: string, files: Files, options: { readonly index?: string }): void {
-  const programs = [...files].filter(([, content]) => isProgram(content)).map(([path]) => path)
+  const scripts = [...files].filter(([, content]) => isExecutableScript(content)).map(([path]) => path)
   git(repository, ["--work-tree", folder, "add", "--all"], options)
-  git(repository, ["--work-tree", folder, "update-index", "--chmod=+x", "--", ...programs], options)
+  git(repository, ["--work-tree", folder, "update-index", "--chmod=+x", "--", ...scripts], options)
 }
 
-export const isProgram = (content: string | Uint8Array): boolean =>
+export const isExecutableScript = (content: string | Uint8Array): boolean =>
   typeof content === "string" && content.startsWith("#!")

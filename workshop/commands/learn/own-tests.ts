@@ -29,7 +29,7 @@ export async function tryTests(stageText: string | undefined, id: string, on: Wh
 
   const correct = deepFreeze(await loadRaft(referenceSource))
   const buggy = deepFreeze(await loadMutantRaft(stage, bug))
-  print(`${bold("Your tests")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
+  print(`${bold("Your tests")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.description}\n`)
 
   let caught = 0
   for (const test of testing.tests) {

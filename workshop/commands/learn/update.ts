@@ -13,13 +13,14 @@ import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/upd
 const addressSetting = "workshop.course"
 
 /** `workshop update`: brings released solutions and corrections from the course's `main` into the current branch. */
-export function update(typed: string | undefined): void {
+export function update(typedAddress: string | undefined): void {
   requireReadyToCommit(root)
 
-  const known = typed === undefined ? (tryGit(root, ["config", addressSetting]) ?? kit?.address) : absolute(typed)
-  const address = addressToFetch(known)
+  const knownAddress =
+    typedAddress === undefined ? (tryGit(root, ["config", addressSetting]) ?? kit?.address) : absolute(typedAddress)
+  const address = addressToFetch(knownAddress)
   const course = fetchMain(address)
-  if (typed !== undefined) git(root, ["config", "--", addressSetting, absolute(typed)])
+  if (typedAddress !== undefined) git(root, ["config", "--", addressSetting, absolute(typedAddress)])
 
   const { changes, kept, keptWork, modifiedOnMain } = takeUpdate(root, course)
   if (changes.size > 0) {
@@ -28,7 +29,7 @@ export function update(typed: string | undefined): void {
 
   const isNothingNew = changes.size + kept.length + keptWork.length === 0
   if (isNothingNew) print(`Nothing new in ${address}.`)
-  if (isNothingNew && known === undefined) {
+  if (isNothingNew && knownAddress === undefined) {
     print(`If that is your own copy, give the course's address once: ${cyan("npx workshop update ADDRESS")}`)
   }
 

@@ -1,5 +1,5 @@
 /** The list of all tests, group by group. */
-import { groupOf, isOptional, isOfGivenCode } from "../../course/required.ts"
+import { groupOf, isOptional, testsOnlyProvidedCode } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, icon, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, countsIfWrong, isWrong, type TestOutcome } from "../../run/outcome.ts"
@@ -42,7 +42,7 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
     }
 
     const given = group.filter(
-      (test) => groups.length > 1 && !test.failure && isOfGivenCode(readSpec(session.stage), test),
+      (test) => groups.length > 1 && !test.failure && testsOnlyProvidedCode(readSpec(session.stage), test),
     )
     if (given.length === group.length) return `${heading}\n  ${icon.pass} ${count(group.length, "test")}`
 

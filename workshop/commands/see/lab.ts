@@ -37,12 +37,12 @@ export async function lab(name: string | undefined, options: LabOptions): Promis
   })
 }
 
-interface Served {
+interface ServedPage {
   readonly address: string
   readonly title: string
 }
 
-async function serve(after: After, name: string | undefined, options: LabOptions): Promise<Served> {
+async function serve(after: After, name: string | undefined, options: LabOptions): Promise<ServedPage> {
   const { bug, subject, servers: count } = options
   refuseOtherSubject(options)
 
@@ -75,7 +75,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   return await serveScene(after, options, chooseSceneAndRaft(name, options))
 }
 
-async function serveScene(after: After, options: LabOptions, lab: Lab): Promise<Served> {
+async function serveScene(after: After, options: LabOptions, lab: Lab): Promise<ServedPage> {
   const frontPage = await serveCourse(after, options, lab)
   return { address: `${frontPage}lab/`, title: lab.scene.title }
 }

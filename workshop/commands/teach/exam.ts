@@ -9,12 +9,12 @@ import { formatKey, formatPapers, pageCount } from "../../classroom/exam/printed
 import {
   describeReviewNotes,
   feedbackFolder,
-  gradeSitting,
+  gradeAnsweredPaper,
   resultFiles,
   examTotalOf,
   type ExamResult,
 } from "../../classroom/exam/results.ts"
-import { toSittings, type Sittings } from "../../classroom/exam/sittings.ts"
+import { matchAnswersToStudents, type MatchedAnswers } from "../../classroom/exam/match-answers.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"
 import { addExamMarks, requireGradesFolder, type ExamMarks } from "../../classroom/grade/grades-csv.ts"
 import { formatPerson, personOf } from "../../classroom/grade/person.ts"
@@ -111,7 +111,7 @@ export async function mark(
   }
 
   const entries = readEntries(sources, exam)
-  const { byStudent, refused, notes } = toSittings(entries, exam)
+  const { byStudent, refused, notes } = matchAnswersToStudents(entries, exam)
   if (byStudent.size === 0) {
     const problem = `${formatList(sources)}: found no answers to this exam, so nothing was changed`
     throw new UsageError([problem, ...refused.slice(0, maxListedRefusals)].join("\n  "))
@@ -148,14 +148,18 @@ export async function mark(
   return waiting.length === 0 && refused.length === 0
 }
 
-function gradePapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: ExamRafts): readonly ExamResult[] {
+function gradePapers(
+  { papers }: Exam,
+  byStudent: MatchedAnswers["byStudent"],
+  rafts: ExamRafts,
+): readonly ExamResult[] {
   const line = progressLine()
   const results: ExamResult[] = []
 
   for (const [i, student] of papers.entries()) {
     line.show(() => `${i + 1}/${papers.length} papers`)
-    const sitting = byStudent.get(student)
-    if (sitting) results.push(gradeSitting(student, sitting, rafts))
+    const answeredPaper = byStudent.get(student)
+    if (answeredPaper) results.push(gradeAnsweredPaper(student, answeredPaper, rafts))
   }
 
   line.clear()

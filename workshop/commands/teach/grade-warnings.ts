@@ -6,7 +6,12 @@ import { editedCopiesIn } from "../../classroom/grade/edited-grades.ts"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsTests, type PrivateFolder } from "../../classroom/grade/private.ts"
-import { authorsOf, withoutPartners, type Class, type Submission } from "../../classroom/grade/read-submission.ts"
+import {
+  authorsOf,
+  withoutPartners,
+  type ClassSubmissions,
+  type Submission,
+} from "../../classroom/grade/read-submission.ts"
 import {
   commonFailureOf,
   isGraded,
@@ -28,8 +33,8 @@ export const namesOf = (all: readonly Person[]): readonly string[] => all.map(fo
 
 export const warn = (text: string): void => print(yellow(`! ${text}`))
 
-export function warnAbout(names: readonly string[], what: string): void {
-  if (names.length > 0) print(`${icon.todo} ${what}: ${formatSome(names)}`)
+export function warnAbout(names: readonly string[], message: string): void {
+  if (names.length > 0) print(`${icon.todo} ${message}: ${formatSome(names)}`)
 }
 
 export function warnAboutFiles(students: readonly StudentRecord[]): void {
@@ -49,7 +54,7 @@ export function warnAboutOthers(
   before: readonly StudentRecord[],
   path: string,
 ): void {
-  const others = before.filter(({ place }) => !students.some((student) => student.place === place))
+  const others = before.filter(({ folderName }) => !students.some((student) => student.folderName === folderName))
   warnAbout(
     namesOf(others),
     `not in ${path}, so they keep their earlier scores (to remove a student and their scores, move their folder out of records/)`,
@@ -59,7 +64,7 @@ export function warnAboutOthers(
   warnAbout(namesOf(namesakes), "earlier results have the same name but not this id, so they are kept apart")
 
   const byName = students.filter((now) =>
-    before.some((then) => then.place === now.place && then.id !== now.id && [then, now].some(hasMoodleId)),
+    before.some((then) => then.folderName === now.folderName && then.id !== now.id && [then, now].some(hasMoodleId)),
   )
   warnAbout(namesOf(byName), "Moodle has other ids in each assignment, so these were recognized by their names")
 }
@@ -86,7 +91,7 @@ export function warnAboutExamOnly(people: readonly Person[]): void {
   )
 }
 
-export function warnIfStale({ fetchError }: Class): void {
+export function warnIfStale({ fetchError }: ClassSubmissions): void {
   if (fetchError !== undefined) {
     warn(`git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`)
   }
@@ -108,7 +113,7 @@ function describeMatching(
   const descriptions: string[] = []
 
   for (const student of students) {
-    const earlier = before.find(({ place }) => place === student.place)?.stages.filter(isGraded) ?? []
+    const earlier = before.find(({ folderName }) => folderName === student.folderName)?.stages.filter(isGraded) ?? []
     const earlierOf = (record: StageRecord) => earlier.find(({ stage }) => stage === record.stage)
     const found = student.stages.filter(isGraded).filter((record) => matches(record, earlierOf(record)))
     if (found.length === 0) continue
@@ -143,7 +148,7 @@ export function warnAboutGainedPoints(students: readonly StudentRecord[], before
 }
 
 /** @param graded  the projects of this run */
-export function warnAboutReleased({ released = [] }: Class, graded: readonly Stage[]): void {
+export function warnAboutReleased({ released = [] }: ClassSubmissions, graded: readonly Stage[]): void {
   const readable = graded.filter(({ n }) => released.includes(n))
   if (readable.length === 0) return
 

@@ -12,9 +12,9 @@ import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { checkExtensions } from "../../classroom/grade/lateness.ts"
 import { readScheme } from "../../classroom/grade/marks.ts"
 import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
-import { assignPlaces } from "../../classroom/grade/places.ts"
+import { assignFolderNames } from "../../classroom/grade/student-folders.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
-import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
+import type { ClassSubmissions, Submission } from "../../classroom/grade/read-submission.ts"
 import { allRecords, classRecords, isGraded, projectsIn, type StudentRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
@@ -90,7 +90,7 @@ export async function grade(path: string, options: GradeOptions): Promise<boolea
 }
 
 /** Grades the class again whenever a branch has a new commit. */
-async function watchBranches(path: string, options: GradeOptions, initial: Class): Promise<never> {
+async function watchBranches(path: string, options: GradeOptions, initial: ClassSubmissions): Promise<never> {
   let found = initial
   let graded = ""
 
@@ -113,7 +113,7 @@ const isAllGraded = (students: readonly StudentRecord[]): boolean =>
   students.every(({ stages }) => stages.every(isGraded))
 
 /** Returns `undefined` after an error, since `--watch` should keep running. */
-function refetch(path: string): Class | undefined {
+function refetch(path: string): ClassSubmissions | undefined {
   try {
     return findSubmissions(path)
   } catch (error) {
@@ -123,7 +123,12 @@ function refetch(path: string): Class | undefined {
 }
 
 /** Writes `file` only if there is a score. Classroom 50 shows a failed run as an error, not as 0 points. */
-async function gradeForClassroom50(path: string, options: GradeOptions, found: Class, file: string): Promise<boolean> {
+async function gradeForClassroom50(
+  path: string,
+  options: GradeOptions,
+  found: ClassSubmissions,
+  file: string,
+): Promise<boolean> {
   const identity = readIdentity(process.env)
   if (found.submissions.length !== 1) {
     throw new UsageError(`--classroom50: expected one submission, but ${path} has ${found.submissions.length}`)
@@ -139,7 +144,11 @@ async function gradeForClassroom50(path: string, options: GradeOptions, found: C
   return true
 }
 
-async function gradeAll(path: string, options: GradeOptions, found: Class): Promise<readonly StudentRecord[]> {
+async function gradeAll(
+  path: string,
+  options: GradeOptions,
+  found: ClassSubmissions,
+): Promise<readonly StudentRecord[]> {
   const { on, out, jobs = availableParallelism(), seconds, memory, watch = false } = options
   const stages = parseStages(options.projects)
   requireOutFolder(out, path)
@@ -147,8 +156,9 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
   const classList = options.students === undefined ? undefined : readClassList(options.students)
-  const submissions = assignPlaces(out, found.submissions)
-  const isInClass = ({ place }: StudentRecord): boolean => submissions.some((submission) => submission.place === place)
+  const submissions = assignFolderNames(out, found.submissions)
+  const isInClass = ({ folderName }: StudentRecord): boolean =>
+    submissions.some((submission) => submission.folderName === folderName)
   const trusted = trustedAmong(submissions, options)
 
   warnAbout(found.skipped, "skipped because they contain no submission")

@@ -1,5 +1,5 @@
 import { join, relative, resolve } from "node:path"
-import { makeKit, release, requireEmptyFolder, updateKit, type KitContents } from "../../classroom/kit/make.ts"
+import { makeKit, releaseSolutions, requireEmptyFolder, updateKit, type KitContents } from "../../classroom/kit/make.ts"
 import { hashSources, requireRecorded } from "../../classroom/kit/up-to-date.ts"
 import { siteFiles } from "../../classroom/site/site.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
@@ -48,7 +48,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
         suites: !omitted.includes("tests"),
         references: !omitted.includes("solutions"),
         released,
-        address,
+        repositoryUrl: address,
       })
     }
   }
@@ -63,7 +63,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
       suites: existing.suites,
       references: existing.sealed.length > 0,
       released: stagesOf([...existing.released, ...released.map(({ n }) => n)]),
-      address: address ?? existing.address,
+      repositoryUrl: address ?? existing.address,
     }
     return () => bringUpToDate(out, contents)
   }
@@ -74,7 +74,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
     )
   }
   return () => {
-    const added = release(out, existing, released)
+    const added = releaseSolutions(out, existing, released)
     printRelease(folder, released, added)
     if (existing.sources !== hashSources()) {
       print(yellow("The rest of the kit is out of date, or was made from a newer version than this repository has."))
@@ -87,7 +87,7 @@ const askStudents = "ask students to run: npx workshop update"
 
 async function bringUpToDate(out: string, contents: KitContents): Promise<void> {
   print("Making the new version …")
-  const { changes, kept, version } = await updateKit(out, contents)
+  const { changes, kept, commit } = await updateKit(out, contents)
   if (changes.size === 0) print("The kit is up to date.")
   else print(`${icon.pass} ${count(changes.size, "file")} updated and committed. Push, and ${askStudents}`)
 
@@ -95,7 +95,7 @@ async function bringUpToDate(out: string, contents: KitContents): Promise<void> 
   if (changesSite) {
     print(`If you host the website, build it again: ${cyan(buildSiteCommand)}`)
   }
-  printKept(kept, version)
+  printKept(kept, commit)
   if (kept.length > 0) print(`Run these commands in ${out}`)
 }
 
@@ -141,8 +141,9 @@ async function buildSite(out: string): Promise<void> {
 }
 
 function printRelease(folder: string, asked: readonly Stage[], added: readonly Stage[]): void {
-  const known = asked.filter((stage) => !added.includes(stage))
-  if (known.length > 0) print(`The reference solution to ${formatProjects(known)} was already there.`)
+  const alreadyReleased = asked.filter((stage) => !added.includes(stage))
+  if (alreadyReleased.length > 0)
+    print(`The reference solution to ${formatProjects(alreadyReleased)} was already there.`)
   if (added.length === 0) return
 
   print(green(`The reference solution to ${formatProjects(added)} is now in ${folder}/solutions.`))

@@ -10,12 +10,12 @@ import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 
 /** `workshop present`: shows a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(
-  what: string,
+  deck: string,
   { open, save, ...listenOptions }: PageCommandOptions & { readonly save?: string },
 ): Promise<void> {
-  const name = what.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1") // "2", "02" and "Day 2" all mean day-2
+  const name = deck.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1") // "2", "02" and "Day 2" all mean day-2
   if (!deckNames().includes(name)) {
-    throw new UsageError(`unknown slides "${what}"; available: ${formatList(deckNames())}`)
+    throw new UsageError(`unknown slides "${deck}"; available: ${formatList(deckNames())}`)
   }
 
   const slides = save === undefined ? await slideFiles() : await slideFiles([name], false)

@@ -29,7 +29,7 @@ export type ThreadRequest = { readonly program: number } & (
   | { readonly type: "stop"; readonly grace: number }
 )
 
-export interface Answers {
+export interface ThreadResponses {
   /** The file descriptors of the program's input and output, or `null` if the thread has to pass the text on. */
   readonly start: readonly [number, number] | null
   readonly read: string | null
@@ -142,21 +142,22 @@ export class SubprocessLauncher {
   }
 
   /** Sends a request to the thread, and blocks until it is answered. */
-  #request<R extends ThreadRequest>(request: R): Answers[R["type"]] {
+  #request<R extends ThreadRequest>(request: R): ThreadResponses[R["type"]] {
     const number = ++this.#requests
     this.#port.postMessage([number, request])
 
     for (;;) {
       const answered = Atomics.load(this.#shared.answered, 0)
-      const message = receiveMessageOnPort(this.#port)?.message as [number, Answers[R["type"]] | Error] | undefined
+      const message = receiveMessageOnPort(this.#port)?.message as
+        [number, ThreadResponses[R["type"]] | Error] | undefined
       if (!message) {
         Atomics.wait(this.#shared.answered, 0, answered)
         continue
       }
 
-      const [requestNumber, answer] = message
-      if (answer instanceof Error) throw answer
-      if (requestNumber === number) return answer // other answers are for callers that were interrupted
+      const [requestNumber, response] = message
+      if (response instanceof Error) throw response
+      if (requestNumber === number) return response // other answers are for callers that were interrupted
     }
   }
 }

@@ -7,7 +7,7 @@ import { clearTimeout, setInterval, setTimeout } from "node:timers"
 import { fileURLToPath, URL } from "node:url"
 import { workerData } from "node:worker_threads"
 
-/** @import { Answers, Command, Ending, ThreadRequest, Shared, Stderr } from "./subprocess.ts" */
+/** @import { ThreadResponses, Command, Ending, ThreadRequest, Shared, Stderr } from "./subprocess.ts" */
 
 /** @type {Shared & { port: import("node:worker_threads").MessagePort }} */
 const { port, answered, timedProgram, timeLimit, clockResets } = workerData
@@ -60,7 +60,7 @@ class Program {
   /**
    * Hands the input and output over to the main thread. Node has no documented way to do this, so `null` is a possible
    * answer.
-   * @returns {Answers["start"]}
+   * @returns {ThreadResponses["start"]}
    */
   handOver() {
     const [input, output] = [this.input, this.output].map((stream) => Reflect.get(stream, "_handle"))
@@ -75,7 +75,7 @@ class Program {
 
   /**
    * @param {string} write
-   * @returns {Promise<Answers["read"]>}
+   * @returns {Promise<ThreadResponses["read"]>}
    */
   async read(write) {
     if (write !== "") this.input.write(write)
@@ -137,8 +137,8 @@ async function handle(request) {
 }
 
 port.on("message", async (/** @type {[number, ThreadRequest]} */ [number, request]) => {
-  const answer = await handle(request).catch((error) => new Error(String(error)))
-  port.postMessage([number, answer])
+  const response = await handle(request).catch((error) => new Error(String(error)))
+  port.postMessage([number, response])
   Atomics.store(answered, 0, number)
   Atomics.notify(answered, 0)
 })

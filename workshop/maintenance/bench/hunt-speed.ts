@@ -55,7 +55,7 @@ export async function measureHunts(): Promise<void> {
  * violate safety or liveness.
  * @returns the CPU time, in seconds
  */
-async function measure(what: string, ids: readonly string[], { faults, seeds }: Strategy): Promise<number> {
+async function measure(label: string, ids: readonly string[], { faults, seeds }: Strategy): Promise<number> {
   const line = progressLine()
   const missed: string[] = []
 
@@ -85,7 +85,7 @@ async function measure(what: string, ids: readonly string[], { faults, seeds }: 
 
   const faultsOption = faults === undefined ? "" : ` --faults ${faults}`
   const command = `simulate --until-failure --seeds ${seeds}${faultsOption}`
-  print(`${command}: finds ${ids.length - missed.length} of ${ids.length} ${what} in ${total.toFixed(0)} s`)
+  print(`${command}: finds ${ids.length - missed.length} of ${ids.length} ${label} in ${total.toFixed(0)} s`)
   if (missed.length > 0) print(`  missed: ${missed.join(", ")}`)
   return total
 }
@@ -109,18 +109,18 @@ export async function measureTickets(): Promise<void> {
   const reference = await loadSimulation(referenceSource, await loadRaft(referenceSource))
 
   const cases = [
-    { what: "a nemesis that does nothing", nemesis: idle },
-    { what: "the three reference nemeses", nemesis: undefined },
-    { what: "one that doubles the work", nemesis: busy },
+    { label: "a nemesis that does nothing", nemesis: idle },
+    { label: "the three reference nemeses", nemesis: undefined },
+    { label: "one that doubles the work", nemesis: busy },
   ]
 
-  for (const { what, nemesis } of cases) {
+  for (const { label, nemesis } of cases) {
     const { seconds } = timed(() => {
       for (const loaded of tickets) {
         const setup = { ...loaded, nemesis: nemesis ?? reference[`nemesis${loaded.name}`] }
         judgeTicket(loaded.ticket, (seed) => runOnce(setup, seed), "until decided")
       }
     })
-    print(`tickets: judging ${what}: ${seconds.toFixed(1)} s`)
+    print(`tickets: judging ${label}: ${seconds.toFixed(1)} s`)
   }
 }

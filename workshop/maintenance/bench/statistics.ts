@@ -10,9 +10,9 @@ export function median(values: readonly number[]): number {
 const formatNumber = (n: number): string => n.toLocaleString("en-US", { maximumSignificantDigits: 3 })
 
 /** Prints the median and range of the given measurements. */
-export function printMeasurements(what: string, unit: string, values: readonly number[]): void {
+export function printMeasurements(label: string, unit: string, values: readonly number[]): void {
   const range = `${formatNumber(Math.min(...values))} to ${formatNumber(Math.max(...values))}`
-  print(`${what}: ${formatNumber(median(values))} ${unit} (${range})`)
+  print(`${label}: ${formatNumber(median(values))} ${unit} (${range})`)
 }
 
 /** Measures the CPU time used by `work`, in seconds. */

@@ -63,7 +63,7 @@ const ticketA: RaftChange = {
 }
 
 const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): RaftChange => ({
-  raft: { id: bug.id, what: bug.what, isFull: stage === fullStage, isSafe },
+  raft: { id: bug.id, what: bug.description, isFull: stage === fullStage, isSafe },
   planted: { stage, bug },
   unsafe: "unsafe" in bug ? bug.unsafe : undefined,
   bundle: () => mutantText(stage, bug),

@@ -1,5 +1,5 @@
 /** Parses the two ways to name a Raft: by a command's options, and by one word in a scene, a link or the game. */
-import { isWhose } from "../../course/whose.ts"
+import { isMineOrReference } from "../../course/whose.ts"
 import { refuseRenamedSubject } from "../../course/renamed.ts"
 
 /** The reference Raft with one change: see `changed-rafts.ts`. */
@@ -41,5 +41,7 @@ export function parseRaftName(name: string): Changed | Written {
   if (name === "reference-11") return { kind: "written", subject: "reference", isFull: true }
 
   const isFolder = /[.//\\]/.test(name)
-  return isWhose(name) || isFolder ? { kind: "written", subject: name, isFull: false } : { kind: "changed", id: name }
+  return isMineOrReference(name) || isFolder
+    ? { kind: "written", subject: name, isFull: false }
+    : { kind: "changed", id: name }
 }

@@ -12,7 +12,7 @@ export interface DeclaredExport {
   /** Relative to the project's folder. */
   readonly file: string
   /** What is left to write in the skeleton. Empty for a constant or an error class. */
-  readonly stubs: readonly { readonly what: string; readonly rules: readonly number[] }[]
+  readonly stubs: readonly { readonly label: string; readonly rules: readonly number[] }[]
   /**
    * Whether the project can be finished without it: all its rules are _Optional_, or in a chapter that one may choose.
    */
@@ -36,7 +36,7 @@ async function exportsDeclaredIn(stage: Stage, file: string): Promise<readonly D
 
     const stubs = codeOf(outline, name)
       .flatMap(({ stubs }) => stubs)
-      .map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
+      .map(({ label = name, where }) => ({ label, rules: rulesIn(where) }))
     const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
     declaredExports.push({ name, file, stubs, isOptional })
   }

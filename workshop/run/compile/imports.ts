@@ -19,7 +19,7 @@ import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./declared-exports.ts"
-import { candidatesFor, StudentFiles, type StudentExport } from "./student-files.ts"
+import { possibleFilesFor, StudentFiles, type StudentExport } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
 /** A file in a project's folder. */
@@ -35,14 +35,14 @@ export function projectFileAt(
   kind: "projects" | "solutions",
 ): ProjectFile | undefined {
   const folderOf = (stage: Stage): string => join(sourceRoot, folder(kind, stage))
-  const stage = stages.find((candidate) => path.startsWith(folderOf(candidate) + sep))
+  const stage = stages.find((each) => path.startsWith(folderOf(each) + sep))
   return stage && { stage, file: relative(folderOf(stage), path).replaceAll(sep, "/") }
 }
 
 /** One line of a facade. */
 interface Reexport {
   /** Such as `*` or `{ encode as default }`. */
-  readonly what: string
+  readonly specifier: string
   readonly from: OnResolveResult
 }
 
@@ -78,7 +78,7 @@ export class Imports {
       }
 
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {
-        const lines = this.#facades.get(path)?.map(({ what }, i) => `export ${what} from "${i}"`)
+        const lines = this.#facades.get(path)?.map(({ specifier }, i) => `export ${specifier} from "${i}"`)
         return { contents: lines?.join("\n") ?? "" }
       })
       builder.onLoad({ filter: /.*/, namespace: "skeleton" }, ({ path }) => {
@@ -112,7 +112,7 @@ export class Imports {
 
   /** `#NN-name`, wherever it is imported: a `package.json` of the student's own has no effect. */
   async #resolveProject({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
-    const exercise = exercises.find((candidate) => moduleNameOf(candidate) === path)
+    const exercise = exercises.find((each) => moduleNameOf(each) === path)
     if (exercise) return this.#resolveExercise(exercise)
 
     const stage = stages.find(({ name }) => path === `#${name}`)
@@ -134,7 +134,7 @@ export class Imports {
 
     const studentModule = (await this.#facadeFor(index)) ?? { path: index }
     if (added.length === 0) return studentModule
-    return this.#addFacade(`${path} with ${wanted.join()}`, [{ what: "*", from: studentModule }, ...added])
+    return this.#addFacade(`${path} with ${wanted.join()}`, [{ specifier: "*", from: studentModule }, ...added])
   }
 
   #resolveExercise({ stage, file }: Exercise): OnResolveResult {
@@ -171,7 +171,7 @@ export class Imports {
     const facade = await this.#facadeFor(found)
     if (facade) return facade
 
-    const isSpelledAsOnDisk = candidatesFor(target).includes(found)
+    const isSpelledAsOnDisk = possibleFilesFor(target).includes(found)
     return isSpelledAsOnDisk ? undefined : { path: found }
   }
 
@@ -201,8 +201,8 @@ export class Imports {
     // If everything is replaced, the file does not run at all, so an error at its top level cannot reach other tests.
     const from = { path, sideEffects: exported.length > replaced.length }
 
-    const kept: Reexport[] = [{ what: "*", from }]
-    if (exported.includes("default") && !isDefaultReplaced) kept.push({ what: "{ default }", from }) // `*` omits it
+    const kept: Reexport[] = [{ specifier: "*", from }]
+    if (exported.includes("default") && !isDefaultReplaced) kept.push({ specifier: "{ default }", from }) // `*` omits it
     return this.#addFacade(relative(sourceRoot, path), [...kept, ...replaced])
   }
 
@@ -222,14 +222,14 @@ export class Imports {
     const lines = studentExports.map(async (studentExport): Promise<Reexport> => {
       if (studentExport.state !== "missing") {
         const { path, name } = studentExport.at
-        return { what: formatSpecifier(name, studentExport.name), from: (await this.#facadeFor(path)) ?? { path } }
+        return { specifier: formatSpecifier(name, studentExport.name), from: (await this.#facadeFor(path)) ?? { path } }
       }
       if (studentExport.stubs.length === 0 || mayFallBack(this.#source, stage, studentExport)) {
         return this.#reexportReference(stage, studentExport, studentExport.name)
       }
       // The code under test never falls back to the reference, even if the student has deleted it.
       return {
-        what: `{ ${studentExport.name} }`,
+        specifier: `{ ${studentExport.name} }`,
         from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" },
       }
     })
@@ -249,7 +249,7 @@ export class Imports {
   #reexportReference(stage: Stage, studentExport: StudentExport, as: string): Reexport {
     if (!this.#source.referenceProjects.includes(stage.n)) this.#taken.set(studentExport, stage)
     return {
-      what: formatSpecifier(studentExport.name, as),
+      specifier: formatSpecifier(studentExport.name, as),
       from: resolveToReference({ stage, file: studentExport.file }),
     }
   }

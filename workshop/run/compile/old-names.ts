@@ -33,12 +33,12 @@ export async function findOldNames(
   const names = renamedInProjects.get(stage)
   if (names === undefined || file.startsWith("given/") || isShipped(path, text)) return undefined
 
-  const candidates = usesIn(text, { ...names, ...renamedImports })
-  if (candidates.length === 0) return undefined
+  const possibleUses = usesIn(text, { ...names, ...renamedImports })
+  if (possibleUses.length === 0) return undefined
 
   // A student may well call a variable of their own `order`. Only the type checker can tell that from our old field.
   const problems = await typeProblemsOf(stage, source)
-  const uses = candidates.flatMap((use) => confirm(use, path, problems) ?? [])
+  const uses = possibleUses.flatMap((use) => confirm(use, path, problems) ?? [])
   const [first] = uses
   if (!first) return undefined
 

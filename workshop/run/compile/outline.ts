@@ -33,7 +33,7 @@ export interface Declaration {
 
 /** The arguments of a call to `notImplemented` in a skeleton. */
 export interface Stub {
-  readonly what: string | undefined
+  readonly label: string | undefined
   /** Such as `5, rules 1 to 4 and 7`. */
   readonly where: string
 }
@@ -163,8 +163,8 @@ function scan(top: AnyNode, imports: Map<string, Import>): Declaration {
       useImport(`import(${nameOf(node.source)})`, { path: nameOf(node.source), name: "*" })
     }
     if (node.type === "CallExpression" && nameOf(node.callee) === "notImplemented") {
-      const [what, where = ""] = node.arguments.map((arg) => (arg.type === "Literal" ? nameOf(arg) : undefined))
-      found.stubs.push({ what, where })
+      const [label, where = ""] = node.arguments.map((arg) => (arg.type === "Literal" ? nameOf(arg) : undefined))
+      found.stubs.push({ label, where })
     }
 
     childrenOf(node).forEach(visit)

@@ -119,7 +119,7 @@ export class Evidence {
 
   /** Whether this is a part that the skeleton does not have, and that replaces none of the skeleton's. */
   isAdded(line: Line): boolean {
-    const part = [...this.#parts.values()].find((candidate) => candidate.line === line)
+    const part = [...this.#parts.values()].find((each) => each.line === line)
     if (!part || this.#isFromSkeleton(line)) return false
     return ![...this.#skeletonFunctions].some(([original, kept]) => !kept && this.#mayReplace(part, original))
   }

@@ -32,16 +32,16 @@ export function findSuspects(outcome: SuiteOutcome, test: TestOutcome, code: Stu
   if (!responsible) return { functions: [], file }
 
   const otherSuspects = otherSuspectsOf(evidence, responsible, skeletonFunctions, callTrace)
-  const candidates =
+  const possibleCulprits =
     responsible.length > 0 ? [...new Set([...responsible, ...otherSuspects])] : evidence.ranIn(callTrace)
-  const functions = mostLikely(evidence, candidates, otherSuspects, callTrace)
+  const functions = mostLikely(evidence, possibleCulprits, otherSuspects, callTrace)
   return { functions, file: functions[0]?.file ?? file }
 }
 
 /** Narrows the candidates down by what has run. A filter that would leave none of them has no effect. */
 function mostLikely(
   evidence: Evidence,
-  candidates: readonly Line[],
+  possibleCulprits: readonly Line[],
   otherSuspects: readonly Line[],
   callTrace: CallTrace,
 ): readonly Line[] {
@@ -50,7 +50,7 @@ function mostLikely(
 
   // One mistake usually causes all the failures. A guard or a trigger that does nothing leaves no call trace, though.
   const mayExplainAll = (line: Line): boolean => !hasRun(line) || evidence.ranInAllFailures(line)
-  let functions = prefer(candidates, mayExplainAll)
+  let functions = prefer(possibleCulprits, mayExplainAll)
 
   const hasOtherSuspect = functions.some((line) => otherSuspects.includes(line))
   if (!hasOtherSuspect) functions = prefer(functions, hasRun)

@@ -190,11 +190,11 @@ function confineSockets(folder: string): void {
     return isWithin(folder, resolve(path)) || inOpenFolder.test(resolve(path))
   }
 
-  const positionOfPath = { bind: 0, connect: 1 }
-  for (const [name, position] of Object.entries(positionOfPath)) {
+  const argumentIndexOfPath = { bind: 0, connect: 1 }
+  for (const [name, argumentIndex] of Object.entries(argumentIndexOfPath)) {
     const real = Reflect.get(pipe, name) as () => unknown
     const confined = function (this: unknown, ...args: readonly unknown[]): unknown {
-      if (!isInside(args[position])) throw new Error(`EACCES: permission denied, ${name}`)
+      if (!isInside(args[argumentIndex])) throw new Error(`EACCES: permission denied, ${name}`)
       return Reflect.apply(real, this, args)
     }
     define(pipe, name, confined)
@@ -220,8 +220,8 @@ function formatFrame(site: NodeJS.CallSite): string {
   const column = site.getColumnNumber() ?? 1
 
   const origin: Partial<SourceOrigin> = findSourceMap(file)?.findOrigin(line, column) ?? {}
-  const position = [origin.fileName ?? file, origin.lineNumber ?? line, origin.columnNumber ?? column]
-  return `    at ${site.getFunctionName() ?? "<anonymous>"} (${position.join(":")})`
+  const location = [origin.fileName ?? file, origin.lineNumber ?? line, origin.columnNumber ?? column]
+  return `    at ${site.getFunctionName() ?? "<anonymous>"} (${location.join(":")})`
 }
 
 /** `RegExp.$1` and the like reveal the last match made by any code. */

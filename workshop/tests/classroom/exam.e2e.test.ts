@@ -224,7 +224,7 @@ describe("grades.csv", () => {
     const out = folderWith({})
     const records = students.map((student, i) => ({
       ...student,
-      place: `p${i}`,
+      folderName: `p${i}`,
       commit: null,
       submitted: null,
       remarks: [],

@@ -7,7 +7,7 @@ import { toTestRecords, type StageResult, type StudentRecord } from "../../class
 import { forStudent } from "../../classroom/grade/secrets.ts"
 import { parseStage, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { usualOptions, type Failure } from "../../suite/protocol.ts"
+import { defaultTestOptions, type Failure } from "../../suite/protocol.ts"
 import { formatLocation, type Location } from "../../lib/location.ts"
 
 interface FailedTest {
@@ -21,7 +21,7 @@ function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
   const title = "a long title ".repeat(20)
 
   const outcomes = failed.map(({ id, rule, failure }) => ({
-    ...usualOptions,
+    ...defaultTestOptions,
     id,
     title,
     group: "",
@@ -33,7 +33,7 @@ function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
   return { stage: n, key: "", commit: null, checks: tests, ...markOf(stage, tests, null, readScheme()) }
 }
 
-const ada = { student: "ada", id: null, email: null, place: "ada", commit: null, submitted: null, remarks: [] }
+const ada = { student: "ada", id: null, email: null, folderName: "ada", commit: null, submitted: null, remarks: [] }
 const studentWith = (...stages: StageResult[]): StudentRecord => ({ ...ada, stages })
 const wrong = (summary: string): Failure => ({ kind: "wrong-result", summary })
 const threw = (summary: string, location: Location): Failure => ({

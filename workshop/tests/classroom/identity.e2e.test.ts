@@ -7,7 +7,7 @@ import { saveClassList } from "../../classroom/grade/absent.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { addExamMarks, requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { findPeople, foldCase, formatPerson, type Person } from "../../classroom/grade/person.ts"
-import { assignPlaces } from "../../classroom/grade/places.ts"
+import { assignFolderNames } from "../../classroom/grade/student-folders.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { quoteForShell } from "../../commands/teach/grade-warnings.ts"
@@ -23,9 +23,9 @@ const emptyRecord = { commit: null, submitted: null, remarks: [], stages: [] }
  * @returns their folders
  */
 function enrol(out: string, ...people: readonly Person[]): readonly string[] {
-  const placed = assignPlaces(out, people)
-  for (const student of placed) writeRecord(out, { ...student, ...emptyRecord })
-  return placed.map(({ place }) => place)
+  const withFolders = assignFolderNames(out, people)
+  for (const student of withFolders) writeRecord(out, { ...student, ...emptyRecord })
+  return withFolders.map(({ folderName }) => folderName)
 }
 
 const metadata = `---
@@ -97,11 +97,11 @@ test("every student gets a folder of their own that is valid on every system", (
   const names = ["Ann", "ann", "é", "e\u0301", "a/b", "a:b", "..", "NUL", "dot.", "😀".repeat(99), "😀".repeat(98)]
   const out = makeFolder()
   const people = names.map((name) => person(name))
-  const places = enrol(out, ...people)
+  const folderNames = enrol(out, ...people)
 
-  expect(new Set(places.map(foldCase)).size).toBe(names.length)
-  expect(places.slice(0, 9)).toEqual(["Ann", "ann 2", "é", "é 2", "a-b", "a-b 2", "--", "_NUL", "dot-"])
-  expect(enrol(out, ...people.toReversed())).toEqual(places.toReversed())
+  expect(new Set(folderNames.map(foldCase)).size).toBe(names.length)
+  expect(folderNames.slice(0, 9)).toEqual(["Ann", "ann 2", "é", "é 2", "a-b", "a-b 2", "--", "_NUL", "dot-"])
+  expect(enrol(out, ...people.toReversed())).toEqual(folderNames.toReversed())
 })
 
 test("a student keeps their folder when a namesake turns up, or when their name or id is corrected", () => {

@@ -79,7 +79,7 @@ interface Copy {
  * Code that students are given, although a solution or a suite has it too. Each entry has the file's name, which its
  * pages on the site contain as well, and the number of passages that we have read and accepted.
  */
-const accepted = [
+const allowedCopies = [
   // Project 11's provided code does in a few places what a project asks for.
   { name: "codec.ts", source: "solutions/03-planning/codec.ts", size: 7 },
   { name: "replies.ts", source: "solutions/10-the-system/replica.ts", size: 1 },
@@ -100,8 +100,8 @@ const accepted = [
   { name: "random.ts", source: "solutions/09-simulation/random.ts", size: 1 },
 ]
 
-function isAccepted(copy: Copy): boolean {
-  const entry = accepted.find(({ name, source }) => copy.path.includes(name) && copy.source === source)
+function isAllowed(copy: Copy): boolean {
+  const entry = allowedCopies.find(({ name, source }) => copy.path.includes(name) && copy.source === source)
   return entry !== undefined && copy.size <= entry.size
 }
 
@@ -121,7 +121,7 @@ export function findCopies(published: Published): readonly Copy[] {
     }
   }
 
-  return [...copies.values()].filter((copy) => !isAccepted(copy))
+  return [...copies.values()].filter((copy) => !isAllowed(copy))
 }
 
 /** In characters. */

@@ -12,14 +12,14 @@ import { optionalRules } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage, parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { judgeOptions, makeJudge, onlyTests } from "../helpers/fixtures.ts"
+import { graderOptions, makeGrader, onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 describe("an instructor's private folder", () => {
   const open = (files: Readonly<Record<string, string>>) => openPrivate(makeFolder(files))
 
   const testsOf = (n: string, files: Readonly<Record<string, string>>) =>
-    makeJudge({ private: open(files) }).testsOf(parseStage(n))
+    makeGrader({ private: open(files) }).testsOf(parseStage(n))
 
   test("files that would be ignored are reported", () => {
     expect(() => open({ "tests/4-the-log/a.test.ts": "" })).toThrow("tests/4-the-log/a.test.ts would not be used")
@@ -84,19 +84,23 @@ test.each(["1", "5"])(
   async (n) => {
     const stage = parseStage(n)
     const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
-    const tests = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+    const tests = await makeGrader().grade(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
 
     expect(tests.filter(({ failure }) => failure)).toEqual([])
   },
 )
 
 test("in the sandbox, where built-ins are frozen, the reference client passes the tests that replace clocks and timers", async () => {
-  const tests = await makeJudge().judge(parseStage("10"), referenceSubmission(undefined), onlyTests("10e.28", "10e.31"))
+  const tests = await makeGrader().grade(
+    parseStage("10"),
+    referenceSubmission(undefined),
+    onlyTests("10e.28", "10e.31"),
+  )
   expect(tests.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
 test("in the sandbox, a server that hangs up properly passes the tests that speed up its timers and block its writes", async () => {
-  const tests = await makeJudge().judge(
+  const tests = await makeGrader().grade(
     parseStage("1"),
     referenceSubmission(undefined),
     onlyTests("1d.20", "1d.25", "1d.26"),
@@ -105,7 +109,7 @@ test("in the sandbox, a server that hangs up properly passes the tests that spee
 })
 
 test("a suite that loads Rafts works in the sandbox", async () => {
-  const tests = await makeJudge().judge(parseStage("8"), referenceSubmission(undefined), onlyTests("8g.1"))
+  const tests = await makeGrader().grade(parseStage("8"), referenceSubmission(undefined), onlyTests("8g.1"))
   expect(tests).toMatchObject([{ id: "8g.1", failure: undefined }])
 })
 
@@ -117,7 +121,7 @@ test("in the sandbox, the reference solutions get all points and skeletons get n
     for (const { name } of [parseStage("2"), parseStage("4")]) {
       cpSync(join(root, student, name), join(folder, "projects", name), { recursive: true })
     }
-    return { student, id: null, email: null, place: student, folder, submitted: null }
+    return { student, id: null, email: null, folderName: student, folder, submitted: null }
   })
 
   const out = join(scratch, "grades")
@@ -126,7 +130,7 @@ test("in the sandbox, the reference solutions get all points and skeletons get n
   /** Grades one project, and returns each student's scores in all projects graded so far. */
   async function grade(project: string, { worth = 10, students = submissions } = {}) {
     const scheme = { ...readScheme(), worth: { [project]: worth } }
-    const options = { ...judgeOptions, submissions: students, out, jobs: 1, scheme, stages: parseStages(project) }
+    const options = { ...graderOptions, submissions: students, out, jobs: 1, scheme, stages: parseStages(project) }
 
     await gradeSubmissions({ ...options, on: "reference", trusted: [] }, ({ isUnchanged }) =>
       wasUnchanged.push(isUnchanged),

@@ -14,7 +14,7 @@ import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import { parsePs } from "../../run/time/processes.ts"
 import { expectFailure, expectUsageError } from "../helpers/run-here.ts"
-import { makeJudge, onlyTests } from "../helpers/fixtures.ts"
+import { makeGrader, onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const stage = parseStage("4")
@@ -30,7 +30,7 @@ function submissionThatRuns(code: string) {
 
 /** Grades tests 4a.3 and 4a.4, and returns how each fails: `undefined` if it passes. */
 async function failureKinds(code: string, { trust = false } = {}) {
-  const tests = await makeJudge({ config, trust }).judge(stage, submissionThatRuns(code), onlyTests("4a.3", "4a.4"))
+  const tests = await makeGrader({ config, trust }).grade(stage, submissionThatRuns(code), onlyTests("4a.3", "4a.4"))
   return tests.map(({ failure }) => failure?.kind)
 }
 
@@ -52,7 +52,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
   test.each(["for (;;);", "fs.closeSync(0)"])(
     "%s uses up the project's time, so the remaining tests fail",
     async (code) => {
-      const tests = await makeJudge({ seconds: 1 }).judge(stage, submissionThatRuns(code), onlyTests("4a.3", "4b.1"))
+      const tests = await makeGrader({ seconds: 1 }).grade(stage, submissionThatRuns(code), onlyTests("4a.3", "4b.1"))
       expect(tests.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
     },
   )
@@ -60,9 +60,9 @@ describe.skipIf(process.platform === "win32")("grading", () => {
   test("a test that throws on the reference solution too is not the student's fault", async () => {
     const test = `import { test, group } from "#suite"
       group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("a mistake in the test") }))`
-    const judge = makeJudge({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
+    const grader = makeGrader({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
 
-    await expect(judge.judge(stage, submissionThatRuns(""), onlyTests("4p.1"))).rejects.toThrow(
+    await expect(grader.grade(stage, submissionThatRuns(""), onlyTests("4p.1"))).rejects.toThrow(
       /the reference solution fails test 4p.1.*a mistake/,
     )
   })
@@ -72,7 +72,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
       [index, Buffer.from(`/** Given. This project is in python: see projects/python/the_log.py. */`)],
     ])
 
-    expect(await makeJudge().judge(stage, files, onlyTests("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
+    expect(await makeGrader().grade(stage, files, onlyTests("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
   })
 
   test("Python without --trust is not graded: in the terminal, the reports and the exit code, and again in the next run", async () => {

@@ -13,7 +13,7 @@ import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { childEnvironment } from "../helpers/clone.ts"
 import { expectSuccess } from "../helpers/run-here.ts"
-import { makeJudge } from "../helpers/fixtures.ts"
+import { makeGrader } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const isWindows = process.platform === "win32"
@@ -53,14 +53,23 @@ test("notes are allowed, and a change to a helper outside the folder counts as a
 test("a file that adds no test is an error", async () => {
   const stage = parseStage("4")
   const privateFolder = openPrivate(makeFolder({ [testFile]: "export function later() {}" }))
-  const publicTests = await makeJudge().testsOf(stage)
+  const publicTests = await makeGrader().testsOf(stage)
 
   await expect(requireUsefulFiles(privateFolder, stage, publicTests)).rejects.toThrow(`${testFile} adds no test`)
 })
 
 test("the reason why a project was not graded is kept from the student if it may have secrets", () => {
   const stages = [{ stage: 4, worth: 10, notGraded: "SECRET", needsTrust: false, hasSecrets: true }]
-  const record = { student: "", id: null, email: null, place: "", commit: null, submitted: null, remarks: [], stages }
+  const record = {
+    student: "",
+    id: null,
+    email: null,
+    folderName: "",
+    commit: null,
+    submitted: null,
+    remarks: [],
+    stages,
+  }
 
   expect(JSON.stringify(forStudent(record))).not.toContain("SECRET")
 })

@@ -8,7 +8,7 @@ import { formatReportPage } from "../../classroom/grade/html-reports.ts"
 import { markOf, readScheme } from "../../classroom/grade/marks.ts"
 import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { toTestRecord, type StageRecord } from "../../classroom/grade/record.ts"
-import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { SubmissionGrader } from "../../classroom/grade/submission-grader.ts"
 import { isOptional } from "../../course/required.ts"
 import { isSafetyId, safetyTests } from "../../course/safety.ts"
 import { readSpec } from "../../course/spec.ts"
@@ -19,11 +19,11 @@ import { raftMutants } from "../../run/load-mutants.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { safetyProblem } from "../../verify/safety.ts"
 import { applyEdits, parseMutants } from "../../suite/mutants.ts"
-import { usualOptions, type Failure, type FailureKind } from "../../suite/protocol.ts"
-import { judgeOptions } from "../helpers/fixtures.ts"
+import { defaultTestOptions, type Failure, type FailureKind } from "../../suite/protocol.ts"
+import { graderOptions } from "../helpers/fixtures.ts"
 
-const judge = new SubmissionJudge(judgeOptions)
-afterAll(() => judge.close())
+const grader = new SubmissionGrader(graderOptions)
+afterAll(() => grader.close())
 
 const failing = (kind: FailureKind): Failure => ({ kind, summary: kind })
 
@@ -34,7 +34,7 @@ async function recordOf(
   scheme = readScheme(),
   submitted: number | null = null,
 ): Promise<StageRecord> {
-  const tests = (await judge.testsOf(stage)).map((test) => toTestRecord({ ...test, failure: failureOf(test.id) }))
+  const tests = (await grader.testsOf(stage)).map((test) => toTestRecord({ ...test, failure: failureOf(test.id) }))
   return { stage: stage.n, key: "", commit: null, checks: tests, ...markOf(stage, tests, submitted, scheme) }
 }
 
@@ -60,7 +60,7 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
   const stages: StageRecord[] = []
   for (const stage of raftStages) {
     // To save time, all other tests count as passed.
-    const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
+    const results = await grader.grade(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
     const failureOf = (id: string) => results.find((test) => test.id === id)?.failure
     stages.push(await recordOf(stage, failureOf))
   }
@@ -69,7 +69,7 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
     student: "ada",
     id: null,
     email: null,
-    place: "ada",
+    folderName: "ada",
     commit: null,
     submitted: null,
     remarks: [],
@@ -90,7 +90,7 @@ test("a safety violation is shrunk to a few steps, the usual three servers and s
   const stage = parseStage("7")
   const files = submissionWithBugs("vote-by-remembered-end")
 
-  const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => id === "7i.5"))
+  const results = await grader.grade(stage, files, (all) => all.filter(({ id }) => id === "7i.5"))
   const scenario = results.find(({ id }) => id === "7i.5")?.failure?.scenario
 
   expect(scenario?.split("\n").length).toBeLessThan(10)
@@ -98,7 +98,7 @@ test("a safety violation is shrunk to a few steps, the usual three servers and s
 })
 
 test.each(raftStages)("in project $n, passing one more test never lowers the score", async (stage) => {
-  const all = await judge.testsOf(stage)
+  const all = await grader.testsOf(stage)
   const ids = all.map(({ id }) => id)
 
   const kinds = fc.constantFrom<FailureKind>("wrong-result", "not-written", "threw", "cpu-timeout")
@@ -159,21 +159,21 @@ test("code that is not written, or only throws, has the same score cap but is no
 test("verify objects to a bug whose score is capped when it should not be, or the reverse", () => {
   const hasProblem = (line: string, kind?: FailureKind) => {
     const [bug] = parseMutants(`a [1] b\n${line}`, "bugs.diff")
-    const test = { ...usualOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
+    const test = { ...defaultTestOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
     return bug && safetyProblem(bug, [test]) !== undefined
   }
 
   /** Whether `verify` objects to a bug with this annotation, for each result of a safety test. */
   const objections = (line: string) => ({
     passed: hasProblem(line),
-    broken: hasProblem(line, "wrong-result"),
+    wrongResult: hasProblem(line, "wrong-result"),
     threw: hasProblem(line, "threw"),
   })
 
-  expect(objections("")).toEqual({ passed: false, broken: true, threw: true })
-  expect(objections("# unsafe with 3 servers")).toEqual({ passed: true, broken: false, threw: true })
-  expect(objections("# endangers data")).toEqual({ passed: true, broken: false, threw: true })
-  expect(objections("# too broken to be judged safe")).toEqual({ passed: true, broken: true, threw: false })
+  expect(objections("")).toEqual({ passed: false, wrongResult: true, threw: true })
+  expect(objections("# unsafe with 3 servers")).toEqual({ passed: true, wrongResult: false, threw: true })
+  expect(objections("# endangers data")).toEqual({ passed: true, wrongResult: false, threw: true })
+  expect(objections("# too broken to be judged safe")).toEqual({ passed: true, wrongResult: true, threw: false })
 })
 
 test("the suites have every safety test, required and without points, and the guides list them", async () => {
@@ -181,7 +181,7 @@ test("the suites have every safety test, required and without points, and the gu
   const found: string[] = []
 
   for (const stage of raftStages) {
-    const tests = (await judge.testsOf(stage)).filter(({ id }) => isSafetyId(id))
+    const tests = (await grader.testsOf(stage)).filter(({ id }) => isSafetyId(id))
     found.push(...tests.map(({ id }) => id))
     expect(tests.filter((test) => test.points !== 0 || isOptional(readSpec(stage), test))).toEqual([])
 

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
-import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { SubmissionGrader } from "../../classroom/grade/submission-grader.ts"
 import { toTestRecord } from "../../classroom/grade/record.ts"
 import type { ProjectFiles } from "../../classroom/grade/read-submission.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
@@ -13,20 +13,20 @@ import { codeSourceFor, subjectFromFiles } from "../../run/code-source.ts"
 import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../suite/mutants.ts"
-import { usualOptions } from "../../suite/protocol.ts"
+import { defaultTestOptions } from "../../suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
-import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
+import { graderOptions, onlyTests } from "../helpers/fixtures.ts"
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
-const options = { ...judgeOptions, seconds: 90, memory: 256, config }
-const judge = new SubmissionJudge(options)
+const options = { ...graderOptions, seconds: 90, memory: 256, config }
+const grader = new SubmissionGrader(options)
 /** Runs suites without a sandbox, like `workshop test`. */
-const trustingJudge = new SubmissionJudge({ ...options, trust: true })
+const trustingGrader = new SubmissionGrader({ ...options, trust: true })
 
 afterAll(() => {
-  judge.close()
-  trustingJudge.close()
+  grader.close()
+  trustingGrader.close()
 })
 
 const contract = "../../projects/04-the-log/contract.ts"
@@ -64,7 +64,7 @@ const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""):
  */
 const twoTests = onlyTests("4a.1", "4a.4")
 
-const grade = (files: ProjectFiles): Promise<readonly TestOutcome[]> => judge.judge(stage, files, twoTests)
+const grade = (files: ProjectFiles): Promise<readonly TestOutcome[]> => grader.grade(stage, files, twoTests)
 
 const failedIds = (tests: readonly TestOutcome[]): readonly string[] =>
   tests.filter(({ failure }) => failure).map(({ id }) => id)
@@ -111,7 +111,7 @@ describe("imports", () => {
     const subject = subjectFromFiles("x", stage, submissionOf(text))
     const origin = codeSourceFor(subject, stage, "mine")
 
-    const bundled = bundleProject(stage, origin, makeTempFolder("imports"), { maps: true, isSandboxed: true })
+    const bundled = bundleProject(stage, origin, makeTempFolder("imports"), { sourceMaps: true, isSandboxed: true })
     const failure = await bundled.then(() => undefined, toLoadFailure)
 
     expect(failure?.summary).toContain(why)
@@ -137,7 +137,7 @@ test("an error with throwing getters does not cause random examples to be skippe
       return rightly(node, agrees)
     }`
 
-  const tests = await judge.judge(
+  const tests = await grader.grade(
     parseStage("3"),
     filesOf({ "projects/03-planning/index.ts": text }),
     onlyTests("3a.8"),
@@ -153,7 +153,7 @@ test("a submission whose files cannot be written to disk does not stop the run",
 
 test("messages contain no control characters and are not too long", () => {
   const failure = { kind: "threw", summary: `\u001b[31m\u0000\ud800${"x".repeat(5_000)}` } as const
-  const test = { ...usualOptions, id: "4a.1", title: "", group: "", rules: [], failure }
+  const test = { ...defaultTestOptions, id: "4a.1", title: "", group: "", rules: [], failure }
   const { message } = toTestRecord(test)
 
   expect(message).toMatch(/^\ufffd\[31m\ufffd\ufffdx+…$/)
@@ -213,8 +213,8 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
   const files = filesOf(sources, "projects/04-the-log/")
 
   const [graded, tested] = await Promise.all([
-    judge.judge(stage, files, onlyTests(...ids)),
-    trustingJudge.judge(stage, files, onlyTests(...ids)),
+    grader.grade(stage, files, onlyTests(...ids)),
+    trustingGrader.grade(stage, files, onlyTests(...ids)),
   ])
 
   expect(graded).toEqual(tested)
@@ -224,7 +224,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
 test("a project can be graded when the earlier projects that it uses are not written", async () => {
   const path = "07-leader-election/index.ts"
   const files = filesOf({ [path]: readFileSync(join(root, "solutions", path)) }, "projects/")
-  const tests = await judge.judge(parseStage("7"), files, onlyTests("7b.2"))
+  const tests = await grader.grade(parseStage("7"), files, onlyTests("7b.2"))
 
   expect(tests).toMatchObject([{ id: "7b.2", failure: undefined }])
 })

@@ -28,8 +28,8 @@ describe("specs", () => {
     const more = ["## Two", "### Rules", "_Optional_", item(3), "## Three", "### Rules", item(4)]
 
     expect(parseRules([...steps, ...more].join("\n"), "steps.md")).toMatchObject([
-      { number: 8, path: "steps.md", line: 4, step: 0, isOptional: false },
-      { number: 3, step: 1, isOptional: true },
+      { number: 8, path: "steps.md", line: 4, lessonStep: 0, isOptional: false },
+      { number: 3, lessonStep: 1, isOptional: true },
       { number: 4, isOptional: false },
     ])
   })

@@ -6,7 +6,7 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "n
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { release } from "../../classroom/kit/make.ts"
+import { releaseSolutions } from "../../classroom/kit/make.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
 import { parseStages } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
@@ -316,7 +316,7 @@ test.skipIf(process.platform === "win32")("grade says that the class already has
   const host = join(tempFolder, "released.git")
   git(tempFolder, ["clone", "--quiet", "--bare", newKit, host])
   const kit = cloneOf(host, "released")
-  release(kit.path, readKit(kit.path) ?? expect.fail("not a kit"), parseStages("4"))
+  releaseSolutions(kit.path, readKit(kit.path) ?? expect.fail("not a kit"), parseStages("4"))
   commitAll(kit.path)
   git(kit.path, ["push", "--quiet", "origin", "main", "main:ann"])
 
@@ -338,7 +338,7 @@ test.each(["--with-reference 1", "--update"])("kit %s does not write to a studen
 test("a released solution is compared in the student's language", async () => {
   const student = cloneOf(newKit, "in Python")
   await student.expectSuccess("start 4 --language python", "the_log.py")
-  release(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
+  releaseSolutions(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
 
   await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
   await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")

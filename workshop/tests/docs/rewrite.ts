@@ -69,8 +69,8 @@ export function rewriteExample({ location, shown }: Example, printed: string): v
 
   // An earlier block of the file may have changed its length, so the line number is only a guide.
   const distance = ({ line }: Fence): number => Math.abs(line - Number(oldLine))
-  const candidates = parseDocument(file, text).fences.filter((fence) => outputIn(fence) === shown)
-  const [fence] = candidates.toSorted((a, b) => distance(a) - distance(b))
+  const matchingFences = parseDocument(file, text).fences.filter((fence) => outputIn(fence) === shown)
+  const [fence] = matchingFences.toSorted((a, b) => distance(a) - distance(b))
   if (!fence) throw new Error(`${location} has changed: run npm run skeletons first`)
 
   const lines = text.split("\n")

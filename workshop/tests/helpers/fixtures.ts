@@ -2,10 +2,10 @@
 import { spawnSync } from "node:child_process"
 import { onTestFinished } from "vitest"
 import { nothingPrivate } from "../../classroom/grade/private.ts"
-import { SubmissionJudge, type JudgeOptions } from "../../classroom/grade/submission-judge.ts"
+import { SubmissionGrader, type GraderOptions } from "../../classroom/grade/submission-grader.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
 
-export const judgeOptions: JudgeOptions = {
+export const graderOptions: GraderOptions = {
   on: "mine",
   seconds: 300,
   memory: 1024,
@@ -15,10 +15,10 @@ export const judgeOptions: JudgeOptions = {
 }
 
 /** Creates a judge for the current test. */
-export function makeJudge(options: Partial<JudgeOptions> = {}): SubmissionJudge {
-  const judge = new SubmissionJudge({ ...judgeOptions, ...options })
-  onTestFinished(() => judge.close())
-  return judge
+export function makeGrader(options: Partial<GraderOptions> = {}): SubmissionGrader {
+  const grader = new SubmissionGrader({ ...graderOptions, ...options })
+  onTestFinished(() => grader.close())
+  return grader
 }
 
 /** Returns a function that selects the tests with the given ids. */

@@ -1,5 +1,5 @@
 /** Made-up test results and rules. */
-import { usualOptions, type Failure } from "../../suite/protocol.ts"
+import { defaultTestOptions, type Failure } from "../../suite/protocol.ts"
 
 interface PartialResult {
   readonly id: string
@@ -8,7 +8,14 @@ interface PartialResult {
 }
 
 export function makeResults(...tests: readonly PartialResult[]) {
-  return tests.map(({ id, rules, failure }) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
+  return tests.map(({ id, rules, failure }) => ({
+    ...defaultTestOptions,
+    id,
+    rules,
+    failure,
+    title: id,
+    group: "4a A",
+  }))
 }
 
 export const makeRule = (number: number, { isOptional = false } = {}) => ({
@@ -16,7 +23,7 @@ export const makeRule = (number: number, { isOptional = false } = {}) => ({
   text: "",
   finePrint: "",
   group: "",
-  step: 0,
+  lessonStep: 0,
   path: "README.md",
   line: 1,
   isOptional,

@@ -3,7 +3,7 @@
  * calls of `notImplemented`. These tests check that this never earns or costs the student a test.
  */
 import { afterAll, describe, expect, test } from "vitest"
-import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { SubmissionGrader } from "../../classroom/grade/submission-grader.ts"
 import { sourcesIn } from "../../lib/files.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
@@ -15,16 +15,16 @@ import { StudentFiles } from "../../run/compile/student-files.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { skeletonIn } from "../../run/language.ts"
-import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
+import { graderOptions, onlyTests } from "../helpers/fixtures.ts"
 import { styles, combineStyles, type Texts } from "./styles.ts"
 import { lineNumberOf } from "../helpers/text.ts"
 
 const runner = new SuiteRunner({ reuse: true })
-const judge = new SubmissionJudge(judgeOptions)
+const grader = new SubmissionGrader(graderOptions)
 
 afterAll(() => {
   runner.close()
-  judge.close()
+  grader.close()
 })
 
 /** Takes a project's number, or the id of one of its tests. */
@@ -148,7 +148,7 @@ describe("the way in which code is written", () => {
       await expectResults(rewritten, expected)
 
       const submission = new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)]))
-      const graded = await judge.judge(stageOf(ids[0] ?? ""), submission, onlyTests(...ids))
+      const graded = await grader.grade(stageOf(ids[0] ?? ""), submission, onlyTests(...ids))
       expect(kindsOf(graded)).toEqual(expected)
     }
   })
@@ -217,7 +217,7 @@ describe("code that a student has begun is not replaced", () => {
     const line = lineNumberOf(files[path] ?? "", '"mine"')
 
     const source = codeSourceFor(subjectOf(files), stageOf("11"), "mine")
-    const [test] = await runner.test(stageOf("11"), source, { select: onlyTests("11e.39"), maps: true })
+    const [test] = await runner.test(stageOf("11"), source, { select: onlyTests("11e.39"), sourceMaps: true })
 
     expect(test?.failure?.at).toBe(`${path}:${line}`)
   })

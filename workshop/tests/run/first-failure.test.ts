@@ -4,13 +4,13 @@ import { parseStage } from "../../course/stages.ts"
 import { subjectFromFiles } from "../../run/code-source.ts"
 import { nextToFix, type TestOutcome, type SuiteOutcome } from "../../run/outcome.ts"
 import { locationToFix } from "../../run/diagnosis/location-to-fix.ts"
-import { usualOptions, type Failure } from "../../suite/protocol.ts"
+import { defaultTestOptions, type Failure } from "../../suite/protocol.ts"
 
 const stage = parseStage("7")
 
 function testOf(id: string, rules: readonly number[], failure?: Partial<Failure>): TestOutcome {
   const whole: Failure | undefined = failure && { kind: "wrong-result", summary: "", ...failure }
-  return { ...usualOptions, id, title: "", group: "", rules, failure: whole }
+  return { ...defaultTestOptions, id, title: "", group: "", rules, failure: whole }
 }
 
 const outcomeOf = (tests: readonly TestOutcome[]): SuiteOutcome => ({ stage, subject: "mine", tests })

@@ -37,22 +37,22 @@ async function runTests(
 ): Promise<readonly TestOutcome[]> {
   const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
   return await suiteRunner.test(stage, codeSourceOf(stage, { edit }), {
-    maps: true,
+    sourceMaps: true,
     retries: "all",
     select: onlyTests(...ids),
     config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the infinite loops
   })
 }
 
-test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
+test.concurrent.each(mistakes)("$id: $description", async ({ id, description, edit }) => {
   const [test] = await runTests([id], edit)
   const { summary, scenario, at } = test?.failure ?? {}
   const report = [summary, scenario, at].join("\n")
 
-  for (const part of what.split("…")) expect(report).toContain(part)
+  for (const part of description.split("…")) expect(report).toContain(part)
 
   // The report for a failed call includes either the call itself or the events leading up to it.
-  if (what.startsWith("`")) expect(scenario).toEqual(expect.any(String))
+  if (description.startsWith("`")) expect(scenario).toEqual(expect.any(String))
 })
 
 const lastIndexBody = "  return base.index + entries.length\n"

@@ -6,11 +6,11 @@ import type { Bug } from "../../suite/mutants.ts"
 import { type Failure } from "../../suite/protocol.ts"
 import { makeResults, makeRule } from "../helpers/outcomes.ts"
 
-const broken: Failure = { kind: "wrong-result", summary: "expected 1, got 2" }
+const wrongResult: Failure = { kind: "wrong-result", summary: "expected 1, got 2" }
 const harness: Failure = { kind: "harness", summary: "oops" }
 const notWritten: Failure = { kind: "not-written", summary: "`f` is not written yet" }
 
-const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
+const bug: Bug = { id: "b", description: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
   test("a planted bug counts as caught only if a failing test covers a rule that the bug breaks", () => {
@@ -18,9 +18,9 @@ describe("verify", () => {
     const why = (test: { rules: readonly number[]; failure?: Failure }) =>
       whySurvived(makeResults({ id: "4a.1", ...test }), planted)
 
-    expect(why({ rules: [3], failure: broken })).toBeUndefined()
+    expect(why({ rules: [3], failure: wrongResult })).toBeUndefined()
     expect(why({ rules: [3] })).toBe("survives: no test for rule 3 fails")
-    expect(why({ rules: [2], failure: broken })).toMatch(/none of the failing tests .* is a test for rule 3/)
+    expect(why({ rules: [2], failure: wrongResult })).toMatch(/none of the failing tests .* is a test for rule 3/)
     expect(why({ rules: [3], failure: harness })).toMatch(/^survives: no test for rule 3 fails except/)
   })
 
@@ -28,7 +28,7 @@ describe("verify", () => {
     const spec = { rules: [makeRule(2), makeRule(3), makeRule(4, { isOptional: true })], hasChapters: false }
 
     function why({ breaks, cited }: { breaks: readonly number[]; cited: readonly number[] }) {
-      const tests = makeResults({ id: "4a.1", rules: cited, failure: broken })
+      const tests = makeResults({ id: "4a.1", rules: cited, failure: wrongResult })
       return whySurvived(tests, withCatchers({ ...bug, breaks }, spec))
     }
 
@@ -42,8 +42,8 @@ describe("verify", () => {
   test("if students choose one chapter, a bug must fail a test in the chapter of its rule", () => {
     const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
 
-    expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()
-    expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: broken }), planted)).toMatch(
+    expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: wrongResult }), planted)).toBeUndefined()
+    expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: wrongResult }), planted)).toMatch(
       /is a required test for rule 3$/,
     )
   })
@@ -54,15 +54,18 @@ describe("verify", () => {
   })
 
   test("an error in the suite itself is reported", () => {
-    const tests = makeResults({ id: "4a.1", rules: [1], failure: harness }, { id: "4a.2", rules: [1], failure: broken })
+    const tests = makeResults(
+      { id: "4a.1", rules: [1], failure: harness },
+      { id: "4a.2", rules: [1], failure: wrongResult },
+    )
     expect(harnessProblems("x", tests)).toHaveLength(1)
   })
 
   test("on a skeleton, every test must fail with NotImplemented", () => {
     expect(skeletonProblems(makeResults({ id: "4a.1", rules: [1], failure: notWritten }))).toEqual([])
 
-    const passedAndBroken = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [1], failure: broken })
-    expect(skeletonProblems(passedAndBroken)).toHaveLength(2)
+    const passedAndWrong = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [1], failure: wrongResult })
+    expect(skeletonProblems(passedAndWrong)).toHaveLength(2)
   })
 
   test("every rule must have a test, and tests must refer to existing rules", () => {

@@ -1,20 +1,20 @@
 import { expect, test } from "vitest"
 import { referenceSource } from "../../run/code-source.ts"
 import { runPlantedBug } from "../../verify/run-jobs.ts"
-import { usualOptions } from "../../suite/protocol.ts"
+import { defaultTestOptions } from "../../suite/protocol.ts"
 
 test.each([
   { machine: "idle", isBusy: false, kind: "wait-timeout" },
   { machine: "busy", isBusy: true, kind: undefined },
 ])("$machine machine: a planted bug's timeout is compared with the reference", async ({ isBusy, kind }) => {
   const bug = { ...referenceSource, edits: {} }
-  const test = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
+  const test = { id: "1a.1", title: "", group: "", rules: [1], ...defaultTestOptions }
 
   // Under the usual time limits, the bug is late. On a busy machine, the reference solution is late too.
   const runSuite: Parameters<typeof runPlantedBug>[0] = (source, options) => {
     const hasUsualLimits = options?.config?.timeLimits === undefined
-    const isLate = hasUsualLimits && (isBusy || source === bug)
-    return Promise.resolve([{ ...test, failure: isLate ? { kind: "wait-timeout", summary: "" } : undefined }])
+    const timesOut = hasUsualLimits && (isBusy || source === bug)
+    return Promise.resolve([{ ...test, failure: timesOut ? { kind: "wait-timeout", summary: "" } : undefined }])
   }
 
   const [found] = await runPlantedBug(runSuite, bug, {})

@@ -17,12 +17,12 @@ import { plant } from "./planted-work.ts"
 import { requiredRulesOf, judgeDiagnosis, runRequiredTests, type Diagnosis } from "./judge.ts"
 import { formatLocation } from "../../../lib/location.ts"
 
-interface Question {
+interface BugCase {
   readonly stage: Stage
   readonly bug: Bug
 }
 
-type Answer = Question & Diagnosis
+type DiagnosedBug = BugCase & Diagnosis
 
 const otherStages = stages.filter(({ kind }) => kind !== "raft")
 
@@ -31,16 +31,16 @@ const sampleSizes = { daily: 12, weekly: 20 }
 
 /** A sample of projects 4 to 7. */
 export async function measureDiagnosis(): Promise<void> {
-  const questions = raftStages.flatMap((stage) => questionsOf(stage).slice(0, sampleSizes.daily))
-  await measure("a sample of projects 4 to 7", questions)
+  const bugCases = raftStages.flatMap((stage) => bugCasesOf(stage).slice(0, sampleSizes.daily))
+  await measure("a sample of projects 4 to 7", bugCases)
 }
 
 /** All of projects 4 to 7, and a sample of the others. */
 export async function measureAllDiagnosis(): Promise<void> {
-  await measure("projects 4 to 7", raftStages.flatMap(questionsOf))
+  await measure("projects 4 to 7", raftStages.flatMap(bugCasesOf))
 
-  const questions = otherStages.flatMap((stage) => questionsOf(stage).slice(0, sampleSizes.weekly))
-  await measure("a sample of the other projects", questions)
+  const bugCases = otherStages.flatMap((stage) => bugCasesOf(stage).slice(0, sampleSizes.weekly))
+  await measure("a sample of the other projects", bugCases)
 }
 
 /** A number that looks random, and does not change when other bugs are added. */
@@ -53,7 +53,7 @@ const hashOf = ({ id }: Bug): number => createHash("sha256").update(id).digest()
 export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
 
 /** The bugs that a student could make in a project's required code, shuffled. */
-export function questionsOf(stage: Stage): readonly Question[] {
+export function bugCasesOf(stage: Stage): readonly BugCase[] {
   const isInGivenCode = ({ edit }: Bug): boolean => edit.some(({ file }) => file?.startsWith("given/"))
   return loadMutants(stage)
     .bugs.filter((bug) => requiredRulesOf(stage, bug).length > 0 && !isInGivenCode(bug))
@@ -61,43 +61,43 @@ export function questionsOf(stage: Stage): readonly Question[] {
     .map((bug) => ({ stage, bug }))
 }
 
-async function measure(what: string, questions: readonly Question[]): Promise<void> {
-  const answers = await answerAll(questions)
-  const heldOut = answers.filter(({ bug }) => isHeldOut(bug))
-  const listed = answers.filter(({ bug }) => !isHeldOut(bug))
+async function measure(label: string, bugCases: readonly BugCase[]): Promise<void> {
+  const diagnoses = await diagnoseAll(bugCases)
+  const heldOut = diagnoses.filter(({ bug }) => isHeldOut(bug))
+  const listed = diagnoses.filter(({ bug }) => !isHeldOut(bug))
 
-  for (const answer of listed) if (!isRight(answer)) print(formatMiss(answer))
-  print(`diagnosis, ${what}, the listed half: ${formatFigures(listed)}`)
-  print(`diagnosis, ${what}, the other half: ${formatFigures(heldOut)}`)
+  for (const diagnosed of listed) if (!isRight(diagnosed)) print(formatMiss(diagnosed))
+  print(`diagnosis, ${label}, the listed half: ${formatFigures(listed)}`)
+  print(`diagnosis, ${label}, the other half: ${formatFigures(heldOut)}`)
 }
 
-async function answerAll(questions: readonly Question[]): Promise<readonly Answer[]> {
-  const answers = new Map<Question, Answer>()
+async function diagnoseAll(bugCases: readonly BugCase[]): Promise<readonly DiagnosedBug[]> {
+  const diagnoses = new Map<BugCase, DiagnosedBug>()
   const progress = progressLine()
 
   await withCleanUp(async (after) => {
     const runner = new SuiteRunner({ reuse: true })
     after(() => runner.close())
 
-    await inParallel([...questions], availableParallelism(), async (question) => {
-      const { stage, bug } = question
+    await inParallel([...bugCases], availableParallelism(), async (bugCase) => {
+      const { stage, bug } = bugCase
       const work = plant(stage, bug)
       const diagnosis = judgeDiagnosis(await runRequiredTests(runner, stage, bug, work), bug, work)
       removeTempFolder(work.subject.sourceRoot)
 
       // The required tests run the reference solution for the optional parts, so a bug in one of those fails no test.
-      if (diagnosis) answers.set(question, { ...question, ...diagnosis })
-      progress.show(() => `${answers.size} of ${questions.length} bugs`)
+      if (diagnosis) diagnoses.set(bugCase, { ...bugCase, ...diagnosis })
+      progress.show(() => `${diagnoses.size} of ${bugCases.length} bugs`)
     })
   })
 
   progress.clear()
-  return questions.flatMap((question) => answers.get(question) ?? [])
+  return bugCases.flatMap((bugCase) => diagnoses.get(bugCase) ?? [])
 }
 
 const isRight = ({ isRuleRight, locationIs }: Diagnosis): boolean => isRuleRight && locationIs === "right"
 
-function formatMiss({ bug, test, rules, isRuleRight, location, locationIs }: Answer): string {
+function formatMiss({ bug, test, rules, isRuleRight, location, locationIs }: DiagnosedBug): string {
   const rule = isRuleRight ? "right" : `[${rules.join(" ")}] for [${bug.breaks.join(" ")}]`
   return `  ${bug.id}: ${test}; rule ${rule}; location ${locationIs} (${formatLocation(location)})`
 }

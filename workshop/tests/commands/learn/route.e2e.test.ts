@@ -11,7 +11,7 @@ import { skeletonOf } from "../../../course/skeletons.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { brokenRules } from "../../../run/outcome.ts"
-import { usualOptions } from "../../../suite/protocol.ts"
+import { defaultTestOptions } from "../../../suite/protocol.ts"
 import { LightClone } from "../../helpers/clone.ts"
 import { withCitations } from "../../../suite/citations.ts"
 
@@ -120,7 +120,7 @@ test("a run of one group does not send a student to a later step, or into option
 })
 
 test("a failure that names a rule is about that rule, whichever its test cites", () => {
-  const test = { ...usualOptions, id: "11c.45", title: "", group: "", rules: [10, 13] }
+  const test = { ...defaultTestOptions, id: "11c.45", title: "", group: "", rules: [10, 13] }
 
   function rulesNamedBy(expected: string) {
     const stage = parseStage("11")

@@ -25,7 +25,7 @@ import type { PrivateFolder } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
 
-export interface JudgeOptions {
+export interface GraderOptions {
   readonly on: Whose
   /** The time that each project in a submission may use. */
   readonly seconds: number
@@ -81,13 +81,13 @@ interface Run {
 }
 
 /** Runs suites on submissions like `workshop test`, but in a sandbox: see ADR 10, and ADR 3 for the limits. */
-export class SubmissionJudge {
-  readonly #options: JudgeOptions
+export class SubmissionGrader {
+  readonly #options: GraderOptions
   readonly #runner: SuiteRunner
   /** The tests that the reference solution has passed on this machine, with its language. */
   readonly #passedByReference = new Set<string>()
 
-  constructor(options: JudgeOptions) {
+  constructor(options: GraderOptions) {
     this.#options = options
     const { tests, folder, hasBugs } = options.private
     this.#runner = new SuiteRunner({ more: tests, env: { WORKSHOP_PRIVATE: hasBugs ? folder : "" } })
@@ -117,7 +117,7 @@ export class SubmissionJudge {
    * @throws if there is no result that a score could be based on. Whatever the submission does wrong is a failed test
    *   instead
    */
-  async judge(
+  async grade(
     stage: Stage,
     files: ProjectFiles,
     select: RunOptions["select"] = (all) => all,
@@ -210,7 +210,7 @@ export class SubmissionJudge {
         config: { untrusted, thoroughness: thoroughnessFor(stage, subject.sourceRoot), ...config },
         select: () => [...requiredFirst(readSpec(stage), all), mustFail],
         shuffle: config?.seedShift ?? 0, // so that a submission cannot return prepared answers in the right order
-        maps: true,
+        sourceMaps: true,
         retries: "all",
         seconds,
         ...sandbox,

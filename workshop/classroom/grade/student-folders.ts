@@ -1,24 +1,27 @@
 /** Gives each student a folder for their results (a "place"), and finds it again in later runs. */
 import { compareIds, foldCase, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
-import { allRecords, placesIn } from "./record.ts"
+import { allRecords, studentFolderNamesIn } from "./record.ts"
 
-export interface Placed {
+export interface WithFolderName {
   /** The name of the student's folders in `records/` and `students/`, below the output folder. */
-  readonly place: string
+  readonly folderName: string
 }
 
 /**
  * Gives each student the folder with their earlier results in `out`, or else one that nobody has used. A student also
  * keeps an id or an email address that only the earlier results have.
  */
-export function assignPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
+export function assignFolderNames<T extends Person>(
+  out: string,
+  people: readonly T[],
+): readonly (T & WithFolderName)[] {
   const earlier = matchRecords(people, allRecords(out))
-  const taken = new Set(placesIn(out).map(foldCase))
+  const taken = new Set(studentFolderNamesIn(out).map(foldCase))
 
   return people.map((person) => {
     const known = earlier.get(person)
-    if (!known) return { ...person, place: takeName(person, taken) }
-    return { ...person, id: person.id ?? known.id, email: person.email ?? known.email, place: known.place }
+    if (!known) return { ...person, folderName: takeName(person, taken) }
+    return { ...person, id: person.id ?? known.id, email: person.email ?? known.email, folderName: known.folderName }
   })
 }
 
@@ -59,10 +62,10 @@ export function matchRecords<T extends Person>(
     const free = records.filter((record) => !used.has(record))
 
     for (const person of unmatched) {
-      const [record, ...others] = free.filter((candidate) => fits(person, candidate))
+      const [record, ...others] = free.filter((each) => fits(person, each))
       if (!record || others.length > 0) continue
 
-      const claimants = unmatched.filter((candidate) => fits(candidate, record))
+      const claimants = unmatched.filter((each) => fits(each, record))
       if (claimants.length === 1) matched.set(person, record)
     }
   }

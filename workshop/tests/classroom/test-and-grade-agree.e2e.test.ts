@@ -5,23 +5,23 @@ import { afterAll, expect, test } from "vitest"
 import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { readSubmission } from "../../classroom/grade/read-submission.ts"
 import { toTestRecord } from "../../classroom/grade/record.ts"
-import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { SubmissionGrader } from "../../classroom/grade/submission-grader.ts"
 import { parseStage } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { codeSourceFor, subjectFromFiles, type Subject } from "../../run/code-source.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
+import { graderOptions, onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { expectFailure } from "../helpers/run-here.ts"
 
 const stage = parseStage("4")
 const runner = new SuiteRunner({ isLikeGrader: true })
-const judge = new SubmissionJudge(judgeOptions)
+const grader = new SubmissionGrader(graderOptions)
 
 afterAll(() => {
   runner.close()
-  judge.close()
+  grader.close()
 })
 
 const projectFolder = "projects/04-the-log"
@@ -47,14 +47,14 @@ function projectWith(code: string, ...helpers: readonly string[]): Subject {
 async function runTest(subject: Subject): Promise<string> {
   const tests = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
     select: onlyTests("4a.1"),
-    maps: true,
+    sourceMaps: true,
   })
   return tests.map((test) => toTestRecord(test).message ?? "passed").join()
 }
 
 /** Runs the same test as `workshop grade` does. */
 async function runGrader(folder: string): Promise<string> {
-  const tests = await judge.judge(stage, readSubmission({ folder }, [stage]).files, onlyTests("4a.1"))
+  const tests = await grader.grade(stage, readSubmission({ folder }, [stage]).files, onlyTests("4a.1"))
   return tests.map((test) => toTestRecord(test).message ?? "passed").join()
 }
 
@@ -100,12 +100,12 @@ test.each<[code: string, why: string, ...helpers: string[]]>([
   ['import fs from "node:fs/promises"; await fs.appendFile("/tmp/debug.log", "")', "os.tmpdir()"],
 ])("both refuse %s, and name the line", async (code, why, ...helpers) => {
   const subject = projectWith(code, ...helpers)
-  const atHome = await runTest(subject)
-  const atGrader = await runGrader(subject.sourceRoot)
+  const fromTest = await runTest(subject)
+  const fromGrade = await runGrader(subject.sourceRoot)
 
-  expect(atHome).toContain(why)
-  for (const message of [atHome, atGrader]) expect(message).toContain(`${projectFolder}/index.ts:2`)
-  for (const path of [root, ".workshop", "workshop-sandbox"]) expect(atGrader).not.toContain(path)
+  expect(fromTest).toContain(why)
+  for (const message of [fromTest, fromGrade]) expect(message).toContain(`${projectFolder}/index.ts:2`)
+  for (const path of [root, ".workshop", "workshop-sandbox"]) expect(fromGrade).not.toContain(path)
 })
 
 test.each([
@@ -129,7 +129,7 @@ test("test refuses too many files, and a file in Python that the grader would no
   expect(await runTest(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
 })
 
-test("grade finds a project whose own names are in another case", async () => {
+test("grade finds a project whose folders and index.ts are spelled with capital letters", async () => {
   expect(await runGrader(makeFolder({ "Projects/04-The-Log/Index.ts": solution }))).toBe("passed")
 })
 

@@ -11,7 +11,7 @@ import type { Exam, ExamPaper } from "./exam.ts"
  * A student's answers, and the exam paper that they are for. That is the student's own, unless the papers were
  * handed out wrongly.
  */
-export interface Sitting {
+export interface AnsweredPaper {
   readonly paper: ExamPaper
   readonly answers: ExamAnswers
 }
@@ -19,9 +19,9 @@ export interface Sitting {
 /** An exam has no separate list of students. Each is represented by the paper that bears their name and id. */
 type Student = ExamPaper
 
-export interface Sittings {
+export interface MatchedAnswers {
   /** Students without answers are missing. */
-  readonly byStudent: ReadonlyMap<Student, Sitting>
+  readonly byStudent: ReadonlyMap<Student, AnsweredPaper>
   /** Answers that are not graded, and why. */
   readonly refused: readonly string[]
   /** Decisions that the instructor should know of. */
@@ -32,8 +32,8 @@ export interface Sittings {
  * Entries for one student add up, so the points for the explanation can be in a file of their own. A later answer
  * replaces an earlier one.
  */
-export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sittings {
-  const byStudent = new Map<Student, Sitting>()
+export function matchAnswersToStudents(entries: readonly AnswerEntry[], exam: Exam): MatchedAnswers {
+  const byStudent = new Map<Student, AnsweredPaper>()
   const refused: string[] = []
   const notes: string[] = []
 
@@ -76,18 +76,18 @@ type Identified =
   | { readonly student: Student; readonly paper: ExamPaper | undefined; readonly note?: string }
   | { readonly problem: string }
 
-function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
-  const paper = papers.find((candidate) => candidate.code === code)
+function identify({ code, identifiers }: AnswerEntry, { papers }: Exam): Identified {
+  const paper = papers.find((each) => each.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
 
   // Ignore a name, id or email that matches nobody: the exam may have been made without emails, for example.
-  const matches = who.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
+  const matches = identifiers.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
   const fitsEveryMatch = (student: Student) => matches.every((found) => found.includes(student))
   const students = matches.length > 0 ? papers.filter(fitsEveryMatch) : []
   const [only, ...others] = students
-  const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
+  const quoted = formatList(identifiers.map((text) => `"${oneLine(text)}"`))
 
-  if (paper && (who.length === 0 || students.includes(paper))) return { student: paper, paper }
+  if (paper && (identifiers.length === 0 || students.includes(paper))) return { student: paper, paper }
   if (paper && matches.length === 0) {
     const note = `nobody is called ${quoted}, so this counts for ${formatPerson(paper)}, whose paper it is`
     return { student: paper, paper, note }
@@ -98,11 +98,11 @@ function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
     return { student: only, paper, note: `${formatPerson(only)} sat the paper of ${formatPerson(paper)}` }
   }
 
-  if (who.length === 0) return { problem: "no paper, name, id or email is given" }
+  if (identifiers.length === 0) return { problem: "no paper, name, id or email is given" }
   if (matches.length === 0) return { problem: `no student is called ${quoted}; give the paper's code` }
 
-  const candidates = [...new Set(matches.flat())].map(formatPerson)
-  return { problem: `${quoted} could be ${formatList(candidates)}; give only the id or the paper's code` }
+  const possibleStudents = [...new Set(matches.flat())].map(formatPerson)
+  return { problem: `${quoted} could be ${formatList(possibleStudents)}; give only the id or the paper's code` }
 }
 
 function findStudents(papers: readonly ExamPaper[], text: string): readonly Student[] {
