@@ -1,4 +1,5 @@
-// `npm test` starts with this file, since students type that command out of habit.
+// `npm test` runs this file first. Students type that command out of habit, so it tells them how to test their own
+// code.
 import { requireSetup } from "./setup.js"
 
 requireSetup()

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// This file and `setup.js` use only old syntax, so that an old Node gets as far as the message that it is too old.
+// The executable behind `npx workshop`. This file and `setup.js` use only old syntax, so that an old Node gets as far
+// as the message that it is too old.
 import { requireSetup } from "./setup.js"
 
 requireSetup()

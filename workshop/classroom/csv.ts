@@ -1,4 +1,4 @@
-/** Tables, as spreadsheets and forms write and read them. */
+/** Reads and writes CSV files, in the variations that spreadsheets and online forms use. */
 import { isUtf8 } from "node:buffer"
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { parse } from "csv-parse/sync"
@@ -50,7 +50,8 @@ function guessDelimiter(text: string): string {
 const formulaEscape = /^'(?=[=+\-@])/
 
 /**
- * Commas, semicolons or tabs may separate the cells: the first line decides.
+ * Parses CSV into rows of cells. Commas, semicolons or tabs may separate the cells: whichever is most frequent in the
+ * first line.
  * @throws UsageError
  */
 export function parseCsv(file: string, text: string): readonly (readonly string[])[] {

@@ -1,7 +1,7 @@
 /**
- * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its
- * tests load it on its own. So a mistake in it fails no other test, and it never falls back to the reference solution.
- * It can also be added to a project without a change to any file that a student has edited.
+ * Lists the exercises. An exercise is a file of a project that nothing builds on. The project's `index.ts` does not
+ * export it, and its tests load it on its own. So a mistake in it fails no other test, and it never falls back to the
+ * reference solution. It can also be added to a project without a change to any file that a student has edited.
  */
 import { folder, planningStage, electionStage, type Stage } from "./stages.ts"
 
@@ -35,16 +35,19 @@ export const ownServer: Exercise = {
 
 export const exercises: readonly Exercise[] = [rollCall, ownServer]
 
-/** A project has at most one. */
+/** Returns a project's exercise, if it has one. No project has more than one. */
 export const exerciseIn = ({ n }: Stage): Exercise | undefined => exercises.find(({ stage }) => stage.n === n)
 
 export const exerciseTestedBy = (test: { readonly id: string }): Exercise | undefined =>
   exercises.find(({ group }) => test.id.startsWith(`${group}.`))
 
-/** @param file  relative to the project's folder */
+/**
+ * Whether this file is the project's exercise.
+ * @param file  relative to the project's folder
+ */
 export const isExerciseFile = (stage: Stage, file: string): boolean => exerciseIn(stage)?.file === file
 
-/** Relative to the root. */
+/** The path of an exercise's page, relative to the repository's root. */
 export const pagePathOf = ({ stage, page }: Exercise): string => `${folder("projects", stage)}/${page}`
 
 /** The name by which a bundle imports it, such as `#03-planning/roll-call.ts`. */

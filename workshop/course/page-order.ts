@@ -17,8 +17,9 @@ type Rules = Pick<Spec, "rules">
 const isLong = ({ timeFactor }: OrderedTest): boolean => timeFactor > 1
 
 /**
- * The step after which a test can pass: the step of the last rule that it cites, but not before its group's first
- * step. A long test may reach any of its group's code, so it waits for the group's last step.
+ * Returns the lesson step after which a test can pass. That is the step of the last rule that the test cites, but not
+ * before the first step of its group. A long test may reach any of its group's code, so it can pass only after the
+ * group's last step.
  */
 export function lessonStepOf({ rules }: Rules, test: OrderedTest): number {
   const cited = rules.filter(({ number }) => test.rules.includes(number))
@@ -29,7 +30,10 @@ export function lessonStepOf({ rules }: Rules, test: OrderedTest): number {
 
 export const firstLessonStepOf = (spec: Rules, group: string): number => stepsOfGroup(spec, group)[0] ?? 0
 
-/** A group that has no rules of its own, such as one of corner cases, follows the groups with earlier letters. */
+/**
+ * Returns the lesson step of each of a group's rules, ignoring optional rules if the group has required ones. A group
+ * without rules of its own, such as one of corner cases, gets the last step of the groups with earlier letters.
+ */
 function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
   const inGroup = rules.filter((rule) => rule.group === group)
   const required = inGroup.filter(({ isOptional }) => !isOptional)
@@ -41,8 +45,9 @@ function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
 }
 
 /**
- * Sorts tests by step. Within a step, its own group comes first, and then the tests that had to wait for it. In both,
- * the short tests come before the long ones, whose failures are harder to read.
+ * Sorts tests by step. Within a step, the tests of that step's own group come first, and then the tests of other groups
+ * that also need the step. Among each of those, the short tests come before the long ones, whose failures are harder to
+ * read.
  * @param tests  sorted by id
  */
 export function inPageOrder<T extends OrderedTest>(spec: Rules, tests: readonly T[]): readonly T[] {
@@ -68,9 +73,9 @@ export function waitsFor<T extends OrderedTest>(spec: Rules, test: OrderedTest, 
 }
 
 /**
- * The hints for the rules that a test has found broken. Those for its own group's rules come first, and then those for
- * the last step, since the rules of earlier steps have passed their own tests. For the same reason, the required rules
- * do not count beside an optional one.
+ * Returns the hints for the rules that a test has found broken, the most relevant first. Rules of the test's own group
+ * come first, and then those of the latest lesson step, since the rules of earlier steps have passed their own tests.
+ * For the same reason, if any of the rules is optional, the required ones are ignored.
  */
 export function hintsFor(
   { rules, hints }: Pick<Spec, "rules" | "hints">,

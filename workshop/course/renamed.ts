@@ -48,7 +48,7 @@ export const renamedInProjects: ReadonlyMap<Stage, NewNames> = new Map<Stage, Ne
   ],
 ])
 
-/** The files that a project may import, relative to its folder. */
+/** The renamed files that a project may import, by their old paths relative to the project's folder. */
 export const renamedImports: NewNames = {
   "checks.ts": "tests.ts",
   "given/pile.ts": "given/active-faults.ts",
@@ -67,7 +67,7 @@ export const renamedSkeleton = {
 export const describeRename = (before: string, now: string): string =>
   `\`${before}\` was renamed to \`${now}\` in release 6`
 
-/** The values of `--subject`, `--on` and `--tools`, and the names of Rafts in scenes. */
+/** The renamed values of `--subject`, `--on` and `--tools`, and the names of Rafts in scenes. */
 const renamedSubjects: ReadonlyMap<string, string> = new Map([
   ["ours", "reference"],
   ["solutions", "reference"],

@@ -32,7 +32,10 @@ export function categoryOf(spec: Pick<Spec, "rules" | "hasChapters">, test: Pick
   return spec.hasChapters ? `${groupOf(test)} ${kind}` : kind
 }
 
-/** The required tests, and then the others, which may use up time or leave work behind that fails later. */
+/**
+ * Sorts the required tests before the optional ones. Optional code may use up the time, or leave timers behind that
+ * fail a later test.
+ */
 export function requiredFirst<T extends Pick<TestResult, "rules">>(
   spec: Pick<Spec, "rules">,
   tests: readonly T[],
@@ -50,8 +53,8 @@ export function testsOnlyProvidedCode(
 }
 
 /**
- * A test is required if all of its rules are. If students choose one chapter, only the tests of the chapter with the
- * highest pass rate are required.
+ * Divides tests into required and optional ones. A test is required if all of its rules are. If students choose one
+ * chapter, only the tests of the chapter with the highest pass rate are required.
  */
 export function splitRequired<T extends TestResult>(
   spec: Pick<Spec, "rules" | "hasChapters">,
@@ -65,7 +68,7 @@ export function splitRequired<T extends TestResult>(
   return { required: [...required], optional: tests.filter((test) => !required.has(test)) }
 }
 
-/** `11c` for test 11c.4. */
+/** Returns a test's group, such as `11c` for test 11c.4. */
 export const groupOf = ({ id }: Pick<TestResult, "id">): string => id.slice(0, id.indexOf("."))
 
 function chapterWithBestPassRate(tests: readonly TestResult[]): string | undefined {
@@ -84,7 +87,9 @@ export const pointsOf = (tests: readonly { readonly points: number }[]): number 
 export const isComplete = (tests: readonly TestResult[]): boolean =>
   tests.length > 0 && tests.every(({ passed }) => passed)
 
-/** `required done · optional 14 of 60`, or `12 of 40 tests` if nothing is optional. */
+/**
+ * Formats a student's progress, as in `required done · optional 14 of 60`, or `12 of 40 tests` if nothing is optional.
+ */
 export function formatProgress({ required, optional }: RequiredAndOptional<TestResult>): string {
   const share = (tests: readonly TestResult[]): string => `${countPassed(tests)} of ${tests.length}`
   if (optional.length === 0) return isComplete(required) ? "done" : `${share(required)} tests`

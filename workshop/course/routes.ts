@@ -1,3 +1,7 @@
+/**
+ * A route is an order in which a student takes the projects. This file defines the routes, and stores the student's
+ * choice.
+ */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../lib/files.ts"
@@ -14,7 +18,10 @@ const orders = {
   "raft-first": [4, 7, 5, 6, 8, 9, 10, 11, 1, 2, 3],
 } as const
 
-/** In another language, project 7 is one program with 5 and 6, so those cannot fall back to the reference. */
+/**
+ * The order of "Raft first" in Python or Go. There, project 7 is one program with 5 and 6, so those cannot fall back to
+ * the reference.
+ */
 const raftFirstInAnotherLanguage = [4, 5, 6, 7, 8, 9, 10, 11, 1, 2, 3]
 
 export type Route = keyof typeof orders

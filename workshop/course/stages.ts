@@ -1,3 +1,7 @@
+/**
+ * Lists the course's eleven projects. In the code, a project's description is called a `Stage`, because "project" also
+ * means a student's code for it.
+ */
 import { UsageError } from "../lib/usage-error.ts"
 import { formatNumbered } from "../lib/text/list.ts"
 
@@ -17,7 +21,10 @@ export interface Stage {
   readonly kind: "warm-up" | "raft" | "tool" | "store"
   /** How many processes share its suite, if the machine has as many cores. A longer suite gets more. */
   readonly processes: number
-  /** Processes beyond those, whatever the number of cores, for a suite that spends most of its time waiting. */
+  /**
+   * How many processes to add to `processes`, regardless of the number of cores. This is for a suite that spends most
+   * of its time waiting.
+   */
   readonly extraProcesses?: number
   /** Whether its tests wait for sockets, disks and processes. The tests of all other projects are CPU-bound. */
   readonly isIoBound?: boolean
@@ -181,7 +188,7 @@ export function stagesOf(numbers: readonly number[]): readonly Stage[] {
   return stages.filter(({ n }) => numbers.includes(n))
 }
 
-/** `projects/04-the-log` */
+/** Returns one of a project's three folders, such as `projects/04-the-log`. */
 export function folder(kind: "projects" | "solutions" | "tests", stage: Stage): string {
   return `${kind}/${stage.name}`
 }

@@ -1,10 +1,12 @@
+/** Runs clean-up functions when some work ends, whether it returns, throws or is interrupted by a signal. */
+
 /**
  * Registers a function that cleans up, for example by stopping a server. These functions run in reverse order of
  * registration.
  */
 export type After = (cleanup: () => unknown) => void
 
-/** By the shell's convention, 128 plus the signal's number. */
+/** The exit code after each signal. By the shell's convention, it is 128 plus the signal's number. */
 const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
 
 /** The clean-up function for each active call to `withCleanUp`. Calls can be nested. */
@@ -16,7 +18,10 @@ export function isInterrupted(): boolean {
   return interrupted
 }
 
-/** Runs `work`, then runs its clean-up steps in reverse order, even after an error or Ctrl-C. */
+/**
+ * Runs `work`, then runs the clean-up functions that it has registered, in reverse order, even after an error or
+ * Ctrl-C.
+ */
 export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promise<T> {
   const cleanups: (() => unknown)[] = []
   let cleaningUp: Promise<void> | undefined
@@ -28,7 +33,7 @@ export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promis
   try {
     return await work((newCleanup) => {
       cleanups.push(newCleanup)
-      if (cleaningUp) void runCleanups(cleanups) // registered during clean-up, so undo it immediately
+      if (cleaningUp) void runCleanups(cleanups) // registered during the clean-up, so run it immediately
     })
   } finally {
     await cleanup()

@@ -1,3 +1,4 @@
+/** Runs git as a child process. */
 import { execFileSync } from "node:child_process"
 
 const maxOutputBytes = 256 * 2 ** 20
@@ -9,7 +10,7 @@ interface GitOptions {
 }
 
 /**
- * Runs git in a folder and returns its output. If this command was called from a git hook, the hook's repository is
+ * Runs git in a folder and returns its output. If this process was started by a git hook, the hook's repository is
  * ignored.
  * @throws Error whose message ends with git's error message
  */

@@ -1,3 +1,8 @@
+/**
+ * Finds free TCP ports. Each process searches its own range of 100 ports, so that processes that run at the same time
+ * rarely choose the same port. The 220 ranges end at 32,000, below the ports that the system uses for outgoing
+ * connections.
+ */
 import { once } from "node:events"
 import { createServer } from "node:net"
 
@@ -7,7 +12,7 @@ const rangeCount = 220
 
 let attempts = 0
 
-/** Finds a free port. Each process has its own range, below the ports that the system uses for outgoing connections. */
+/** Returns a port in this process's range on which nothing is listening. */
 export async function freePort(): Promise<number> {
   const rangeStart = lowestPort + (process.pid % rangeCount) * portsPerRange
   for (;;) {

@@ -1,6 +1,6 @@
 import { pick, random } from "../../projects/08-testing/given/random.ts"
 
-/** Project 8's pseudorandom numbers. */
+/** A seeded generator of pseudorandom numbers. It adds convenient methods to the generator that project 8 provides. */
 export class Random {
   /** A number in [0, 1). */
   readonly next: () => number

@@ -1,3 +1,4 @@
+/** Creates temporary folders, and removes them when the process exits. */
 import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
@@ -5,8 +6,8 @@ import { writeFiles } from "./files.ts"
 import { root, stateFolder } from "./root.ts"
 
 /**
- * These temporary directory trees are inside the repository, so that code in them can import our packages. Each has a
- * package.json of its own, which makes `#NN-name` imports resolve within that folder.
+ * The parent of all temporary folders. They are inside the repository, so that code in them can import our packages.
+ * Each has a package.json of its own, which makes `#NN-name` imports resolve within that folder.
  */
 const parentFolder = join(stateFolder, "trees")
 

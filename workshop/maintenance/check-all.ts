@@ -16,7 +16,10 @@ const quick = ["tidy", "lint", "typecheck", "format:check"]
  */
 const slow = "verify"
 
-/** Enough for a failed test, or a table and its problems. */
+/**
+ * How many lines of a failed script's output are shown. This is enough for a failed test, or for the table of `verify`
+ * and its problems.
+ */
 const tailLines = 60
 
 interface Result {

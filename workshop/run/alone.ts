@@ -1,7 +1,10 @@
 /**
- * Tests share one copy of the student's modules. If a module keeps state, one test can make another fail, and the
- * message of that one explains nothing. So the failed tests run once more, all in one process, but each on a new copy.
- * Giving every test a new copy would hide such state, which would then cause failures in a later project.
+ * Finds the tests that fail only because of state that an earlier test has left in the student's modules. Such a
+ * failure has a misleading message. To find them, the failed tests run once more, each on a freshly loaded copy of the
+ * project.
+ *
+ * The first run shares one copy among all tests on purpose. A fresh copy for every test would hide such state, which
+ * would then cause failures in a later project.
  */
 import { inPageOrder } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
@@ -14,7 +17,10 @@ type RunAlone = (
   shouldStop: (test: TestOutcome) => boolean,
 ) => Promise<readonly TestOutcome[]>
 
-/** The failures that leftover state can cause. A timeout is not listed, since it has had its second try already. */
+/**
+ * The failures that leftover state can cause. Timeouts are not listed, because a test that timed out has been retried
+ * already.
+ */
 const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set([
   "wrong-result",
   "threw",
@@ -25,7 +31,7 @@ const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set([
 
 /**
  * Returns the tests, with `passesAlone` set on those that fail only after other tests.
- * @param tries  most failures have other causes, so this gives up if so many tests fail alone before any passes
+ * @param tries  how many tests to rerun before giving up, if none of them passes. Most failures have other causes
  */
 export async function markPassingAlone(
   stage: Stage,

@@ -1,10 +1,10 @@
 /**
  * Chooses the code that each test runs. An "optional part" is the optional exports of one file.
  *
- * - A part's own tests always run the student's version of it.
+ * - The tests for a part always run the student's version of that part.
  * - While a part is unfinished, all other tests use the reference solution's.
- * - The required tests, and those of other chapters, use the reference even after that, so that optional work cannot
- *   make them fail.
+ * - The required tests, and the tests of other chapters, use the reference even when the part is finished, so that
+ *   optional work cannot make them fail.
  * - An exercise's tests run a bundle of its file, which no other test loads.
  *
  * ADR 9 has the reasons.
@@ -69,9 +69,10 @@ export async function bundleForTests(
       const noFallbackIn = [...new Set(unfinishedTested.map(({ file }) => file))]
       const build = await bundle(noFallbackIn, filesFromReference)
 
-      // Chapters are independent by their spec. But a student's required code may rely on details of their own optional
-      // parts. So if it does not compile with the reference parts, the test keeps the usual build. Otherwise, the test
-      // is retried with the usual build if it fails.
+      // The spec makes chapters independent of each other, so the mixed build always fits. Without chapters, a
+      // student's required code may rely on details of their own optional parts. If it does not compile with the
+      // reference parts, the test keeps the default build. If it does, the test is retried on the default build after a
+      // failure.
       if (filesFromReference.length === 0 || readSpec(stage).hasChapters) byTest[id] = build
       else if ("module" in build) byTest[id] = { ...build, mayBeIncompatible: true }
     }
@@ -95,7 +96,8 @@ async function bundleExercise(
   const bundle = createPartsBundler(stage, source, join(outputFolder, group), {
     ...options,
     entry: moduleNameOf(exercise),
-    emulates: isRequired ? options.emulates : undefined, // what is not graded need not keep the grader's rules
+    // An optional exercise is not graded, so the grader's restrictions do not apply to it.
+    emulates: isRequired ? options.emulates : undefined,
   })
   return await bundle([], parts)
 }
@@ -137,7 +139,11 @@ async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly
   return replaceable.map(({ file }) => file)
 }
 
-/** The files whose parts must have no effect on a test: other chapters, or for a required test, all of them. */
+/**
+ * The files whose optional parts must come from the reference solution in a test, so that the student's versions cannot
+ * affect it. In a project with chapters, these are the other chapters' files. Otherwise, a required test keeps out all
+ * optional parts, and an optional test keeps out none.
+ */
 function partsKeptOut(
   stage: Stage,
   parts: readonly OptionalPart[],
@@ -149,7 +155,10 @@ function partsKeptOut(
   return parts.filter(({ group }) => !tested.some((part) => part.group === group)).map(({ file }) => file)
 }
 
-/** What a skeleton would throw. Saying so at once saves a bundle for each part that the student has not touched. */
+/**
+ * Returns the failure that the test would get from the skeleton's stub. Reporting it without running the test saves a
+ * bundle for each part that the student has not touched.
+ */
 function notWritten({ n }: Stage, untouched: readonly Fallback[], testedRules: readonly number[]): Failure {
   const stubs = untouched.flatMap(({ stubs }) => stubs)
   const stubForTest = stubs.find(({ rules }) => rules.some((rule) => testedRules.includes(rule)))

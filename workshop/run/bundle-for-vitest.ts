@@ -11,7 +11,10 @@ import { codeSourceFor, findSubject, referenceSource } from "./code-source.ts"
 import { withProjectFallbacks } from "./project-fallbacks.ts"
 import { exerciseTestedBy } from "../course/exercises.ts"
 
-/** The reference solution is the same for most tests, so a worker bundles it once, and Node optimizes it once. */
+/**
+ * Bundles a project's reference solution once for each worker. Most test files need the same bundle, and Node then also
+ * optimizes it only once.
+ */
 const bundleReferenceOnce = memoize((stage: Stage): Promise<Builds> => {
   return bundleForTests(stage, referenceSource, [], makeTempFolder("vitest"), { sourceMaps: true })
 })
@@ -21,7 +24,10 @@ export function bundleReferenceSolution(stage: Stage, tests: readonly TestInfo[]
   return bundleForTests(stage, referenceSource, tests, makeTempFolder("vitest"), { sourceMaps: true })
 }
 
-/** Which of the student's optional parts run depends on the tests, so each test file gets its own bundles. */
+/**
+ * Bundles the student's project. Each test file gets its own bundles, because its tests decide which of the student's
+ * optional parts run.
+ */
 export async function bundleMine(stage: Stage, tests: readonly TestInfo[]): Promise<Builds> {
   const written = codeSourceFor(findSubject("mine", stage), stage, "mine")
   const source = await withProjectFallbacks(written, stage)

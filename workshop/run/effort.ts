@@ -1,4 +1,7 @@
-/** Limits on how much work `workshop test` does. */
+/**
+ * Limits on how much work `workshop test` does. Students always get `fullEffort`. The workshop's own tests use less, to
+ * save time.
+ */
 export interface Effort {
   /** The largest share of the usual random seeds and schedules that is run, from 0 to 1. */
   readonly maxThoroughness: number

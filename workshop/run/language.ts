@@ -108,7 +108,8 @@ export function addShared(language: string, sourceRoot = root): void {
 }
 
 /**
- * What replaces the first paragraph of a spec's first step, where that is about features, which only TypeScript has.
+ * Returns the instruction for a project's first step in Python or Go, if it differs from the spec's. The spec's first
+ * paragraph is then about features, which exist only in TypeScript.
  */
 export function firstStepIn(language: string, { n }: Stage): string | undefined {
   const replicate = language === "go" ? "replicate" : "step"

@@ -1,7 +1,7 @@
 /**
  * Loads the mutants for mutation testing: the planted bugs and correct variants of the reference solutions. A kit has
- * no `bugs.diff` or `variants.diff`. Instead, it has Rafts that are already bundled, and mutant descriptions, keyed by
- * stage name.
+ * no `bugs.diff` or `variants.diff`. Instead, one of its sealed files (see `course/sealed/seal.ts`) has a bundled Raft
+ * for each mutant, and each project's list of mutants under the project's name.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
@@ -89,7 +89,7 @@ export const isInExercise = (stage: Stage, { edit }: Pick<Variant, "edit">): boo
 /** The mutants that change what a project exports. */
 export function mutantsOfExports(stage: Stage): Mutants {
   const { bugs, variants } = loadMutants(stage)
-  if (kit) return { bugs, variants } // it has no others
+  if (kit) return { bugs, variants } // a kit has no mutants of exercises
 
   return {
     bugs: bugs.filter((bug) => !isInExercise(stage, bug)),

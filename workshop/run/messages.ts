@@ -11,11 +11,15 @@ import type { CodeSource } from "./code-source.ts"
 export type WorkerTask = { readonly load: RunSettings } | { readonly run: string }
 
 /**
- * To the suite's process: a task, the bundled Raft that it requested, or the time that it has used, in milliseconds.
+ * A message from the parent to the suite's process: a task, a bundled Raft that the process has requested, or the time
+ * that the process has used, in milliseconds.
  */
 export type SuiteRequest = WorkerTask | { readonly bundled: number; readonly text: string } | { readonly used: number }
 
-/** To the parent: first the list of tests, then a reply to each request, preceded by the test's output. */
+/**
+ * A message from the suite's process to the parent. The first is the list of tests. After that, each task gets a reply,
+ * which follows whatever the test has printed.
+ */
 export type SuiteReport =
   | { readonly tests: readonly TestInfo[] }
   | { readonly loaded: true }
@@ -45,7 +49,10 @@ export type SuiteReport =
 
 export type TestReport = Extract<SuiteReport, { ran: string }>
 
-/** A test that only passes if the project has tampered with the suite's comparisons. */
+/**
+ * The description of a test that compares two different values. It can pass only if the project has tampered with the
+ * suite's comparisons.
+ */
 export const mustFail: TestInfo = {
   ...defaultTestOptions,
   id: "must fail",
@@ -62,8 +69,8 @@ export const isSandboxed = "permission" in process
 const reportStart = "\0"
 
 /**
- * Included in every report. Without this secret, the project cannot forge a report, even though it can write to the
- * same file.
+ * A random text that is included in every report. The project can write to standard output too, but it cannot forge a
+ * report without knowing this text.
  */
 const secret = randomUUID()
 const write = writeSync // a test may temporarily replace the original
@@ -97,7 +104,7 @@ export function reportReader(
   onReport: (report: SuiteReport) => void,
 ): (text: string) => boolean {
   let unread = ""
-  /** Taken from the first report, which is sent before any project is loaded. */
+  /** The child's `secret`. It is taken from the first report, which is sent before any project is loaded. */
   let childSecret: string | undefined
 
   const readReport = (line: string): void => {
@@ -131,7 +138,7 @@ export function reportReader(
   }
 }
 
-/** The callbacks that wait for bundled Rafts. A request's number is its position here. */
+/** The callbacks that wait for bundled Rafts. A request's number is its index in this list. */
 const bundleCallbacks: ((text: string) => void)[] = []
 let handle: (task: WorkerTask) => void = () => undefined
 let input: Interface | undefined
@@ -146,7 +153,8 @@ function readRequests(): void {
       else handle(request)
     })
     .on("close", () => {
-      // A project can close the input itself. The parent would blame a SIGKILL on the machine, and not on the project.
+      // In the sandbox, exit by SIGALRM. A project can close the input itself, and the parent would take a SIGKILL for
+      // a fault of the machine, and not of the project.
       if (isSandboxed) process.kill(process.pid, "SIGALRM")
       // A negative id means the whole process group: see `detached` in `suite-process.ts`.
       process.kill(process.platform === "win32" ? process.pid : -process.pid, "SIGKILL")
@@ -161,7 +169,7 @@ export function listen(onTask: typeof handle): void {
 /** Asks the parent to bundle a Raft and send back the code, since a process in the sandbox cannot start a bundler. */
 export async function bundledByParent(source: CodeSource, entry: string): Promise<string> {
   readRequests()
-  const busy = setInterval(() => undefined, 60_000) // for `isIdle`: a reply is pending
+  const busy = setInterval(() => undefined, 60_000) // keeps `isIdle` false until the reply arrives
   try {
     return await new Promise((resolve) => {
       bundleCallbacks.push(resolve)

@@ -7,7 +7,10 @@ import { optionalPartsOf } from "./compile/optional-parts.ts"
 import { exerciseTestedBy, exerciseIn } from "../course/exercises.ts"
 
 export interface Milestone {
-  /** `required` is what later projects need, so it excludes the exercise. In project 11, each chapter has this kind. */
+  /**
+   * The kind `required` stands for the required tests without those of an exercise, which is all that later projects
+   * need. In project 11, each chapter is a milestone of this kind.
+   */
   readonly kind: "required" | "part" | "exercise"
   /** `required`, a chapter's group such as `11c`, or the file of an optional part or an exercise. */
   readonly name: string
@@ -16,7 +19,7 @@ export interface Milestone {
 }
 
 interface MilestoneWithTests extends Milestone {
-  /** The ids of its tests. The milestone is reached when all of them have. */
+  /** The ids of its tests. The milestone is reached when all of them pass. */
   readonly tests: readonly string[]
 }
 

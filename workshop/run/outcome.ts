@@ -84,8 +84,8 @@ export function nextToFix(outcome: SuiteOutcome): TestOutcome | undefined {
 }
 
 /**
- * Of these tests, the failure that best explains a mistake. Code that is right so far also fails the tests of later
- * steps of the page, so the failure is taken from the first lesson step that has one.
+ * Of these tests, the failure that best explains a mistake. It comes from the earliest lesson step that has a failure,
+ * because the tests of later steps fail anyway until the student gets there.
  */
 function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutcome[]): TestOutcome | undefined {
   const decided = tests.filter(({ failure }) => failure && !isUndecided(failure))
@@ -100,7 +100,10 @@ function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutco
   return clearestOf(outcome, ordered.filter(isWrong))
 }
 
-/** A failed test and the step that its failure is about. `rules` has the cited and the broken ones. */
+/**
+ * A failed test, and the lesson step that its failure belongs to. `rules` has both the rules that the test cites and
+ * those that it found broken.
+ */
 interface FailureInLessonStep extends OrderedTest {
   readonly test: TestOutcome
   readonly lessonStep: number
@@ -111,7 +114,8 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
   const { id, timeFactor, failure } = test
   const ordered = { id, timeFactor, rules: [...test.rules, ...brokenRules(outcome, test)] }
 
-  // A test that has seen for itself which rules are broken is about their step, however late it comes.
+  // If the failure names the broken rules, it belongs to the lesson step of those rules, even if the test itself
+  // belongs to a later step.
   const seen = spec.rules.filter(({ number }) => failure?.rules?.includes(number))
   const lessonStep = seen.length > 0 ? Math.max(...seen.map((rule) => rule.lessonStep)) : lessonStepOf(spec, ordered)
 
@@ -121,7 +125,10 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
 /** A student can follow a scenario of this many lines, and read this many rules. */
 const easyToRead = { lines: 12, rules: 2 }
 
-/** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
+/**
+ * Returns the failure that is easiest to understand. In this order, it prefers a wrong value to a timeout, a short
+ * scenario to a long one, few rules to many, and a single event to several.
+ */
 function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
   const hasValue = ({ failure }: TestOutcome): boolean =>
     failure?.kind !== "wait-timeout" && failure?.kind !== "deadlock"
@@ -141,9 +148,9 @@ function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): Test
 }
 
 /**
- * The rules that a failure is about. Usually they are the test's. Some mistakes fail whichever test runs first, and
- * break none of its rules. And a test that compares every step with all the rules says which
- * were broken.
+ * Returns the rules that a failure is about. Usually these are the rules that the test cites, with two exceptions. A
+ * mistake such as a missing export fails any test, and has nothing to do with that test's rules. And a test that checks
+ * every step against all the rules names the broken ones in its failure.
  */
 export function brokenRules(
   { stage, tests }: Pick<SuiteOutcome, "stage" | "tests">,
@@ -170,7 +177,10 @@ export function brokenRules(
 /** What a student is told to do after a run. */
 export type NextAction =
   | { readonly kind: "fix"; readonly test: TestOutcome }
-  /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
+  /**
+   * Only some groups were run, and the failure of `test` belongs to a later lesson step than the test `first`, which
+   * the student should make pass before it.
+   */
   | { readonly kind: "later"; readonly test: TestOutcome; readonly first: TestInfo }
   /** The required tests pass, and only optional ones that can wait are failing. */
   | { readonly kind: "optional"; readonly test: TestOutcome }

@@ -11,8 +11,8 @@ import { UsageError } from "../lib/usage-error.ts"
 import { exerciseTestedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
 
 /**
- * Whether the required tests have passed with the project's files as they are. Work on other projects and optional
- * parts does not change that.
+ * Whether the required tests have passed, and the project's files have not changed since. Work on other projects and
+ * optional parts does not change that.
  */
 export function isDone(stage: Stage): boolean {
   const exercise = exerciseIn(stage)
@@ -90,14 +90,15 @@ export function currentStage(): Stage | undefined {
 }
 
 /**
- * What follows a project that is done: a later one that is in progress, or else the next on the route, or else one that
- * was skipped.
+ * Returns the project to work on after one that is done. That is a later project that is in progress, or else the next
+ * unfinished project on the route, or else an earlier project that the student has skipped.
  */
 export function stageAfter(done: Stage | undefined): Stage | undefined {
   const route = stagesOnRoute()
   const later = done ? route.slice(route.indexOf(done) + 1) : route
 
-  // "Raft first" visits project 3 for its exercise. Leaving that unfinished must not hold up the route.
+  // On the route "Raft first", a student may begin project 3 only for its exercise. That must not make project 3 the
+  // next project.
   const inProgress = later.filter(({ n }) => !skippedProjects().includes(n)).find(isInProgress)
   return inProgress ?? [...later, ...route].find((stage) => stage !== done && !isDone(stage))
 }

@@ -1,7 +1,7 @@
 /**
- * A project that a student has finished must not fail because they begin one that comes later on their route, or an
- * optional part of an earlier one. So such work falls back to the reference solution until it passes its own tests: see
- * ADR 9.
+ * Decides which of the student's other work falls back to the reference solution while a project is tested: the
+ * projects that come later on the student's route, and the optional parts of earlier projects. Such work falls back
+ * until it passes its own tests. Otherwise, beginning it could make a finished project fail. See ADR 9.
  */
 import { importedStages, isInAnotherLanguage } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"
@@ -17,7 +17,7 @@ import type { Milestone } from "./milestones.ts"
 /** A student's route, and their progress on it. */
 export interface StudentProgress {
   readonly route: readonly Stage[]
-  /** What has passed its own tests in a project. */
+  /** Returns the milestones of a project whose tests pass. */
   readonly passing: (stage: Stage) => readonly Milestone[]
 }
 
@@ -40,7 +40,10 @@ export function projectsInUse(stage: Stage): readonly Stage[] {
   return importedStages(stage).filter((project) => !later.includes(project))
 }
 
-/** Adds these fallbacks to the code for a project's tests. Those that a kit does not have are left out. */
+/**
+ * Returns `source` with the fallbacks that the top of this file describes. Nothing falls back to a reference solution
+ * that a kit lacks.
+ */
 export async function withProjectFallbacks(
   source: CodeSource,
   stage: Stage,

@@ -8,23 +8,31 @@ import type { CallTrace } from "./protocol.ts"
 /** The guards, handlers and triggers that have acted in this test, which means that a step listed them in `because`. */
 const actedInTest = new Set<string>()
 
-/** What has run since the test began, or since `resetCallTrace`. */
+/** The functions, events and parts that have run since the test began, or since the last `resetCallTrace`. */
 const recent = { called: new Set<string>(), events: new Set<string>(), acted: new Set<string>() }
 
+/** The most recent call of the student's code. */
 let last: { readonly name: string; readonly event: string | undefined; because: readonly string[] } | undefined
 
+/** Forgets everything that was recorded. Called at the start of each test. */
 export function startCallTrace(): void {
   actedInTest.clear()
   resetCallTrace()
 }
 
-/** Says that what has run so far cannot be the cause of a later failure, as at the start of each example. */
+/**
+ * Forgets the calls so far, because they cannot be the cause of a later failure. Called before each random example, for
+ * instance.
+ */
 export function resetCallTrace(): void {
   for (const names of Object.values(recent)) names.clear()
   last = undefined
 }
 
-/** Records a call of an export or a method. A step's second argument is its event. */
+/**
+ * Records a call of an export or a method. If the second argument has a `type`, as in `step(state, event)`, it is
+ * recorded as an event.
+ */
 export function recordCall(name: string, [, second]: readonly unknown[] = []): void {
   const type = fieldOf(second, "type")
   const event = typeof type === "string" ? type : undefined
@@ -47,7 +55,10 @@ export function recordResult(result: unknown): void {
   }
 }
 
-/** What project 3's `compose` adds to an error: the state that the step had come to, and the parts that had acted. */
+/**
+ * Reads how far a step had got when it threw. Project 3's `compose` attaches this to the error: the state at that
+ * moment, and the guards, handlers and triggers that had acted.
+ */
 export function stepSoFar(thrown: unknown): { readonly state: unknown; readonly because: unknown } | undefined {
   const soFar = fieldOf(thrown, "soFar")
   return soFar === undefined ? undefined : { state: fieldOf(soFar, "state"), because: fieldOf(soFar, "because") }

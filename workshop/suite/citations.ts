@@ -8,7 +8,10 @@
 import { rulesIn } from "../course/spec.ts"
 import type { Failure } from "./protocol.ts"
 
-/** Adds the fields that a failure does not have yet. Rules of other projects than `stage` are ignored. */
+/**
+ * Fills in a failure's `rules` and `functionName` from the citations in its text, unless these fields are already set.
+ * Rules of other projects than `stage` are ignored.
+ */
 export function withCitations(failure: Failure, stage: number): Failure {
   const { summary, expected = "", scenario = "" } = failure
   const cited: { functionName?: string; rules?: readonly number[] } = {}

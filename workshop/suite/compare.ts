@@ -18,17 +18,18 @@ export const exactly = (value: unknown): unknown => new Exact(value)
 
 /** The names of the fields in which even a pattern allows nothing additional. */
 export interface StrictFields {
-  /** Their keys are data, so an additional key is a difference. */
+  /** Fields that are used as maps, such as `nextIndex`. Their keys are data, so an additional key is a difference. */
   readonly records: ReadonlySet<string>
-  /** They hold an application's data, which must be equal. */
+  /** Fields that hold an application's data, such as `command`. They must be exactly equal. */
   readonly payloads: ReadonlySet<string>
 }
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
+/** Whether this is a map, a set or a date, whose contents are not stored in properties. */
 const hasNoFields = (value: object): boolean => types.isMap(value) || types.isSet(value) || types.isDate(value)
 
-/** Avoids inherited values: a record with no key `constructor` still has such a property. */
+/** Reads a property, but not an inherited one. Otherwise every record would seem to have the key `constructor`. */
 const ownValue = (value: object, key: string): unknown =>
   Object.hasOwn(value, key) ? Reflect.get(value, key) : undefined
 
@@ -69,7 +70,7 @@ export function isEqual(got: unknown, expected: unknown): boolean {
 
 /**
  * Whether `got` has all the data in `pattern`.
- * @param field  the name of the field that holds them
+ * @param field  the name of the field in which `got` and `pattern` were found; empty at the top level
  */
 export function isMatch(got: unknown, pattern: unknown, strict: StrictFields, field = ""): boolean {
   if (pattern instanceof Exact) return isEqual(got, pattern.value)
@@ -88,7 +89,7 @@ export function isMatch(got: unknown, pattern: unknown, strict: StrictFields, fi
 }
 
 /**
- * The keys that lead to the first place where two values differ.
+ * Returns the path to the first difference between two values, such as `["log", "entries", "3"]`.
  * @param strict  given if `wanted` is a pattern. Without it, the values must be equal
  * @param field  as in `isMatch`
  */
@@ -135,7 +136,7 @@ export function rejectEmptyPattern(pattern: unknown, strict: StrictFields): void
   throw new Error(`{} in a pattern matches every object; use \`same\` or \`exactly\`: ${text}`)
 }
 
-/** A pattern as plain data. */
+/** Returns a pattern as plain data, with each `exactly(value)` replaced by the value. */
 export function withoutExactWrappers(pattern: unknown): unknown {
   if (pattern instanceof Exact) return pattern.value
   if (Array.isArray(pattern)) return pattern.map(withoutExactWrappers)

@@ -1,3 +1,4 @@
+/** Lets a test count how often the project tries to open a TCP connection. */
 import { Socket } from "node:net"
 import { inspect } from "node:util"
 

@@ -10,8 +10,8 @@ import { settings } from "./settings.ts"
 const usualPort = 9229
 
 /**
- * Blocks until a debugger has attached, unless an editor has started this process with one. `announce` is given its
- * address.
+ * Blocks until a debugger has attached, unless an editor has started this process with one. `announce` is called with
+ * the URL to attach to.
  */
 export async function waitForDebugger(announce: (url: string) => void): Promise<void> {
   const inspector = await import("node:inspector")
@@ -25,9 +25,9 @@ export async function waitForDebugger(announce: (url: string) => void): Promise<
 }
 
 /**
- * Stops at the next line that runs in the files that the student writes. The export that a test calls may be provided
- * code, as `step = compose(…)` is, so every one of their lines gets a breakpoint. All of these are removed when the
- * first is reached.
+ * Makes the debugger pause at the next line of the student's own code that runs. That line is not known in advance,
+ * because the export that a test calls may be provided code, as `step = compose(…)` is. So every line of the student's
+ * files gets a breakpoint, and all of these breakpoints are removed when the first is reached.
  */
 export async function breakInStudentCode(): Promise<void> {
   const inspector = await import("node:inspector")
@@ -63,7 +63,7 @@ function setBreakpoints(session: Session, { url, scriptId, endLine }: Debugger.S
     if (!isStudentLine(lineNumber)) continue
 
     session.post("Debugger.setBreakpoint", { location: { scriptId, lineNumber } }, (error, breakpoint) => {
-      // A breakpoint on a line without code moves on, perhaps to another file.
+      // V8 moves a breakpoint from a line without code to the next statement, which may not be the student's.
       if (!error && !isStudentLine(breakpoint.actualLocation.lineNumber)) {
         session.post("Debugger.removeBreakpoint", { breakpointId: breakpoint.breakpointId })
       }

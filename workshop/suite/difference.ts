@@ -1,23 +1,30 @@
 /**
- * Describes two values so that the first line of each shows where they differ. A small screen has room for only two
- * lines.
+ * Formats the expected and the actual value of a failed comparison, so that the first line of each text shows where the
+ * two differ. On a small screen, the report has room for only two lines of each.
  */
 import { inspect, types } from "node:util"
 import { firstDifference, withoutExactWrappers } from "./compare.ts"
 import { showOnOneLine } from "./show.ts"
 import { strictFields } from "../course/contract-fields.ts"
 
-/** The most characters that always fit in two lines of a report, and in one line after a short path. */
+/**
+ * The longest texts that are shown unabridged, in characters. A `whole` value must fit in two lines of a report, and a
+ * `part` of a value must fit in one line after its path.
+ */
 const room = { whole: 100, part: 60 }
 
 /** How many equal characters are shown before the first that differs. */
 const context = 15
 
-// In characters.
+// A longer path or excerpt is truncated to this many characters.
 const maxPathLength = 40
 const maxExcerptLength = 200
 
-/** @param isPattern  whether `got` may have more fields than `wanted`: see `matches` */
+/**
+ * Returns the texts for `wanted` and `got`. For long values, each text begins with the path to the first difference and
+ * the value there, and has the whole value in a second line.
+ * @param isPattern  whether `got` may have more fields than `wanted`: see `matches`
+ */
 export function describeDifference(
   got: unknown,
   wanted: unknown,

@@ -1,3 +1,4 @@
+/** Lets a test skip the waiting for a project's timers. */
 import { createHook } from "node:async_hooks"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { After } from "../lib/clean-up.ts"
@@ -7,8 +8,8 @@ import type { After } from "../lib/clean-up.ts"
  * what happens after a second without waiting for one. Code in another process, or code that reads the clock, is not
  * affected.
  *
- * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s sandbox. A hook sees every
- * timer before it starts.
+ * This uses an async hook, which sees every timer before it starts. Replacing `setTimeout` would miss a socket's own
+ * timer, and is impossible in `grade`'s sandbox.
  * @param onTestEnd  registers clean-up
  * @returns a function that waits for the given milliseconds, in real time
  */

@@ -1,8 +1,10 @@
 /**
- * Recursively freezes plain data, so that mutating an argument throws on the offending line. Buffers and sockets are
- * not frozen. It stops at parts that are already frozen, since a state shares most of them with the previous one. It
- * does look inside a frozen `value`, because a project may return a state on which it has called `Object.freeze`, which
- * freezes only one level.
+ * Recursively freezes plain data, so that code that mutates an argument throws on the offending line. Buffers and
+ * sockets are not frozen.
+ *
+ * Nested objects that are already frozen are skipped, because a state shares most of them with the previous state. The
+ * fields of `value` itself are visited even if it is frozen, because a project may have called `Object.freeze` on its
+ * state, which freezes only one level.
  */
 export function deepFreeze<T>(value: T): T {
   if (typeof value !== "object" || value === null || !isPlain(value)) return value
@@ -31,7 +33,9 @@ function isPlain(value: object): boolean {
   return Array.isArray(value) || prototype === Object.prototype || prototype === null
 }
 
-/** Whether this is V8's error for a write to frozen data. It has no code, so only its message tells. */
+/**
+ * Whether this is V8's error for a write to frozen data. That error has no `code`, so it is recognized by its message.
+ */
 export function isMutation(error: unknown): boolean {
   return (
     error instanceof Error &&

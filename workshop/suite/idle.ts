@@ -20,7 +20,10 @@ prototype.unref = function (this: NodeJS.Timeout) {
   return unref.call(this)
 }
 
-/** Between two requests on a socket, nothing is pending either, so bytes that arrive also count as a sign of life. */
+/**
+ * Whether a socket has received bytes since `isIdle` was last called. This counts as activity, because nothing is
+ * pending between two requests on a socket, although the code is making progress.
+ */
 let hasReceived = false
 const push: (this: Socket, ...args: Parameters<Socket["push"]>) => boolean = Reflect.get(Socket.prototype, "push")
 Socket.prototype.push = function (this: Socket, ...args) {
@@ -28,7 +31,7 @@ Socket.prototype.push = function (this: Socket, ...args) {
   return push.apply(this, args)
 }
 
-/** An interval that `isIdle` ignores. */
+/** Like `setInterval`, but `isIdle` does not count this timer as pending work. */
 export function setBackgroundInterval(milliseconds: number, tick: () => void): NodeJS.Timeout {
   return unref.call(setInterval(tick, milliseconds))
 }

@@ -1,6 +1,6 @@
 /**
- * Parses and applies the mutants for mutation testing: small changes to the reference solutions, which are either
- * planted bugs or correct variants.
+ * Parses and applies the mutants for mutation testing. A mutant is a small change to a reference solution. It is either
+ * a planted bug, which the suite must catch, or a correct variant, which the suite must accept.
  */
 
 import { UsageError } from "../lib/usage-error.ts"
@@ -11,7 +11,7 @@ export interface Edit {
   readonly file?: string
   readonly find: string
   readonly replace: string
-  /** Where it is written down, such as `tests/04-the-log/bugs.diff:12: log-gap`. */
+  /** Where the edit is defined, such as `tests/04-the-log/bugs.diff:12: log-gap`. */
   readonly origin?: string
 }
 
@@ -23,7 +23,7 @@ export interface Variant {
   /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
   readonly edit: readonly Edit[]
-  /** The line of its heading. */
+  /** The number of the line in the `.diff` file that has the mutant's heading. */
   readonly line?: number
 }
 
@@ -31,11 +31,11 @@ export interface Variant {
 export interface Bug extends Variant {
   /** The rules that it breaks. A test for one of them must fail: see `verify/catchers.ts`. */
   readonly breaks: readonly number[]
-  /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
+  /** Set if the bug can violate a safety property that the lab checks. It is the number of servers needed for that. */
   readonly unsafe?: number
   /**
-   * Its label in `bugs.diff`, if it is not `unsafe` but must still fail a safety test. Such a failure caps a student's
-   * score for the project.
+   * The label that `bugs.diff` gives to a bug that is not `unsafe`, but must still fail a safety test. Failing a safety
+   * test caps a student's score for the project.
    */
   readonly scoreCapReason?: (typeof scoreCapReasons)[number]
 }
@@ -64,12 +64,16 @@ function applyEdit(text: string, { find, replace, origin }: Edit, where: string)
   )
 }
 
-/** `name [rules] file: what it does`. Variants have no rules. */
+/**
+ * Matches a mutant's heading, which has the form `id [rules] file: description`. The file is optional, and a variant
+ * has no rules.
+ */
 const heading = /^([a-z0-9]\S*)(?: \[([\d, ]+)\])?(?: ([\w/-]+\.ts):)? (.+)$/
 
 /** Returns an edit that replaces all of `file` with a file that lies beside the diff. */
 export type ReplaceWholeFile = (file: string, beside: string) => Pick<Edit, "find" | "replace">
 
+/** A mutant that is still being parsed, and whose fields can therefore change. */
 interface Draft extends Variant {
   why: string
   readonly breaks: readonly number[]
@@ -139,7 +143,10 @@ function addBodyLine(
   }
 }
 
-/** A comment is either a label that tools read, or a part of the explanation. */
+/**
+ * Records a `# …` line. It is either a label that tools read, such as "unsafe with 3 servers", or a part of the
+ * mutant's explanation.
+ */
 function addComment(mutant: Draft, comment: string): void {
   const servers = /^unsafe with (\d+) servers$/.exec(comment)?.[1]
   const reason = scoreCapReasons.find((known) => known === comment)

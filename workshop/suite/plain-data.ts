@@ -1,6 +1,10 @@
+/** Detects results that only look like data: proxies, and objects with getters or hidden properties. */
 import { types } from "node:util"
 
-/** Frozen objects that were already checked. A state shares most of its parts with the previous one. */
+/**
+ * Frozen objects that are known to be plain data. Remembering them saves time, because a state shares most of its
+ * objects with the previous state.
+ */
 const knownPlain = new WeakSet()
 
 /** Data that is nested more deeply probably has a cycle. */

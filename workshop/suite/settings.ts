@@ -1,3 +1,4 @@
+/** Holds the settings of the current run, so that a suite's helpers can read them from anywhere. */
 import type { RunSettings } from "./protocol.ts"
 
 let current: RunSettings | undefined
@@ -13,7 +14,10 @@ export function setSettings(to: RunSettings): void {
   generation++
 }
 
-/** A value that is created on first use for each project under test. */
+/**
+ * Returns a getter for a value that `make` creates on first use. The value is created anew whenever another project is
+ * loaded.
+ */
 export function perProject<T extends object>(make: () => T): () => T {
   let cached: { readonly value: T; readonly generation: number } | undefined
   return () => {

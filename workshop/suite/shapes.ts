@@ -1,5 +1,6 @@
 /**
- * A contract's types, in a form that can be checked at run time and put into words. Data is described by zod schemas.
+ * Shapes. A shape is one of a contract's types, in a form that can be checked at run time and put into words. Data is
+ * described by zod schemas.
  */
 import * as z from "zod"
 
@@ -24,8 +25,8 @@ export interface ObjectShape {
   readonly name: string
   readonly members: Members
   /**
-   * Whether its methods' errors reach the caller as they are, not as failures. Needed if the student's own code calls
-   * them too, or if errors are part of the contract.
+   * Whether an error from one of its methods is rethrown unchanged, and not converted to a `TestFailure`. This is
+   * needed if the student's own code also calls the methods, or if errors are part of the contract.
    */
   readonly rethrowsErrors: boolean
 }
@@ -35,13 +36,16 @@ interface ClassShape {
   readonly members: Members
 }
 
-/** For a result that the contract ignores, and for data whose form the student chooses. */
+/**
+ * The shape that every value has. It is for a result that the contract ignores, and for data whose form the student
+ * chooses.
+ */
 export const anything = z.unknown()
 
 /**
- * A function.
- * @param how  `sampled` is for functions that are called a million times. Only the first result in each test is
- *   examined, and the last one if the test fails
+ * The shape of a function that returns `result`.
+ * @param how  `sampled` saves time for functions that are called a million times. Only the first result in each test is
+ *   then validated, and the last result if the test fails
  */
 export function returns(result: Shape, how?: "sampled"): FunctionShape {
   return { kind: "function", result, isSampled: how === "sampled" }
@@ -49,7 +53,7 @@ export function returns(result: Shape, how?: "sampled"): FunctionShape {
 
 export const promiseOf = (result: Shape): Shape => ({ kind: "promise", result })
 
-/** An object with methods. Each member is examined when a test uses it. */
+/** The shape of an object with methods. Each member is validated when a test uses it. */
 export function objectWith(name: string, members: Members, { rethrowsErrors = false } = {}): ObjectShape {
   return { kind: "object", name, members, rethrowsErrors }
 }
@@ -58,7 +62,7 @@ export const classWith = (members: Members): Shape => ({ kind: "class", members 
 
 export const isData = (shape: Shape): shape is z.ZodType => !("kind" in shape)
 
-/** `a number or null`, `{ success, log }`, `a Promise of an array` */
+/** Describes a shape for a message, such as `a number or null`, `{ success, log }`, `a Promise of an array` */
 export function describeShape(shape: Shape): string {
   if (isData(shape)) return describeData(shape)
   switch (shape.kind) {

@@ -1,3 +1,4 @@
+/** Formats values for failure messages. */
 import { inspect, types } from "node:util"
 import { withoutOurFrames } from "../lib/text/stack.ts"
 
@@ -12,7 +13,10 @@ export function show(value: unknown): string {
 
 export const showOnOneLine = (value: unknown): string => show(value).replaceAll(/\s*\n\s*/g, " ")
 
-/** Shows bytes as text: `bytes "$2\r\nhi\r\n"` is more readable than a list of numbers. */
+/**
+ * Returns a copy of a value in which byte arrays print as text: `bytes "$2\r\nhi\r\n"` is more readable than a list of
+ * numbers.
+ */
 function withText(value: unknown, depth: number): unknown {
   if (types.isUint8Array(value)) {
     const text = JSON.stringify(Buffer.from(value.subarray(0, options.maxStringLength)).toString("latin1"))

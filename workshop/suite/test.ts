@@ -1,3 +1,4 @@
+/** Defines `group` and `test`, with which a suite declares its tests, and runs a single test within its time limits. */
 import type { After } from "../lib/clean-up.ts"
 import { withTimeLimit } from "./time-limit.ts"
 import { describePendingCall, running } from "./calls.ts"
@@ -12,7 +13,11 @@ import { keepAlive } from "./watchdog.ts"
 
 export interface Test {
   readonly info: TestInfo
-  /** @param skip  called before failing if the test needs a function that is not written yet */
+  /**
+   * Runs the test, and rejects if it fails.
+   * @param skip  called first if the test fails only because it reached a function that is not written yet. Vitest then
+   *   reports the test as skipped. Our own runner passes a function that does nothing
+   */
   readonly run: (skip: (why: string) => void) => Promise<void>
 }
 
@@ -20,7 +25,8 @@ export interface Test {
 export const tests: Test[] = []
 
 /**
- * Receives each test that a suite defines, and says where to read a rule. Vitest replaces both: see `vitest-setup.ts`.
+ * Two hooks, which `run/vitest-setup.ts` replaces when Vitest runs a suite. `add` receives each test that the suite
+ * defines. `describeRule` formats a rule's number for a failure message.
  */
 export const collector = {
   add: (test: Test): void => {
@@ -60,7 +66,8 @@ export function group(
  * @param title  the required behaviour, as a sentence
  * @param options  before the body, as in Vitest:
  * - `timeFactor`: a multiplier for the time limits, for tests that run many random schedules or start real processes
- * - `weight`: how many ordinary tests take as long, if that is far from the guess in `run/batches.ts`
+ * - `weight`: its running time, as a multiple of an ordinary test's. Set it only if the estimate in `run/batches.ts` is
+ *   far off
  * - `expensive`: whether it is so slow that `verify` runs it on correct variants only with --full
  * - `afterPrevious`: whether it runs in the same process as the previous test and uses its results
  * - `startsPrograms`: whether it starts the project's programs. If so, only trusted submissions are graded with it
@@ -117,7 +124,7 @@ function formatForVitest(failure: Failure, rules: readonly number[]): string {
   return [failure.summary, "", ...lines].join("\n")
 }
 
-/** Runs a test's body within its time limits, and then its clean-up steps. */
+/** Runs a test's body within its time limits, and then the clean-up functions that it has registered. */
 async function runBody(body: Body, timeFactor: number): Promise<void> {
   const cleanups: (() => unknown)[] = []
   const uncaught = catchUncaughtErrors()
@@ -149,7 +156,10 @@ async function runCleanups(cleanups: (() => unknown)[]): Promise<void> {
   }
 }
 
-/** Node throws a socket's `error` event if it has no listener. */
+/**
+ * Returns a hint to append to the message if the error comes from a socket. Node throws a socket's `error` event if it
+ * has no listener.
+ */
 function socketErrorAdvice(thrown: unknown): string {
   const isSocket = thrown instanceof Error && "syscall" in thrown
   return isSocket ? " (does every socket have an `error` listener?)" : ""

@@ -9,7 +9,10 @@ import { cpuTime, withCallLimit, usedTime } from "./watchdog.ts"
 
 let currentBody: () => unknown
 
-/** Only code in a `Script` can have a timeout. This script has its own global object, which a project cannot change. */
+/**
+ * A script that calls `currentBody`, because Node can interrupt only code that runs in a `Script`. The script has its
+ * own global object, which a project cannot change.
+ */
 const script = new Script("body()")
 const context = createContext({
   get body() {
@@ -17,6 +20,7 @@ const context = createContext({
   },
 })
 
+/** How often a project has timed out so far: while waiting (`waits`), and while computing (`loops`). */
 interface Timeouts {
   waits: number
   loops: number
@@ -26,12 +30,16 @@ interface Timeouts {
 
 const noTimeouts = (): Timeouts => ({ waits: 0, loops: 0, looping: new Set() })
 
-/** A timeout in an optional test must not shorten the limits of the required tests, so the two are counted apart. */
+/**
+ * The timeouts of the project under test. Those of required and optional tests are counted separately, because a
+ * timeout in an optional test must not shorten the limits of the required tests.
+ */
 const allTimeouts = perProject(() => ({ required: noTimeouts(), optional: noTimeouts() }))
 
 /**
- * What has timed out so far. One endless loop may be reached by forty tests, so later limits are shorter. A test that
- * reaches such a limit is undecided: it has neither passed nor failed. Grading never shortens a limit.
+ * Returns the timeouts so far in the current test's category, required or optional. After a timeout, later tests get
+ * shorter limits, because forty tests may run into the same infinite loop. A test that exceeds a shortened limit is
+ * undecided: it has neither passed nor failed. Grading never shortens a limit.
  */
 export function timeouts(): Timeouts {
   const { optionalRules = [] } = settings()
@@ -39,6 +47,7 @@ export function timeouts(): Timeouts {
   return isOptional ? allTimeouts().optional : allTimeouts().required
 }
 
+/** Whether the parent process enforces the time limits, as it does in grading. */
 const isTimedByParent = (): boolean => usedTime() !== undefined
 
 export function countWaitTimeout(): void {
@@ -46,18 +55,24 @@ export function countWaitTimeout(): void {
 }
 
 /**
- * Whether correct code may have been interrupted in this process. If so, the surrounding code may be in an invalid
- * state.
+ * Whether correct code may have been interrupted in this process. If so, the project's variables may have been left
+ * half updated.
  */
 export const interrupted = { ever: false }
 
-/** No rule says how fast most code must be. So if its calls keep returning, it gets this many times the limit. */
+/**
+ * Code that is slow, but whose calls keep returning, gets this many times the usual limit. The specs do not say how
+ * fast most code must be.
+ */
 const slowCodeFactor = 5
 
 /** When the body was last started. */
 let started = 0
 
-/** After a timeout: whether one call has taken most of the time, as an endless loop does. */
+/**
+ * Whether a single call has taken most of the time before a timeout. That suggests an infinite loop, and not merely
+ * slow code.
+ */
 export function isInOneCall(): boolean {
   const timeInCall = now() - running.since
   const timeBeforeCall = running.since - started
@@ -84,14 +99,15 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   const isShortened = limit < computing
   let result = runWithin(body, scale * limit)
 
-  // After a timeout, there are two reasons to try again. The limit was shortened because of another function…
+  // After a timeout, there are two reasons to try again. First reason: the limit was shortened because a different
+  // function has looped, so this function deserves the usual limit.
   const hadLessTime = isShortened && looping.has(culprit())
   if (!result && isShortened && !hadLessTime) {
     interrupted.ever = true
     result = runWithin(body, scale * computing)
   }
 
-  // …or the time went into many calls that did return, so the code may be merely slow.
+  // Second reason: the time went into many calls that did return, so the code may be merely slow.
   if (!result && !hadLessTime && !isInOneCall()) {
     interrupted.ever = true
     result = runWithin(body, slowCodeFactor * scale * computing)
@@ -141,14 +157,18 @@ export function runWithin<T>(body: () => T, usualLimit: number): { readonly valu
     const computed = cpuTime() - before
     if (result || computed > timeoutFraction * usualLimit) return result
 
-    // Other processes took much of the time. Try again with a timeout that makes up for their share.
+    // The timeout was measured by the clock, and other processes took much of that time. Try again with a timeout that
+    // makes up for their share: at least twice and at most ten times as long.
     interrupted.ever = true
     time *= Math.min(10, Math.max(2, usualLimit / computed))
   }
   return null
 }
 
-/** @returns null if it was stopped by `stop` */
+/**
+ * Runs `body` in the script, until it returns or until the timeout or signal in `stop` interrupts it.
+ * @returns null if it was interrupted
+ */
 function runUntil<T>(stop: RunningScriptOptions, limit: number, body: () => T): { readonly value: T } | null {
   currentBody = body
   running.calls = []
@@ -162,7 +182,10 @@ function runUntil<T>(stop: RunningScriptOptions, limit: number, body: () => T): 
   }
 }
 
-/** The error comes from the script's context, which has its own `Error`. */
+/**
+ * Whether this is Node's error for an interrupted script. `instanceof` does not work here, because the error comes from
+ * the script's context, which has its own `Error`.
+ */
 function isTimeout(error: unknown): boolean {
   return (
     types.isNativeError(error) &&

@@ -1,6 +1,6 @@
 /**
- * Failures for values that are not what the contract describes. Each names the function, what came back and what must
- * come back.
+ * Creates the failure for a value that does not have the type that the contract describes. The message names the
+ * function, the value that it returned, and what it must return.
  */
 import { types } from "node:util"
 import { clip } from "../lib/text/style.ts"
@@ -18,8 +18,9 @@ const verbs: Readonly<Record<Origin, { readonly did: string; readonly must: stri
 }
 
 /**
- * @returns undefined if `value` has the shape. The members of an object with methods, and a promise's result, are not
- *   examined
+ * Validates a value against a shape. The members of an object with methods, and a promise's result, are not validated
+ * here.
+ * @returns the failure, or `undefined` if `value` has the shape
  */
 export function typeMismatchFailure(name: string, origin: Origin, value: unknown, shape: Shape): Failure | undefined {
   const mismatch = typeMismatchOf(value, shape)

@@ -1,3 +1,4 @@
+/** Lets a test wait for the student's asynchronous code, and ends the wait if it takes too long or can never end. */
 import { countWaitTimeout, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { TestFailure } from "./failure.ts"
@@ -26,12 +27,12 @@ export async function until(description: string, condition: () => boolean): Prom
   await awaiting(description, wait())
 }
 
-/** The functions that cancel the timers of the pauses in progress. */
+/** For each `cancellableWait` in progress, the function that cancels its timer. */
 const pendingWaits = new Set<() => void>()
 
 /**
- * Resolves when `begin` calls its argument. Once the test has ended, it never resolves, so that loops in the test
- * stop.
+ * Waits for a timer. `begin` starts the timer, and `end` cancels it. If the test ends first, the promise never
+ * resolves, which stops any loop that the test has left running.
  */
 async function cancellableWait<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
   let cancel: () => void = () => undefined
@@ -46,6 +47,7 @@ async function cancellableWait<T>(begin: (resume: () => void) => T, end: (begun:
   cancel()
 }
 
+/** Cancels the timers behind `until`, `turn` and `turns`. Called when a test ends. */
 export function cancelPendingWaits(): void {
   for (const end of pendingWaits) end()
   pendingWaits.clear()
@@ -56,6 +58,7 @@ export async function turns(): Promise<void> {
   for (let n = 0; n < 20; n++) await turn()
 }
 
+/** Waits for one turn of the event loop. */
 export async function turn(): Promise<void> {
   await cancellableWait(setImmediate, clearImmediate)
 }
@@ -64,7 +67,8 @@ export async function turn(): Promise<void> {
 const tick = 10
 
 /**
- * How long to wait without pending I/O: at least 200 ms, since Linux may delay acknowledgements for that long (tcp(7),
+ * How long the process may be idle before the test counts as deadlocked, in milliseconds. It is a twentieth of the
+ * limit for waiting, but at least 200 ms, since Linux may delay TCP acknowledgements for that long (tcp(7),
  * TCP_QUICKACK).
  */
 const maxSilenceFor = (waiting: number): number => Math.max(200, waiting / 20)
@@ -72,12 +76,12 @@ const maxSilenceFor = (waiting: number): number => Math.max(200, waiting / 20)
 /** Once a wait has timed out, later ones get at most this many milliseconds. */
 const shortenedWait = 1000
 
-/** For a `withDeadline` that nothing else can end. */
+/** A promise that never settles. Pass it to `withDeadline` if nothing can abort the wait. */
 export const neverAborted = (): Promise<never> => new Promise(() => undefined)
 
 /**
- * Waits for `promise` until a deadline. Time is counted in event loop turns, so the deadline is later on a busy
- * machine.
+ * Waits for `promise` until a deadline. Time is counted in ticks of a timer, and not by the clock, so the deadline
+ * comes later on a busy machine.
  * @param aborted  ends the wait early by rejecting
  */
 export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<never>, timeFactor = 1): Promise<T> {

@@ -1,6 +1,7 @@
 /**
- * An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending
- * heartbeats.
+ * Sends heartbeats from a suite's process to its parent, which kills the process if they stop: see
+ * `run/time/watchdog.ts`. The process cannot detect an infinite loop in a callback by itself, because such a loop
+ * blocks all of its timers.
  */
 import { setBackgroundInterval } from "./idle.ts"
 
@@ -10,7 +11,7 @@ export function cpuTime(): number {
   return (user + system) / 1000
 }
 
-// In milliseconds.
+// How often a heartbeat is sent, and the time limit for work in `outsideTimeLimit`, both in milliseconds.
 const heartbeatInterval = 200
 const suiteWorkLimit = 120_000
 
@@ -19,7 +20,10 @@ let callLimit: number | null = null
 let lastHeartbeat = 0
 const now = performance.now.bind(performance) // a test may temporarily replace the original
 
-/** @param notify  tells the parent that this process is alive, and the time limit of the call that is running */
+/**
+ * Starts sending heartbeats.
+ * @param notify  sends one heartbeat to the parent, with the time limit of the call that is running
+ */
 export function startHeartbeats(notify: typeof notifyParent): void {
   notifyParent = notify
   setBackgroundInterval(heartbeatInterval, keepAlive)
@@ -51,8 +55,8 @@ export function keepAlive(): void {
 let used: number | undefined
 
 /**
- * During grading, the parent keeps the time. This is how much this process has used, in milliseconds; otherwise
- * `undefined`.
+ * Returns how much time this process has used according to its parent, in milliseconds. The parent measures that only
+ * during grading. Otherwise, the result is `undefined`.
  */
 export const usedTime = (): number | undefined => used
 
@@ -66,7 +70,8 @@ export function setUsedTime(milliseconds: number): void {
  */
 export async function outsideTimeLimit<T>(work: () => Promise<T>): Promise<T> {
   setCallLimit(suiteWorkLimit)
-  // Under Vitest, an import waits for another process, which looks idle.
+  // This timer keeps `isIdle` false. Under Vitest, an import waits for another process, which would look like a
+  // deadlock.
   const pending = setInterval(() => undefined, 60_000)
   try {
     return await work()

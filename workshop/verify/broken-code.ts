@@ -23,7 +23,10 @@ export function describeBrokenCode(text: string): string | undefined {
   return name === undefined ? undefined : `uses the undefined name \`${name}\``
 }
 
-/** TypeScript's own type checker would be too slow for thousands of planted bugs. */
+/**
+ * Returns the names that a file uses without declaring or importing them. TypeScript's own type checker would be too
+ * slow for thousands of planted bugs.
+ */
 function undeclaredNamesIn(text: string): readonly string[] {
   const { code } = transformSync(text, { loader: "ts", target: "es2023", tsconfigRaw: {} })
   const program = parse(code, { ecmaVersion: "latest", sourceType: "module", ranges: true })

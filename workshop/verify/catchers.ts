@@ -13,7 +13,7 @@ import type { TestInfo } from "../suite/protocol.ts"
 export interface PlantedBug extends Bug {
   /** Whether a failure of this test shows that the suite catches the bug. */
   readonly isCatcher: (test: Pick<TestInfo, "id" | "rules">) => boolean
-  /** Describes those tests: `required test for rule 3 or 4`. */
+  /** Describes the tests that count as catching the bug, as in `required test for rule 3 or 4`. */
   readonly catcherDescription: string
 }
 
@@ -28,8 +28,8 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
     return { ...bug, isCatcher, catcherDescription: `test for rule ${bug.breaks.join(" or ")}` }
   }
 
-  // A bug must cost points, and safety tests have none, so an ordinary test must catch it. The exception is a bug
-  // that shows only in the safety tests' generated scenarios. `bugs.diff` labels such a bug with this text.
+  // An ordinary test must catch the bug, because a bug must cost points, and safety tests are worth none. The exception
+  // is a bug that shows only in the safety tests' generated scenarios. `bugs.diff` gives such a bug the label below.
   const needsSafetyTest = bug.scoreCapReason === "endangers data in a rare run"
 
   const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {

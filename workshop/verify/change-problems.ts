@@ -16,7 +16,7 @@ import { stubImport } from "./required-work.ts"
 
 /** Returns a line for each change that does not fit its file, or leaves a syntax error or an undefined name in it. */
 export function problemsIn(changes: readonly DiffChange[]): readonly string[] {
-  /** By path: the text after the cumulative changes so far. */
+  /** The files' texts, by path, with the cumulative changes so far applied. */
   const accumulated = new Map<string, string>()
   const problems: string[] = []
 
@@ -104,7 +104,10 @@ function filesOfProject(change: DiffChange): readonly string[] {
   return [...new Set([...own, ...given])]
 }
 
-/** The text that a change was written for. In `projects/`, that is the skeleton, and not a student's work. */
+/**
+ * Returns the text that a change to this file applies to. In `projects/`, that is the skeleton, and not a student's
+ * work.
+ */
 function textOf(path: string): string {
   if (path.startsWith("projects/") && !path.includes("/given/")) return skeletonOf(path)
   return existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : ""

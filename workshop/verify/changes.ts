@@ -1,5 +1,5 @@
 /**
- * Every change that a `.diff` file under `tests/` describes: planted bugs, variants, lesson steps and students'
+ * Reads every change that a `.diff` file under `tests/` describes: planted bugs, variants, lesson steps and students'
  * mistakes.
  */
 
@@ -17,13 +17,16 @@ export interface DiffChange {
   /** The file that describes it, and the line of its heading. */
   readonly diff: string
   readonly line: number
-  /** By the path of the file that they change. Edits that replace a whole file are left out. */
+  /** The change's edits, by the path of the file that they apply to. Edits that replace a whole file are left out. */
   readonly edits: ReadonlyMap<string, readonly Edit[]>
   /** For each file that it replaces with `<<`, the path of the file that takes its place. */
   readonly wholeFiles: ReadonlyMap<string, string>
   /** The file that its heading names, if the lines below the heading are an edit of that file. */
   readonly firstFile: string | undefined
-  /** Whether it applies to what the earlier ones of this kind have left, and not to the files themselves. */
+  /**
+   * Whether the change applies on top of the cumulative changes before it, and not to the original files. That is so in
+   * `tests/lesson-steps.diff`.
+   */
   readonly isCumulative: boolean
 }
 
@@ -72,7 +75,7 @@ function folderOf({ diff, stage }: Pick<DiffChange, "diff" | "stage">, file: str
   return folder(kind, stage)
 }
 
-/** Sorts a change's edits by the paths of their files. */
+/** Groups a change's edits by the paths of their files. */
 function editsByPath(diff: string, stage: Stage, all: readonly Edit[]): Pick<DiffChange, "edits" | "wholeFiles"> {
   const wholeFiles = new Map<string, string>()
   for (const { file = "index.ts", find, replace } of all) {

@@ -1,4 +1,7 @@
-/** Project 11 runs on the student's own projects 4 to 7, so its suite must also pass on their variants. */
+/**
+ * Lets `verify` run project 11's suite on the variants of projects 4 to 7. Project 11 runs on the student's own
+ * projects 4 to 7, so its suite must also pass on their variants.
+ */
 import { folder, fullStage, replicationStage, type Stage } from "../course/stages.ts"
 import type { Edit, Variant } from "../suite/mutants.ts"
 import type { TestInfo } from "../suite/protocol.ts"
@@ -18,7 +21,7 @@ export function earlierVariants(stage: Stage): readonly Variant[] {
   )
 }
 
-/** The same edit of `stage`, with a path that is relative to the folder of any other solution. */
+/** Rewrites the path in an edit of `stage`'s solution, so that it is valid from the folder of any other solution. */
 function fromOtherProject(stage: Stage, edit: Edit): Edit {
   return { ...edit, file: `../../${folder("solutions", stage)}/${edit.file ?? "index.ts"}` }
 }
@@ -27,8 +30,9 @@ const groupsThatUseStep = ["11b", "11c", "11d", "11e", "11f", "11g", "11h"]
 const groupsAboutReplication = ["11b", "11g"]
 
 /**
- * The tests that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they
- * run only the two chapters that depend on it most, unless `full` is set.
+ * Selects the tests of project 11 to run on variants of earlier projects: those that use `step` and start no servers.
+ * Several variants of project 5 cannot be combined with others, and so need runs of their own. To save time, those runs
+ * have only the two chapters that depend most on project 5, unless `full` is set.
  */
 export function testsOnEarlier(
   variants: readonly Variant[],

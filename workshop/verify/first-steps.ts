@@ -1,6 +1,6 @@
 /**
- * Checks that each "First step" in a spec turns green the tests that it names, and that the failure it announces comes
- * next. `tests/first-steps.diff` has the code.
+ * Checks the "First step" section of each spec. Such a section says which tests pass ("turn green") after the step, and
+ * which test fails next. `tests/first-steps.diff` has the code that the section asks for.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -28,9 +28,9 @@ export interface FirstStep {
   readonly page: string
   /** The ids of the tests that the page says turn green. */
   readonly mustPass: readonly string[]
-  /** The id of the test that it names after that. */
+  /** The id of the test that the page announces as the next failure. */
   readonly next: string | undefined
-  /** The group that its command selects, if any. */
+  /** The group of tests that the command on the page runs, if it does not run the whole suite. */
   readonly group: string | undefined
   /** Changes to the skeleton. `undefined` if nobody has written them down. */
   readonly edits: Edits | undefined
@@ -75,7 +75,10 @@ export function testsOfFirstStep(stage: Stage, step: FirstStep, all: readonly Te
   return [...all.filter(({ id }) => mustPass.includes(id)), ...rest]
 }
 
-/** @param tests  the results up to the first failure that is not one of the green tests */
+/**
+ * Returns a line for each way in which the results contradict the page.
+ * @param tests  the results, up to the first failure of a test that is not in `mustPass`
+ */
 export function firstStepProblems(
   { page, mustPass, next, edits }: FirstStep,
   tests: readonly TestOutcome[],

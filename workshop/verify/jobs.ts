@@ -36,7 +36,7 @@ export type Job = { readonly stage: Stage } & (
   | { readonly kind: "variants"; readonly variants: readonly Variant[]; readonly isEarlier?: true }
 )
 
-/** `4 reference`, `4 truncate-always`. */
+/** A job's name for messages, such as `4 reference` or `4 truncate-always`. */
 export function jobName(job: Job): string {
   const { n } = job.stage
   if (job.kind === "bug") return `${n} ${job.bug.id}`
@@ -73,7 +73,10 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   return jobs
 }
 
-/** @param skeletons  a folder from `makeSkeletonRoot` */
+/**
+ * Returns the code on which a job runs the suite.
+ * @param skeletons  a folder from `makeSkeletonRoot`
+ */
 export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource> {
   const student = { sourceRoot: skeletons, referenceProjects: [], fallbackScope: job.stage.n }
   switch (job.kind) {
@@ -82,7 +85,8 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
     case "skeleton":
       return student
     case "first step": {
-      // An exercise is begun when the rest of its project is written.
+      // A student begins an exercise after finishing the rest of its project, so the reference solution stands for that
+      // rest.
       const isOfExercise = job.group !== undefined && job.group === exerciseIn(job.stage)?.group
       return { ...student, fallbackScope: isOfExercise ? "all" : job.stage.n, edits: job.edits ?? {} }
     }
@@ -98,8 +102,8 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
 }
 
 /**
- * Combines non-overlapping variants, since each takes as long as twenty planted bugs. If a group fails, its variants
- * are rerun singly.
+ * Groups variants whose edits do not overlap, so that each group needs only one run. A run on a variant takes as long
+ * as twenty runs on planted bugs. If a group fails, its variants are rerun singly.
  */
 function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
   const groups: Variant[][] = []
@@ -125,8 +129,8 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
 }
 
 /**
- * Creates a temporary folder with the skeletons. Each gets a comment, since the tests of an untouched optional part
- * would not run at all.
+ * Creates a temporary folder with the skeletons. A comment is appended to each file, so that it counts as edited.
+ * Otherwise, the tests of its optional parts would be reported as not written without running.
  */
 export function makeSkeletonRoot(): string {
   const sourceRoot = makeTempFolder("skeletons")

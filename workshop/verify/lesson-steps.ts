@@ -28,12 +28,12 @@ import {
 
 const path = "tests/lesson-steps.diff"
 
-/** Begins the heading of an entry in that file if the step asks for no code. */
+/** The words with which the heading of an entry in `lesson-steps.diff` begins if the lesson step asks for no code. */
 const noCodeMarker = "nothing to write"
 
 const hasDiffLines = ({ find }: Edit): boolean => find !== ""
 
-/** The moment at which a student begins a step. */
+/** Describes the code of a student who is about to begin a lesson step. */
 export interface LessonStepStart extends RequiredWork {
   /** The step's first rule. */
   readonly first: Rule
@@ -41,7 +41,7 @@ export interface LessonStepStart extends RequiredWork {
   readonly edits: readonly Edit[] | undefined
 }
 
-/** A step is named after its project and its first rule. */
+/** A lesson step's id in `lesson-steps.diff`: its project and its first rule, such as `5/7`. */
 const nameOf = ({ stage, first }: Omit<LessonStepStart, "edits">): string => `${stage.n}/${first.number}`
 
 /** The required lesson steps that ask for code, except the first. */

@@ -93,8 +93,9 @@ const brokenDeclaration = `const fail = () => { throw new Error("other work, whi
 const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fail })\n`
 
 /**
- * Creates a temporary folder in which each file re-exports what `choose` says from a copy of the reference solution and
- * from a copy of the skeleton.
+ * Creates a temporary folder with the projects of an imaginary student. For each export, `choose` says whether it is
+ * the reference solution's, the skeleton's, or broken. Each file then re-exports it from a copy of the reference
+ * solution or of the skeleton.
  */
 export async function makeStudentRoot(
   choose: (stage: Stage, declaredExport: DeclaredExport) => ExportOrigin,

@@ -52,12 +52,16 @@ export async function runJobs(after: After, jobs: readonly Job[], full: boolean,
   const isCpuBound = (job: Job): boolean => !isIoBound(job)
   const longestFirst = jobs.toSorted((a, b) => b.stage.n - a.stage.n) // so that no core is idle at the end
 
-  // Not both at once: a long test that has to share a processor is interrupted, and its process must be replaced.
+  // The CPU-bound and the I/O-bound jobs do not run at the same time. A long test that has to share a core would be
+  // interrupted by its time limit, and its process would have to be replaced.
   await runQueue(longestFirst.filter(isCpuBound), cores)
   await runQueue(longestFirst.filter(isIoBound), 2 * cores)
 }
 
-/** The limits are generous, since correct code always returns, even if a variant is slow or the machine is busy. */
+/**
+ * The time limits for correct code. They can be generous, since correct code always returns, even if a variant is slow
+ * or the machine is busy.
+ */
 const generousLimits: TimeLimits = { computing: 10_000, waiting: 20_000 }
 
 /**
@@ -79,9 +83,9 @@ export async function runPlantedBug(
 }
 
 /**
- * The tests to try on a planted bug, in order. The bug gets all safety tests, unless it is in an exercise, which they
- * do not load. Of the others, one failure is enough, so the test that caught it before comes first, and then the
- * fastest.
+ * The tests to try on a planted bug, in order. All safety tests run, unless the bug is in an exercise, which they do
+ * not load. Of the other tests, one failure is enough. So the test that caught the bug before comes first, followed by
+ * the rest, fastest first.
  */
 function testsForBug(
   { stage, bug, caughtBy }: Job & BugJob,
@@ -123,7 +127,8 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
     return { ...longTimeoutOptions, select: (all) => testsOfFirstStep(job.stage, job, all), shouldStop }
   }
 
-  // These run the reference's code again. The question is only what it needs, so a few seeds are enough.
+  // The remaining special jobs run parts of the reference solution again. They only check which code the tests need, so
+  // a few seeds are enough.
   const briefOptions = { ...longTimeoutOptions, config: { ...longTimeoutOptions.config, thoroughness: full ? 1 : 0.1 } }
   if (job.kind === "required") return { ...briefOptions, select: (all) => testsOnRoute(job, all) }
   if (job.kind === "step") {

@@ -1,4 +1,8 @@
-/** The files in which answers arrive: a table with a row for each student, or a text file for each. */
+/**
+ * Reads the students' exam answers, which somebody has typed in. They come as a table with a row for each student, or
+ * as a text file for each student. A "field" is the label of one answer, such as `2a`, or of a question's points, such
+ * as `4 points`.
+ */
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { extname, join, parse } from "node:path"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -10,25 +14,28 @@ import { formatPerson } from "../grade/person.ts"
 import { headings } from "./class-list.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
 
-/** What one row or one text file says. */
+/** The contents of one row of a table, or of one text file. */
 export interface AnswerEntry {
   /** The file and the row, for messages. */
   readonly location: string
   /** The exam paper's code, or an empty string. */
   readonly code: string
-  /** Names, ids and email addresses. */
+  /** The names, ids and email addresses that say which student the answers are from. */
   readonly identifiers: readonly string[]
   /** The answers that are not empty. */
   readonly answers: ExamAnswers
 }
 
-/** What somebody has to type: the students' answers, and the instructor's points for the explanation. */
+/**
+ * The fields that must be typed in before an exam can be graded: the students' answers, and the points that the
+ * instructor gives for the explanation.
+ */
 export const neededFields = (questions: readonly ExamQuestion[]): readonly string[] =>
   questions.flatMap((question, i) =>
     question.kind === "explain" ? [pointsField(i + 1)] : answerFieldsOf(question, i + 1),
   )
 
-/** The table to fill in. With `isKey`, it has the key's answers. */
+/** Formats the CSV table into which the answers are typed. With `isKey`, it is filled in with the correct answers. */
 export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
   const { questions } = papers[0]
   const pointsFields = questions.map((_, i) => pointsField(i + 1))
@@ -67,6 +74,10 @@ function filesAt(path: string): readonly string[] {
   throw new UsageError(`${path}: expected only .txt and .csv files with answers, but found ${other ?? "none"}`)
 }
 
+/**
+ * What a column or a line contains: the exam paper's code, a student's name, id or email (`who`), a field, or something
+ * to ignore.
+ */
 type Label = { readonly kind: "code" | "who" | "other" } | { readonly kind: "field"; readonly field: string }
 
 interface Cell {
@@ -150,7 +161,8 @@ function entriesInTable(file: string, text: string, exam: Exam): readonly Answer
 }
 
 /**
- * Each answer begins with its label and a colon, and may go on for several lines. The file's name says whose they are.
+ * Reads one student's text file. Each answer begins with its label and a colon, and may go on for several lines. The
+ * file is named after the student or after the exam paper's code.
  */
 function entryInText(file: string, text: string, exam: Exam): AnswerEntry {
   const cells: Cell[] = []

@@ -15,7 +15,7 @@ const firstName = /^(first|given) name$/i
 const lastName = /^(last name|family name|surname)$/i
 
 /**
- * Reads a name from each line, or a table with a heading for the names.
+ * Reads a class list. The file has either a name on each line, or a table whose first line names its columns.
  * @throws UsageError
  */
 export function readClassList(file: string): readonly Person[] {
@@ -40,7 +40,10 @@ function hasHeading(text: string): boolean {
   return patterns.some((pattern) => cells.some((cell) => pattern.test(cell)))
 }
 
-/** A comma counts only next to an id or an email address, since "Lovelace, Ada" is one name. */
+/**
+ * Matches a line that seems to have several columns. A comma counts as a separator only if the line also has a digit or
+ * an @, since "Lovelace, Ada" is one name.
+ */
 const severalColumns = /[\t;]|,.*[\d@]|[\d@].*,/
 
 function peopleInLines(file: string, text: string): readonly Person[] {

@@ -1,6 +1,6 @@
 /**
- * An exam as a whole. Answers are graded against the stored exam papers, so grading does not depend on generating
- * the same papers again.
+ * Makes an exam, with one exam paper for each student, and reads it back from `exam.json`. Answers are graded against
+ * these stored papers, so grading does not depend on generating the same papers again.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -12,7 +12,7 @@ import { question, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatPerson, person, type Person } from "../grade/person.ts"
 
-/** `code` is printed on each page, and says which exam paper a set of answers is for. */
+/** One student's exam paper. Its `code` is printed on each page, and says which paper a set of answers is for. */
 const paper = person.extend({ code: z.string(), questions: z.array(question).readonly() })
 
 const exam = z.object({ title: z.string(), seed: z.string(), papers: z.tuple([paper], paper).readonly() })
@@ -27,7 +27,10 @@ export interface ExamOptions extends ExamChoice {
   readonly seed: string
 }
 
-/** Students who are added to the end of the list do not change the others' papers. */
+/**
+ * Makes an exam paper for each student. Adding students to the end of the list does not change the others' papers.
+ * @param onPaper  called with the number of papers made so far
+ */
 export function makeExam(
   people: readonly Person[],
   options: ExamOptions,
@@ -48,13 +51,16 @@ export function makeExam(
   return exam.parse({ title, seed, papers })
 }
 
-/** Only consonants, so that a spreadsheet does not take a code for a number or a date. */
+/**
+ * The letters that a paper's code is made of. They are all consonants, so that a spreadsheet does not take a code for a
+ * number or a date.
+ */
 const codeLetters = Array.from("BCDFGHJKLMNPRSTWXZ")
 const codeLength = 5
 
 /**
- * Returns a code that is not in `taken`, and adds it there. It depends on the questions, so another exam has other
- * codes.
+ * Returns a code that is not in `taken`, and adds it there. The code is derived from the questions, so the papers of
+ * another exam get other codes.
  */
 function newCode(questions: readonly ExamQuestion[], taken: Set<string>): string {
   const random = randomFor(JSON.stringify(questions))

@@ -1,5 +1,6 @@
 /**
- * Works out whose answers are whose. Points must never go to the wrong student, so a doubtful row is reported instead.
+ * Matches each row or file of typed-in answers to a student and to an exam paper. Points must never go to the wrong
+ * student, so an entry that is ambiguous is reported and not graded.
  */
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { ExamAnswers } from "../../exam/questions.ts"
@@ -20,17 +21,17 @@ export interface AnsweredPaper {
 type Student = ExamPaper
 
 export interface MatchedAnswers {
-  /** Students without answers are missing. */
+  /** Each student's answers. A student who has none is not in the map. */
   readonly byStudent: ReadonlyMap<Student, AnsweredPaper>
   /** Answers that are not graded, and why. */
   readonly refused: readonly string[]
-  /** Decisions that the instructor should know of. */
+  /** Messages about decisions that the instructor should know of, such as that one entry replaced another. */
   readonly notes: readonly string[]
 }
 
 /**
- * Entries for one student add up, so the points for the explanation can be in a file of their own. A later answer
- * replaces an earlier one.
+ * Matches the entries to students. Several entries for one student are merged, so the points for the explanation can be
+ * in a file of their own. If two entries have the same field, the later one counts.
  */
 export function matchAnswersToStudents(entries: readonly AnswerEntry[], exam: Exam): MatchedAnswers {
   const byStudent = new Map<Student, AnsweredPaper>()
@@ -71,7 +72,10 @@ export function matchAnswersToStudents(entries: readonly AnswerEntry[], exam: Ex
 const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly string[] =>
   Object.keys(later).filter((field) => field in earlier && earlier[field] !== later[field])
 
-/** Whose answers an entry has. `paper` is the exam paper whose code the entry gives, if it gives one. */
+/**
+ * The student that an entry belongs to, or the reason why that is unclear. `paper` is the exam paper whose code the
+ * entry gives, if it gives one.
+ */
 type Identified =
   | { readonly student: Student; readonly paper: ExamPaper | undefined; readonly note?: string }
   | { readonly problem: string }
@@ -113,7 +117,10 @@ function findStudents(papers: readonly ExamPaper[], text: string): readonly Stud
   return papers.filter(({ student: name, id }) => simplify(name) === wanted || (id !== null && simplify(id) === wanted))
 }
 
-/** Removes leading zeros, which a spreadsheet takes off an id, and accents, which a typist takes off a name. */
+/**
+ * Normalizes a name or an id for comparison. It removes leading zeros, which a spreadsheet drops from an id, and
+ * accents, which a typist may drop from a name.
+ */
 const simplify = (words: string): string =>
   foldCase(words)
     .normalize("NFD")

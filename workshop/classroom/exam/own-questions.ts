@@ -1,6 +1,6 @@
 /**
- * Reads `questions.json` from a private folder. In it, an instructor chooses which flawed Rafts the students must
- * break, and adds questions that no student has seen.
+ * Reads `questions.json` from an instructor's private folder. Its `flaws` choose the planted bugs that students must
+ * exploit on the exam. Its `changes` and `explanations` add questions that no student has seen.
  */
 import { join } from "node:path"
 import * as z from "zod"

@@ -36,7 +36,10 @@ export const formatPapers = ({ title, papers }: Exam, rafts: ExamRafts): string 
 
 const questionsPerPage = 2
 
-/** A cover page and the pages of questions, rounded up to an even number, so that no sheet has two students' pages. */
+/**
+ * The number of pages in an exam paper: a cover page and the pages of questions. It is rounded up to an even number, so
+ * that no sheet has two students' pages when it is printed on both sides.
+ */
 export function pageCount({ questions }: ExamPaper): number {
   const pages = 1 + Math.ceil(questions.length / questionsPerPage)
   return pages + (pages % 2)
@@ -70,7 +73,7 @@ function pagesOf(paper: ExamPaper, title: string, rafts: ExamRafts): readonly Ma
   })
 }
 
-/** The changes that any paper asks about, each listed once. */
+/** The proposed changes to Raft that any exam paper asks about, each listed once. */
 function changesAskedIn(papers: Exam["papers"]) {
   const questions = papers.flatMap((paper) => paper.questions)
   const asked = questions.filter((question) => question.kind === "changes").flatMap(changesIn)
@@ -111,6 +114,7 @@ export function formatKey({ title, papers }: Exam): string {
   )
 }
 
+/** The part of the answer key that is the same for all papers. */
 function commonPartView(question: ExamQuestion): Markup {
   switch (question.kind) {
     case "break": {

@@ -1,4 +1,4 @@
-/** A class's exam scores, and the files that show them. */
+/** Grades a class's exam papers, and formats the files that show the scores. */
 import type { Files } from "../../lib/files.ts"
 import { gradeQuestion } from "../../exam/grading.ts"
 import { pointsField, totalPoints, type Graded, type ExamQuestion } from "../../exam/questions.ts"
@@ -24,6 +24,10 @@ export interface ExamResult extends AnsweredPaper {
   readonly graded: readonly GradedQuestion[]
 }
 
+/**
+ * Grades each of a student's answers.
+ * @param rafts  the Raft implementations on which the moves in an answer are replayed
+ */
 export function gradeAnsweredPaper(person: Person, answeredPaper: AnsweredPaper, rafts: ExamRafts): ExamResult {
   const graded = answeredPaper.paper.questions.map((question, i) => ({
     ...gradeQuestion(question, i + 1, answeredPaper.answers, rafts),
@@ -33,14 +37,17 @@ export function gradeAnsweredPaper(person: Person, answeredPaper: AnsweredPaper,
   return { ...answeredPaper, person, graded }
 }
 
-/** There is no total while a question has no points, since the sum of the others would count it as 0. */
+/**
+ * Returns a student's total points, or an empty string if they handed in no answers. While any question is still
+ * ungraded, the result is "not graded", because a sum would count that question as 0.
+ */
 export function examTotalOf(result: ExamResult | undefined): number | "not graded" | "" {
   if (!result) return ""
   if (result.graded.some(({ points }) => points === null)) return "not graded"
   return roundToHundredths(result.graded.reduce((sum, { points }) => sum + (points ?? 0), 0))
 }
 
-/** What the instructor should review, with a line for each answer. */
+/** Returns a line for each answer that the instructor should look at, with the reason. */
 export const describeReviewNotes = ({ graded }: ExamResult): readonly string[] =>
   graded
     .filter(({ reviewNotes }) => reviewNotes.length > 0)
@@ -48,7 +55,7 @@ export const describeReviewNotes = ({ graded }: ExamResult): readonly string[] =
 
 export const feedbackFolder = "feedback"
 
-/** `scores.csv` and `review.html` for the instructor, and a page for each student. */
+/** The files with the results: `scores.csv` and `review.html` for the instructor, and a page for each student. */
 export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: ExamRafts): Files {
   const files: Files = new Map([
     ["scores.csv", formatScores(exam, results)],
@@ -69,6 +76,7 @@ function formatScores({ papers }: Exam, results: readonly ExamResult[]): string 
   const questionColumns = questions.map((_, i) => `question ${i + 1}`)
   const head = ["student", "id", "email", "paper", ...questionColumns, "total", "of", "look at"]
 
+  // The papers also serve as the class list: each has the name, id and email of the student that it was made for.
   const rows = papers.map((ownPaper) => {
     const { student: name, id, email } = ownPaper
     const result = results.find(({ person }) => person === ownPaper)

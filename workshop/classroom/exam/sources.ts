@@ -34,7 +34,10 @@ export function requireEarlierSources(folder: string, sources: readonly string[]
   }
 }
 
-/** Whether somebody has typed answers into the exam's own table, which this run does not read. */
+/**
+ * Whether somebody has typed answers into the exam's `answers.csv`, although that file is not among the `sources` of
+ * this run.
+ */
 export function hasUnreadAnswers(folder: string, sources: readonly string[], exam: Exam): boolean {
   const file = join(folder, answersFile)
   if (!existsSync(file) || isAmong(sources, file)) return false

@@ -1,6 +1,6 @@
 /**
- * Finds the students on the class list who have handed in nothing. They get no record: the id of their first submission
- * may be of another kind than the list's, and they would then have two.
+ * Finds the students on the class list who have handed in nothing. No record is stored for them. Their first submission
+ * may have another kind of id than the list, such as a branch name, and they would then end up with two records.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -10,7 +10,10 @@ import { formatJson } from "../../lib/text/style.ts"
 import { person, type Person } from "./person.ts"
 import { matchLists } from "./student-folders.ts"
 
-/** The list is kept with the scores, since later runs and `exam mark` write `grades.csv` again. */
+/**
+ * The copy of the class list in the output folder `out`. Later runs of `grade` and `exam mark` need it to write
+ * `grades.csv` again.
+ */
 const listFile = (out: string): string => join(out, "class-list.json")
 
 export function saveClassList(out: string, list: readonly Person[]): void {
@@ -30,7 +33,10 @@ export interface Attendance {
   readonly absent: readonly Person[]
 }
 
-/** @param students  those who have handed in anything */
+/**
+ * Matches students to the entries of the class list.
+ * @param students  those who have handed in anything
+ */
 export function compareWithClassList(students: readonly Person[], list: readonly Person[]): Attendance {
   const entries = matchLists(students, list)
   const present = new Set(entries.values())

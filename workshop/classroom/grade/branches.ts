@@ -1,3 +1,4 @@
+/** Finds the submissions of a class that shares one git repository, in which each student has a branch. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -44,6 +45,7 @@ export function submissionsInBranches(clone: string, scratch: string): ClassSubm
   return { submissions, skipped, fetchError, warnings, released: releasedOnMain(clone) }
 }
 
+/** The numbers of the projects whose reference solutions the kit on `main` has released to the students. */
 function releasedOnMain(clone: string): readonly number[] {
   try {
     return parseKit(git(clone, ["show", `${remoteRef("main")}:${kitFile}`]), kitFile).released
@@ -52,7 +54,10 @@ function releasedOnMain(clone: string): readonly number[] {
   }
 }
 
-/** A student can push to a classmate's branch by mistake, and the score would then be for the wrong person's work. */
+/**
+ * Returns warnings about branches with several authors, and about authors with several branches. A student can push to
+ * a classmate's branch by mistake, and the score would then be for the wrong person's work.
+ */
 function describeAuthors(clone: string, branches: readonly Branch[]): readonly string[] {
   const authorsByBranch = new Map<string, readonly string[]>()
   const branchesByAuthor = new Map<string, readonly string[]>()
@@ -69,7 +74,10 @@ function describeAuthors(clone: string, branches: readonly Branch[]): readonly s
   ]
 }
 
-/** Leaves out what is on `main`, and the merges that `update` makes. */
+/**
+ * The authors of a branch's commits in `projects/`. Commits that are also on `main` do not count, nor do the merges
+ * that `workshop update` makes.
+ */
 function authorsOfWork(clone: string, commit: string): readonly string[] {
   const ownCommits = ["--no-merges", "--ignore-missing", commit, "--not", ...courseBranches.map(remoteRef)]
   const log = git(clone, ["log", "--format=%an", ...ownCommits, "--", "projects"])
@@ -91,7 +99,8 @@ function parseRef(line: string): Branch {
 }
 
 /**
- * Returns git's message if it fails. Grading goes on, since a container may have neither a network nor write access.
+ * Fetches all branches. Returns git's message if that fails. Grading then goes on, since a container may have neither a
+ * network nor write access.
  */
 function fetchInto(clone: string): string | undefined {
   try {

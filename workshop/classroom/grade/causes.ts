@@ -24,7 +24,10 @@ function isExplainedBy(first: TestRecord, test: TestRecord): boolean {
   return rulesBrokenIn(test).some((rule) => rulesBrokenIn(first).includes(rule))
 }
 
-/** A test that cites more rules would seem to explain every other failure. */
+/**
+ * A test that cites more rules than this is sorted last. As the first test of a cause, it would seem to explain every
+ * other failure.
+ */
 const maxRulesOfSpecificTest = 3
 
 /** Groups the failed tests, with the one to fix first at the start. Tests of unwritten code are left out. */

@@ -1,5 +1,5 @@
 /**
- * The `result.json` of Classroom 50:
+ * Formats a result for the autograding platform Classroom 50, as its `result.json`:
  * https://github.com/foundation50/classroom50/wiki/Advanced-Autograding#the-resultjson-contract
  *
  * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a
@@ -37,7 +37,10 @@ export function readIdentity(env: NodeJS.ProcessEnv) {
 
 export type Identity = ReturnType<typeof readIdentity>
 
-/** @param time  Classroom 50 replaces this with the time of the commit */
+/**
+ * Returns the contents of `result.json`.
+ * @param time  a placeholder, which Classroom 50 replaces with the time of the commit
+ */
 export function toClassroom50(identity: Identity, records: readonly StageRecord[], scheme: Scheme, time: Date): object {
   const tests = records.flatMap((record) => testsFor(record, scheme))
   const sum = (field: "score" | "max-score"): number => tests.reduce((total, test) => total + test[field], 0)

@@ -1,4 +1,7 @@
-/** An instructor may correct a score in `grades.csv`, which every run writes anew. Such a file is moved aside first. */
+/**
+ * Protects an instructor's manual changes to `grades.csv`. Every run writes that file anew, so a file that was edited
+ * is first renamed to `grades-edited-N.csv`.
+ */
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../../lib/files.ts"

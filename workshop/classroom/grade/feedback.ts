@@ -18,12 +18,15 @@ import { rulesBrokenIn, causesOf, firstToFix, type Cause } from "./causes.ts"
 import { linesOf } from "../../lib/text/fit.ts"
 import { clip, formatSome } from "../../lib/text/style.ts"
 
-/** What the list of projects may use of a screen of 24 lines and 80 columns. */
+/** The room for the list of projects, so that it fits on a screen of 24 lines and 80 columns. */
 const screen = { lines: 22, columns: 78 }
 
 const maxAdviceLines = 4
 
-/** For each project: how many causes are explained in full, and how many more get one line. */
+/**
+ * For each project: how many causes of failures (see `causes.ts`) are explained in full, and how many more get one
+ * line.
+ */
 const maxExplained = 3
 const maxListed = 5
 
@@ -42,7 +45,10 @@ function formatScore(result: StageResult): string {
   return `Project ${formatProjectHeading(result.stage)}: ${mark}`
 }
 
-/** One screen with the scores and each project's first thing to fix, and then the remarks about files. */
+/**
+ * Formats the start of the feedback: each project's score and its first thing to fix, on one screen, and then the
+ * remarks about the submitted files.
+ */
 export function formatOverview(student: StudentRecord): string {
   const { student: name, stages, remarks } = student
   const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / stages.length) - 1)
@@ -88,7 +94,11 @@ function describeFirst(record: StageRecord): string {
 
 const firstSentence = (text: string): string => text.split(/\.(?: |$)/)[0] ?? ""
 
-/** @param all  the student's results, so that an error that an earlier project shares is not explained twice */
+/**
+ * Formats the feedback on one project.
+ * @param all  the student's results in all projects, so that an error that also occurs in an earlier project is not
+ *   explained twice
+ */
 export function formatStageFeedback(record: StageResult, all: readonly StageResult[] = []): string {
   if (!isGraded(record)) {
     return `This project has no score yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
@@ -117,8 +127,8 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
 }
 
 /**
- * A project may load for the student but not with `--on reference`, if it imports something that the student has added
- * to an earlier project.
+ * Returns a note for a project that fails to load only because it was graded with `--on reference`; otherwise an empty
+ * string. That happens if the project imports something that the student has added to an earlier project.
  */
 function formatBuiltOnReferenceNote({ stage, options }: StageRecord, failure: string): string {
   const isAboutReference = options?.on === "reference" && failure.includes("solutions/")
@@ -201,7 +211,10 @@ export const requiredAndOptionalOf = ({ stage, checks: tests }: StageRecord): Re
 
 export const formatProjectHeading = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
-/** `mark` is `null` if a project was not graded, since the sum of the others would count it as 0. */
+/**
+ * Returns a student's total score (`mark`), and the total that the projects are `worth`. `mark` is `null` if a project
+ * was not graded, since a sum would count that project as 0.
+ */
 export function totalOf({ stages, missed = 0 }: StudentRecord): {
   readonly mark: number | null
   readonly worth: number

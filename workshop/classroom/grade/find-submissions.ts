@@ -1,3 +1,6 @@
+/**
+ * Finds a class's submissions in whatever the instructor has downloaded or collected, and works out whose each one is.
+ */
 import { isUtf8 } from "node:buffer"
 import { copyFileSync, cpSync, existsSync, mkdtempSync, readFileSync, statSync, symlinkSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
@@ -71,7 +74,8 @@ function findInFolder(path: string): ClassSubmissions {
     const found = submissionsInBranches(path, scratchRoot())
     if (found.submissions.length > 0) return found
 
-    // The folder above a course's clone has other clones, such as the instructor's, which would be taken for students.
+    // Do not suggest naming the parent folder. It has other clones, such as the instructor's, which would be taken for
+    // submissions.
     throw new UsageError(
       `${path}: no student has pushed a branch to its origin, and main is not graded. If this is one student's work, put it in a new folder, and name that folder`,
     )
@@ -88,7 +92,8 @@ function findInFolder(path: string): ClassSubmissions {
     ([name]) => !name.startsWith(".") && name !== "__MACOSX",
   )
 
-  // If there are several entries, a metadata file inside one of them belongs to a student.
+  // Look for a platform's download or export only if the folder has a single entry. Among several entries, a metadata
+  // file inside one of them was submitted by a student, and cannot be trusted.
   const loneEntry = entries.length === 1 ? entries.map(([name]) => join(path, name)) : []
   const download = loneEntry.find(isDownload)
   if (download !== undefined) return findInFolder(unpacked(download))
@@ -101,7 +106,10 @@ function findInFolder(path: string): ClassSubmissions {
 const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/
 const canvasName = /^(?<student>[^_]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i
 
-/** Whose file or folder this is, and what the student called it. Only a platform's names have an id. */
+/**
+ * Parses the name of a file or folder into the student's name, their id, and the name that the student gave the file.
+ * There is an id only if Moodle or Canvas made the name.
+ */
 function parseName(name: string): { readonly student: string; readonly id: string | null; readonly file: string } {
   const moodle = moodleName.exec(name)?.groups
   const { student = withoutExtension(name), id, file = name } = moodle ?? canvasName.exec(name)?.groups ?? {}
@@ -119,7 +127,7 @@ function isDownload(file: string): boolean {
     const isFromGradescope = paths.some(([, name]) => name === exportMetadata)
     return isFromGradescope || (paths.length > 0 && paths.every(isOfStudent))
   } catch {
-    return false // whoever reads it as a submission says what is wrong with it
+    return false // it is then read as a submission, which reports what is wrong with it
   }
 }
 
@@ -167,7 +175,10 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): ClassSubmission
   return { submissions, skipped, warnings: describeCanvasLate(entries.map(([name]) => name)) }
 }
 
-/** Canvas puts `_late` in a file's name. That is all that is known, since the files' times are not the submissions'. */
+/**
+ * Returns a warning that names the students whose files Canvas has marked with `_late`. They get no penalty, because
+ * the download does not say how late they were.
+ */
 function describeCanvasLate(names: readonly string[]): readonly string[] {
   const late = names.filter((name) => canvasName.exec(name)?.groups?.late !== undefined).map(parseName)
   const who = new Set(late.map(({ student, id }) => formatPerson({ student: oneLine(student), id, email: null })))

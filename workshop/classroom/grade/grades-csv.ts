@@ -1,4 +1,8 @@
-/** `grades.csv` has a row for each student, with the scores for projects and for exams. Either may be graded first. */
+/**
+ * Writes `grades.csv`, which has a row for each student, with their scores for projects and for exams. Projects and
+ * exams may be graded in either order, so each exam's scores are also kept in `exams/NAME.json`. Throughout, `out` is
+ * the output folder of `grade`.
+ */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -25,7 +29,7 @@ const examMarks = z.object({
   /** Tells two exams of the same name apart. */
   id: z.string(),
   worth: z.number(),
-  /** A score is empty if the student has no answers. */
+  /** Each student's score. It is an empty string if the student handed in no answers. */
   marks: z.array(person.extend({ mark: z.union([z.number(), z.enum(["", "not graded"])]) })).readonly(),
 })
 
@@ -72,13 +76,16 @@ export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
   return examOnly.filter((person) => exam.marks.some(({ student }) => student === person.student))
 }
 
-/** An exam's scores, by the person whose row they are in. */
+/** One exam's column in `grades.csv`. `byPerson` maps the person in each row to their score. */
 interface ExamColumn {
   readonly byPerson: ReadonlyMap<Person, ExamMarks["marks"][number]>
   readonly worth: number
 }
 
-/** @returns the students who sat an exam, but match nobody with scores for projects */
+/**
+ * Writes `grades.csv` from the students' records, the saved class list and the saved exams.
+ * @returns the students who sat an exam, but match nobody with scores for projects
+ */
 export function writeGradesCsv(out: string, students: readonly StudentRecord[]): readonly Person[] {
   const graded = projectsIn(students)
   const exams = examsIn(out)
@@ -109,15 +116,18 @@ export function writeGradesCsv(out: string, students: readonly StudentRecord[]):
 }
 
 /**
- * Finds the row for each exam score. `people` has the students, then the absent ones, and then those who appear only
- * in an exam.
+ * Decides which row of `grades.csv` each exam score goes in.
+ * @returns a column for each exam, and the person in each row: first `students`, then `absent`, and then those who
+ *   appear only in an exam
  */
 function matchExams(students: readonly Person[], absent: readonly Person[], exams: readonly ExamMarks[]) {
   const people = [...students, ...absent]
   const columns: ExamColumn[] = []
 
   for (const { marks, worth } of exams) {
-    // The other rows come from class lists, whose ids may be of another kind than those of the submissions.
+    // Match the scores in two rounds: first to the students who have submissions, and then to the remaining rows, which
+    // come from the class list or from earlier exams. The rounds are separate because the two groups may have different
+    // kinds of id, such as branch names and student numbers.
     const ofStudents = matchLists(students, marks)
     const remaining = marks.filter((mark) => ![...ofStudents.values()].includes(mark))
     const byPerson = new Map([...ofStudents, ...matchLists(people.slice(students.length), remaining)])
@@ -133,7 +143,10 @@ function matchExams(students: readonly Person[], absent: readonly Person[], exam
   return { people, columns }
 }
 
-/** The name, id and email. A folder of submissions has only names, but a class list may have the rest. */
+/**
+ * Returns a row's cells for the name, id and email. A folder of submissions may give only names, so a missing id or
+ * email is taken from the person's entries in the class list or the exams.
+ */
 function identityCells(person: Person, inLists: readonly (Person | undefined)[]): CsvRow {
   let { id, email } = person
   for (const entry of inLists) {

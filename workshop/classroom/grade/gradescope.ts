@@ -1,4 +1,7 @@
-/** What Gradescope says about submissions: who made them, and when. */
+/**
+ * Reads Gradescope's metadata, which says who made each submission, and when. Gradescope is written in Ruby, which
+ * shows in the YAML of its exports.
+ */
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { parse } from "yaml"
@@ -12,14 +15,14 @@ import { submissionsOf, type ClassSubmissions, type Submission } from "./read-su
 /** The file in an export that lists the students and the time for each submission. */
 export const exportMetadata = "submission_metadata.yml"
 
-/** Ruby writes nothing, or `~`, for a value that is missing. */
+/** A text that may be missing. Ruby writes nothing, or `~`, for a value that is missing. */
 const optionalText = z
   .union([z.string(), z.number().transform(String)])
   .nullish()
   .transform((text) => text?.trim() ?? "")
   .transform((text) => (["", "~", "null"].includes(text) ? null : oneLine(text)))
 
-/** Ruby's `2026-12-03 18:00:01.394923000 Z`. In YAML, a time without a zone is in UTC. */
+/** A time in Ruby's format, such as `2026-12-03 18:00:01.394923000 Z`. In YAML, a time without a zone is in UTC. */
 const rubyTime = z
   .union([z.string(), z.object({ utc: z.string() }).transform(({ utc }) => utc)])
   .transform((text) => {
@@ -28,13 +31,16 @@ const rubyTime = z
   })
   .pipe(z.number({ error: "expected a time such as 2026-12-03 18:00:00 Z" }))
 
-/** The versions in a `results.json` that we wrote for an earlier submission. Other autograders' results have none. */
+/**
+ * Extracts the submitted versions (see `lateness.ts`) from a `results.json` that we wrote for an earlier submission.
+ * The results of other autograders have none.
+ */
 const versionsInResults = z
   .object({ tests: z.array(z.unknown()) })
   .transform(({ tests }) => tests.flatMap((test) => testResult.safeParse(test).data?.extra_data ?? []))
   .catch([])
 
-/** In an export, numbers are read as strings. */
+/** A number, which is a string if it comes from an export: see `parseYaml`. */
 const numeric = z.union([z.number(), z.string().regex(/^\d+$/).transform(Number)])
 
 const testResult = z.object({
@@ -52,13 +58,13 @@ const exported = z.record(
   }),
 )
 
-/** Ruby writes some texts in Base64, for example names with accents. */
+/** The YAML tags for Base64. Ruby writes some texts in Base64, for example names with accents. */
 const binaryTags = ["!binary", "tag:yaml.org,2002:binary"].map((tag) => ({
   tag,
   resolve: (text: string) => Buffer.from(text, "base64").toString(),
 }))
 
-/** With the failsafe schema, every value is a string, so an id keeps its leading zeros. */
+/** Parses YAML. With the failsafe schema, every value is a string, so an id keeps its leading zeros. */
 const parseYaml = (text: string): unknown =>
   parse(text, { schema: "failsafe", customTags: binaryTags, logLevel: "error", maxAliasCount: -1 })
 
@@ -71,7 +77,7 @@ function readMetadata<T>(file: string, schema: z.ZodType<T>, parseText: (text: s
   }
 }
 
-/** Finds the submissions in an export. Of a student who is in several, it takes the latest. */
+/** Finds the submissions in an export. If a student is in several submissions, only the latest counts. */
 export function findInExport(path: string): ClassSubmissions {
   const entries = Object.entries(readMetadata(join(path, exportMetadata), exported, parseYaml))
   const folders = new Set(readdirSync(path).filter((name) => name !== exportMetadata && !name.startsWith(".")))
@@ -107,7 +113,10 @@ export function findInExport(path: string): ClassSubmissions {
   return { submissions, skipped, warnings: [...warnings, ...aboutMissing] }
 }
 
-/** What an autograder is told: https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/ */
+/**
+ * The file in which Gradescope tells an autograder about the submission:
+ * https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/
+ */
 export const autograderMetadata = "submission_metadata.json"
 
 const forAutograder = z.object({
@@ -116,7 +125,10 @@ const forAutograder = z.object({
   previous_submissions: z.array(z.object({ results: versionsInResults.default([]) })).default([]),
 })
 
-/** Finds the submission in an autograder. It is next to the file. An instructor's trial has no users. */
+/**
+ * Finds the submission in an autograder. Its folder is next to the metadata `file`. When an instructor tests the
+ * autograder, the metadata lists no users.
+ */
 export function findInAutograder(file: string): ClassSubmissions {
   const { created_at, users, previous_submissions } = readMetadata(file, forAutograder, JSON.parse)
   const folder = resolve(dirname(file), "submission")

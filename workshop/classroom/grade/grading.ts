@@ -97,11 +97,11 @@ export async function gradeSubmissions(
 
 interface Context extends GradeOptions {
   readonly graderFor: (trust: boolean) => SubmissionGrader
-  /** Without the instructor's tests and seeds. */
+  /** Like `graderFor`, but without the instructor's private tests and seeds. */
   readonly publicGraderFor: (trust: boolean) => SubmissionGrader
-  /** A hash of the suites, the solutions and the command. */
+  /** A hash of the suites, the solutions and the workshop's own code. */
   readonly graderHash: string
-  /** The runs that have been started, by key, so that a pair's work runs once. */
+  /** The runs that have been started, by `runKey`. Partners have the same files, so their work runs only once. */
   readonly runs: Map<string, Promise<TestRecord[]>>
 }
 
@@ -133,7 +133,8 @@ async function gradeStudent(
   for (const stage of stages) {
     const before = results.get(stage.n)
     const earlier = before && isGraded(before) ? before : undefined
-    // Release 4.0.0 copied older results, which have no version, into its records. They have the record's time.
+    // A result that release 4.0.0 copied from an older release has no `version`. It gets the submission time of the
+    // whole record.
     const version = before?.version ?? (earlier && toVersion(record?.submitted ?? null, "", earlier.checks))
 
     let result: StageResult
@@ -161,7 +162,10 @@ async function gradeStudent(
   }
 }
 
-/** @param extended  `scheme` with the student's own deadlines */
+/**
+ * Computes a project's score from the results of its tests.
+ * @param extended  `scheme` with the student's own deadlines
+ */
 function toStageRecord(
   stage: Stage,
   run: Run,
@@ -186,6 +190,10 @@ const usesSecrets = (options: GradeOptions, stage: Stage): boolean =>
 
 type Run = Pick<StageRecord, "key" | "commit" | "checks">
 
+/**
+ * Runs a project's suite on a submission, unless `earlier` or a partner's run already has the result for the same files
+ * and settings.
+ */
 async function runUnlessKnown(
   context: Context,
   submission: Submission,

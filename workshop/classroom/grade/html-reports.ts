@@ -1,3 +1,4 @@
+/** Formats the HTML pages that `grade` writes: `report.html` for the instructor, and `wall.html` for the class. */
 import { isComplete, formatProgress } from "../../course/required.ts"
 import { formatFeedback, formatTotal, requiredAndOptionalOf, formatProjectHeading } from "./feedback.ts"
 import { formatPerson } from "./person.ts"

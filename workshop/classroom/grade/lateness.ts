@@ -1,4 +1,7 @@
-/** Which deadline counts for a student, and which of their submissions counts for the time. */
+/**
+ * Works out a student's deadline, including extensions, and which of their submissions decides whether a project was
+ * late.
+ */
 import { UsageError } from "../../lib/usage-error.ts"
 import { count, formatSome } from "../../lib/text/style.ts"
 import type { Extension, Scheme } from "./marks.ts"
@@ -19,7 +22,10 @@ export function extensionsOf(submission: Submission, all: readonly Submission[],
   return scheme.extensions.filter(({ student }) => findPeople(all, student).some((person) => authors.includes(person)))
 }
 
-/** Returns the scheme with a student's own deadlines. The latest one counts. */
+/**
+ * Returns the scheme with a student's own deadlines. If several extensions apply to a project, the latest deadline
+ * counts.
+ */
 export function withExtensions(scheme: Scheme, extensions: readonly Extension[]): Scheme {
   const deadlines = Object.entries(scheme.due).map(([n, usual = ""]) => {
     const applicable = extensions.filter(({ projects }) => projects?.includes(Number(n)) ?? true)
@@ -58,8 +64,9 @@ export function toVersion(submitted: number | null, digest: string, tests: reado
 }
 
 /**
- * A student submits all projects each time, also those that were due last week. So a project keeps the time of an
- * earlier version, unless the student has since made it pass a test that failed then.
+ * Returns the version whose submission time decides the late penalty. Each submission contains all projects, including
+ * those that were due in earlier weeks. So a project keeps the time of an earlier version, unless the student has since
+ * made it pass a test that failed in that version.
  */
 export function versionThatCounts(now: SubmittedVersion, earlier: readonly SubmittedVersion[]): SubmittedVersion {
   let earliest = now

@@ -16,7 +16,8 @@ export const time = z.iso.datetime({ offset: true, error: "expected a time such 
 const project = z.enum(stages.map(({ n }) => String(n)))
 
 /**
- * More time for one student, who is named by id, email or name. Without `projects`, it is for all that have a deadline.
+ * An extension of the deadlines for one student, who is named by id, email or name. Without `projects`, it is for all
+ * that have a deadline.
  */
 const extension = z
   .strictObject({

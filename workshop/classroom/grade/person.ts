@@ -1,8 +1,9 @@
+/** How a student is identified, compared with others, and named in messages and file names. */
 import * as z from "zod"
 
 /** Who a student is. A name is only for display, since two students can have the same one. */
 export const person = z.object({
-  /** The name. */
+  /** The student's name. The key is `student` because records and `exam.json` store it under that key. */
   student: z.string(),
   /** The id in the export or the list, or the name of the branch. */
   id: z.string().nullable().default(null),
@@ -13,7 +14,7 @@ export type Person = Readonly<z.infer<typeof person>>
 
 export const personOf = ({ student, id, email }: Person): Person => ({ student, id, email })
 
-/** `Ada Lovelace (0017)`, which tells two students of one name apart. */
+/** Formats a student as `Ada Lovelace (0017)`, which tells two students of one name apart. */
 export function formatPerson({ student, id, email }: Person): string {
   const identifier = id ?? email ?? student
   return identifier === student ? student : `${student} (${identifier})`
@@ -53,13 +54,19 @@ export function findPeople<T extends Person>(people: readonly T[], text: string)
 /** The identifier in Moodle's grading worksheet, for the number in a file's name. */
 export const moodleId = (number: string): string => `Participant ${number}`
 
-/** Moodle numbers the students anew in each assignment, so two different numbers may still mean one student. */
+/**
+ * Whether a student's id comes from Moodle. Moodle numbers the students anew in each assignment, so two different
+ * numbers may still mean one student.
+ */
 export const hasMoodleId = ({ id }: Person): boolean => id?.startsWith(moodleId("")) === true
 
-/** Texts with the same result are the same file name on macOS or Windows. */
+/**
+ * Normalizes a text's case and Unicode form. Two texts with the same result are the same file name on macOS and
+ * Windows.
+ */
 export const foldCase = (text: string): string => text.normalize().toUpperCase().toLowerCase()
 
-/** A character has up to 4 bytes, and a folder's name up to 255. */
+/** The longest name for a student's folder. A character takes up to 4 bytes, and file systems allow 255 bytes. */
 const maxNameCharacters = 60
 const forbiddenInNames = /[/\\:*?"<>|\p{Cc}\p{Surrogate}]|^[. ]|[. ]$/gu
 const emptyOrReservedOnWindows = /^(con|prn|aux|nul|com\d|lpt\d|)(\.|$)/i

@@ -3,7 +3,10 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "n
 import { dirname, join, relative, resolve } from "node:path"
 import { isWorkshopCode } from "../../run/bundle-suite.ts"
 
-/** Only `exam make` reads it. It plays no part in grading projects, and is not packed for Gradescope. */
+/**
+ * The file with an instructor's own exam questions. Only `exam make` reads it. It plays no part in grading projects,
+ * and is not packed for Gradescope.
+ */
 export const questionsFile = "questions.json"
 
 const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
@@ -28,7 +31,10 @@ export function filesBelow(folder: string, ancestors: readonly string[] = []): r
 /** Text in quotes that could be a relative path. */
 const quotedPath = /(?<=["'])[\w.][^"'\n\0]{0,200}(?=["'])/g
 
-/** The real paths of these files, and of all others of the instructor's that they name in quotes, as an import does. */
+/**
+ * Returns the real paths of these files, and of all files that they import, directly or indirectly. Any relative path
+ * in quotes counts as an import. The workshop's own files are left out.
+ */
 export function withImports(paths: readonly string[]): ReadonlySet<string> {
   const found = new Set(paths.map((path) => realpathSync(path)))
 

@@ -9,7 +9,7 @@ import { SubmissionGrader } from "./submission-grader.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
 
 /**
- * Loads each private file of a project on its own.
+ * Checks the private test files of a project, by loading each of them on its own.
  * @param publicTests  the project's public tests
  * @throws UsageError if a file adds no test, or one that would distort the scores
  */
@@ -30,7 +30,8 @@ export async function requireUsefulFiles(
       )
     }
 
-    // If any one chapter completes a project, a new group would count as a chapter that a single test completes.
+    // In a project with chapters, each group of tests is a chapter, and one chapter completes the project. A required
+    // test in a new group would therefore complete the project all by itself.
     const isNewGroup = (test: TestInfo): boolean => !publicTests.some((known) => groupOf(known) === groupOf(test))
     const unexpected = added.find((test) => spec.hasChapters && !isOptional(spec, test) && isNewGroup(test))
     if (unexpected) {
@@ -41,6 +42,7 @@ export async function requireUsefulFiles(
   }
 }
 
+/** Lists the tests of a project's suite with one private file added. */
 async function testsWith({ folder }: PrivateFolder, file: string, stage: Stage): Promise<readonly TestInfo[]> {
   const only = { ...nothingPrivate, folder, tests: () => [file], hasBugs: false }
   const grader = new SubmissionGrader({ on: "mine", seconds: 0, memory: 0, trust: false, private: only })

@@ -1,3 +1,4 @@
+/** Opens and validates an instructor's private folder, which `grade --private` names. */
 import { existsSync, realpathSync } from "node:fs"
 import { join } from "node:path"
 import { hashFiles, readFiles } from "../../lib/files.ts"

@@ -17,12 +17,15 @@ const projectNames = stages.map(({ name }) => name).join("|")
 /** Captures what precedes a project's name in a path (its "parent", such as `work/projects/`), and the name. */
 const projectFolder = new RegExp(`^(.*?)(${projectNames})(?:/|$)`)
 
-/** How likely a parent is to hold the student's own work. The lowest rank wins. */
+/** How likely a parent (see `projectFolder`) is to hold the student's own work. The lowest rank wins. */
 const ranks = { projects: 0, other: 1, solutionsOrTests: 2 }
 
 export const describeIgnored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
 
-/** Puts the course's names in lower case, since `Projects/04-The-Log/Index.ts` works on a disk that ignores case. */
+/**
+ * Converts `projects`, the projects' names and `index.ts` to lower case in each path. A path such as
+ * `Projects/04-The-Log/Index.ts` works on a student's disk if that ignores case, so it must work in grading too.
+ */
 export function withLowerCaseCourseNames(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
   const courseNames = new RegExp(`(?<=^|/)(projects|(${projectNames})(/index\\.ts)?)(?=/|$)`, "gi")
   const taken = new Set(all.map(({ path }) => path))
@@ -73,7 +76,10 @@ export function repositoryRoot(mappings: readonly PathMapping[]): string {
 
 const repositoryOf = (parent: string): string => parent.replace(/(^|\/)projects\/$/, "$1")
 
-/** A parent can also be the start of a folder's name, as in `my-04-the-log/`. */
+/**
+ * Whether a parent is a whole folder. It can also be just the start of a folder's name, such as `my-` in
+ * `my-04-the-log/`.
+ */
 const isFolder = (parent: string): boolean => parent === "" || parent.endsWith("/")
 
 function rankOf(parent: string): number {
@@ -99,7 +105,10 @@ function findCopies(all: readonly SubmittedFile[]): ReadonlyMap<string, Copies> 
   return byProject
 }
 
-/** Among parents of the same rank, the newest copy comes first, unless it is a backup inside another copy. */
+/**
+ * Returns the parents of a project's copies, with the copy to grade first. They are sorted by rank. Within a rank, the
+ * newest copy comes first, unless it is a backup inside another copy.
+ */
 function sortByPreference(copies: Copies): readonly string[] {
   const repositories = new Set([...copies.keys()].map(repositoryOf))
   const nesting = (parent: string) => enclosingFolders(parent).filter((folder) => repositories.has(folder)).length
@@ -132,8 +141,8 @@ const languageFolder = new RegExp(`(^|/)projects/(${languages.join("|")})/`)
 const courseFolder = /(^|\/)(workshop|docs|tests|solutions|sealed)\//
 
 /**
- * Names the code outside the projects that has the name of a file in them. It may be a correction that was uploaded
- * beside the old archive, or be in a copy such as `04-the-log-v2/`.
+ * Returns a remark about source files that are outside the projects' folders, but have the same name as a file inside.
+ * Such a file may be a correction that was uploaded beside the old archive, or be in a copy such as `04-the-log-v2/`.
  */
 function describeLooseFiles(all: readonly SubmittedFile[]): readonly string[] {
   const code = all.map(({ path }) => path).filter((path) => /\.(ts|py|go)$/.test(path))

@@ -17,7 +17,8 @@ export function describeWorkOnMain(clone: string, branches: readonly Branch[]): 
   const main = remoteCommit(clone, "main")
   if (main === undefined) return []
 
-  // The log of earlier fetches still has a commit that was removed from `main` by force.
+  // Also look at the commits that `main` was at in earlier fetches. The reflog has them even if they were removed by a
+  // force push.
   const earlier = tryGit(clone, ["rev-list", "--walk-reflogs", remoteRef("main")])?.match(/\w+/g) ?? []
   const commits = [...new Set([main, ...earlier])]
 
@@ -30,7 +31,7 @@ export function describeWorkOnMain(clone: string, branches: readonly Branch[]): 
     if (owners.length === 0 && !onMain.has(hash)) continue
 
     const text = git(clone, ["cat-file", "blob", hash])
-    if (text === "" || isForwarder(text)) continue // the same for everyone
+    if (text === "" || isForwarder(text)) continue // every student has such a file, so it is nobody's work
 
     const authors = git(clone, ["log", "--format=%an in commit %h", `--find-object=${hash}`, ...commits, "--"])
     const author = authors.split("\n").at(-1) ?? ""
@@ -46,7 +47,10 @@ export function describeWorkOnMain(clone: string, branches: readonly Branch[]): 
 const hashesIn = (clone: string, commit: string): ReadonlySet<string> =>
   new Set([...treeOf(clone, commit).values()].map(({ hash }) => hash))
 
-/** The versions of the files that students write which these commits have had, and which are not the course's. */
+/**
+ * Finds students' work in the history of `commits`. It returns the path and hash of each version of a file that
+ * students write in, unless the course itself has shipped that version.
+ */
 function workIn(clone: string, main: string, commits: readonly string[]) {
   // Only the hashes are compared, since `start --language` copies the course's files to other paths.
   const { history } = readCourseFiles(clone, main)

@@ -1,3 +1,7 @@
+/**
+ * Reads the source files of one submission from a folder or an archive, within limits and without trusting its
+ * contents.
+ */
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import type { Stage } from "../../course/stages.ts"
@@ -49,20 +53,20 @@ export const withoutPartners = (all: readonly Submission[]): readonly Submission
 export interface ClassSubmissions {
   readonly submissions: readonly Submission[]
   readonly skipped: readonly string[]
-  /** What else the instructor should know about them. */
+  /** Warnings about the submissions, for the instructor. */
   readonly warnings?: readonly string[]
   /** The projects whose solutions the students can read, if that is known. */
   readonly released?: readonly number[]
-  /** Whether the class has other students too, as in an autograder. */
+  /** Whether these are only some of the class's submissions. An autograder, for example, sees one at a time. */
   readonly isPartOfClass?: boolean
-  /** Why the branches of a clone may be out of date. */
+  /** Git's message if fetching failed. The branches of the clone may then be out of date. */
   readonly fetchError?: string | undefined
 }
 
 /** A submission's files, keyed by paths that start with `projects/`. */
 export type ProjectFiles = ReadonlyMap<string, Buffer>
 
-/** A submission's accepted files. They are read only once, so later changes on disk have no effect. */
+/** The files of a submission that are graded. They are read only once, so later changes on disk have no effect. */
 export interface SubmittedFiles {
   readonly files: ProjectFiles
   readonly digest: string
@@ -75,7 +79,10 @@ const maxEntries = 50_000
 const maxRemarks = 20
 const maxGitFileBytes = 1_000
 
-/** These errors say nothing about the submission, so its files must not be treated as missing. */
+/**
+ * The error codes that indicate a fault of the grading machine. They say nothing about the submission, so its files
+ * must not be treated as missing.
+ */
 const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
 
 /**
@@ -148,7 +155,8 @@ function shortenRemarks(remarks: readonly string[], folder: string): readonly st
 }
 
 /**
- * A project is graded with its own `given/`, as in `workshop test`. That may lack a correction that the suite expects.
+ * Returns a remark if a submission's provided files (`given/`) differ from the course's. A project is graded with the
+ * submission's own copies, as in `workshop test`, and those may lack a correction that the suite expects.
  */
 function describeChangedGivenFiles(files: ProjectFiles): readonly string[] {
   const textOf = (bytes: Buffer): string => String(withoutSourceMapLinks(bytes)).replaceAll("\r\n", "\n")
@@ -169,7 +177,10 @@ function describeChangedGivenFiles(files: ProjectFiles): readonly string[] {
 /** What browsers and file managers add to a name that is taken: `index (1).ts`, `index 2.ts`, `index - Copy.ts`. */
 const copySuffix = /( ?\(\d+\)| \d+|( -)? copy( \d+)?)(?=\.\w+$)/i
 
-/** A student who uploads a correction may not notice that it has landed beside the old file. */
+/**
+ * Returns a remark for each file such as `index (1).ts`. A student who uploads a correction may not notice that it was
+ * saved beside the old file, and did not replace it.
+ */
 function describeCopies(files: ProjectFiles): readonly string[] {
   return [...files.keys()].flatMap((path) => {
     const original = path.replace(copySuffix, "")

@@ -34,8 +34,8 @@ const test = z.object({
   /** Whether it is a safety test that found a safety violation. */
   unsafe: z.literal(true).optional(),
   /**
-   * For a failure: the rules that it breaks, what identifies its error if it has one, and whether to fix it first.
-   * Never secret.
+   * Details of a failure, for grouping failures by their cause: the rules that were broken, a key that identifies the
+   * error (see `errorOf`), and whether this is the failure to fix first. None of this reveals private tests or seeds.
    */
   blame: z
     .object({ rules: z.array(z.number()).readonly(), error: z.string().optional(), isFirst: z.boolean() })
@@ -76,13 +76,13 @@ const stageRecord = marks.extend({
   commit: z.string().nullable(),
   /** The result of each test. */
   checks: z.array(test),
-  /** The version whose time counts. */
+  /** The submitted version whose time decides the late penalty: see `lateness.ts`. */
   version: version.optional(),
   /** Whether texts in this result must be kept from the student: see `secrets.ts`. */
   hasSecrets: z.boolean().optional(),
   /** The student's deadline, in milliseconds since 1970. */
   due: z.object({ time: z.number(), isExtended: z.boolean() }).optional(),
-  /** Release 4.0.0 did not record them. */
+  /** The options with which the project was graded. They are missing in records of release 4.0.0. */
   options: recordedOptions.optional(),
 })
 
@@ -94,7 +94,7 @@ const notGradedRecord = z.object({
   notGraded: z.string(),
   hasSecrets: z.boolean().optional(),
   needsTrust: z.boolean(),
-  /** From an earlier run, so that its time is not lost. */
+  /** The version from an earlier run, which is kept so that its submission time is not lost. */
   version: version.optional(),
 })
 
@@ -115,7 +115,10 @@ export type StageResult = StageRecord | NotGradedRecord
 export type StudentRecord = z.infer<typeof studentRecord> & {
   /** The name of the student's folders in `records/` and `students/`. It is not stored in the file. */
   readonly folderName: string
-  /** What the projects are worth that others have handed in, and this student has not. It is not stored either. */
+  /**
+   * The total worth of the projects that other students have handed in, and this student has not. It is not stored in
+   * the file either.
+   */
   readonly missed?: number
 }
 
@@ -156,10 +159,13 @@ export function toTestRecords(stage: Stage, tests: readonly TestOutcome[]): Test
   })
 }
 
-/** Stands for the text of a failure that the public tests and seeds do not show. */
+/** The placeholder for the summary of a failure that occurs only with the instructor's private tests or seeds. */
 export const notPublic = "not public"
 
-/** The line that threw, or else the summary without its numbers. `undefined` for a wrong result. */
+/**
+ * Returns a key that is the same for failures with the same error: the line that threw, or else the summary without its
+ * numbers. `undefined` for a wrong result, which is not an error.
+ */
 function errorOf({ kind, location, thrownAt, summary }: Failure): string | undefined {
   if (summary === notPublic) return notPublic
   if (kind === "wrong-result") return undefined
@@ -189,7 +195,7 @@ function formatFailure(failure: Failure): string {
   return printable(lines.join("\n"))
 }
 
-/** Errors name files by their paths on the instructor's machine, which are not for students. */
+/** Removes the folders of the instructor's machine from the paths in a message, since students must not see them. */
 function withoutPaths(text: string): string {
   const folders = [root, homedir()].filter((folder) => folder.length > 1)
 
@@ -212,11 +218,15 @@ function printable(raw: string): string {
 /** The folder with the files that a student may get. */
 export const feedbackFolderOf = (out: string, folderName: string): string => join(out, "students", folderName)
 
-/** A record has everything about the private tests, so it is not in the student's folder. */
+/**
+ * The path of a student's record. It is outside the folder with their feedback, because it has all details of the
+ * private tests.
+ */
 const recordFile = (out: string, folderName: string): string => join(out, "records", folderName, "result.json")
 
 /**
- * Early releases kept a record in the student's folder. Ignoring such a record would drop its scores from the reports.
+ * Refuses an output folder with records from before release 4, which were kept in the folder with the student's
+ * feedback. Ignoring such a record would drop its scores from the reports.
  * @throws UsageError if `out` has one
  */
 export function refuseOutdatedRecords(out: string): void {
@@ -255,8 +265,8 @@ export const allRecords = (out: string): readonly StudentRecord[] =>
     .filter((record) => record !== undefined)
 
 /**
- * All records, for the reports. A project that a student has missed counts as 0, and does not lower what they could
- * have earned.
+ * Returns all records, prepared for the reports. If a student has not handed in a project that others have, it counts
+ * as 0 points, and is still part of the total that the student could have earned.
  */
 export function classRecords(out: string): readonly StudentRecord[] {
   const students = allRecords(out)

@@ -14,7 +14,10 @@ import type { Whose } from "../../course/whose.ts"
 import { addShared, fileIn, skeletonIn } from "../../run/language.ts"
 import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 
-/** @param language  for the projects that are available in it; `undefined` means TypeScript */
+/**
+ * Returns the reference solutions as the files of a submission.
+ * @param language  the language to use for the projects that are available in it; `undefined` means TypeScript
+ */
 export const referenceSubmission = memoize((language: string | undefined): ProjectFiles => {
   const sourceRoot = makeTempFolder("reference")
   const copy = (from: string, to: string): void => cpSync(join(root, from), join(sourceRoot, to), { recursive: true })
@@ -35,8 +38,8 @@ export const referenceSubmission = memoize((language: string | undefined): Proje
 })
 
 /**
- * The language other than TypeScript of a project, or else of an earlier project that it may build on. Its file must
- * really exist.
+ * Returns the language, Python or Go, of the latest project that this one may use, including itself. A project counts
+ * only if its source file in that language exists. `undefined` if all of them are in TypeScript.
  */
 export function languageUsed(stage: Stage, sourceRoot: string, on: Whose): string | undefined {
   const used = on === "mine" ? stages.slice(0, stage.n) : [stage]

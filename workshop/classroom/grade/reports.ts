@@ -1,3 +1,4 @@
+/** Writes the files in the output folder of `grade`, from the students' records. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { compareWithClassList, savedClassList } from "./absent.ts"
@@ -32,7 +33,10 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
   return writeGradesCsv(out, students)
 }
 
-/** A branch or a folder has no email address, but the class list may. */
+/**
+ * Formats `addresses.tsv`, which has each student's folder name and email address. If the submission gives no address,
+ * as with a branch or a folder, it is taken from the class list.
+ */
 function formatAddresses(students: readonly StudentRecord[], classList: readonly Person[]): string {
   const { entries } = compareWithClassList(students, classList)
   const lines = students.map(

@@ -16,8 +16,8 @@ function failedSafetyTests(tests: readonly TestRecord[]) {
 }
 
 /**
- * Limits a project's points, bonus included, unless all its safety tests pass. Why one fails makes no difference.
- * If only unsafe code were limited, a student could raise their score by deleting it.
+ * Limits a project's points, bonus included, unless all its safety tests pass. The limit also applies if a safety test
+ * fails only because code is not written. Otherwise, a student could raise their score by deleting unsafe code.
  * @param percent  the limit, as a percentage of `maxPoints`. 100 means that there is none
  */
 export function limitPoints(
@@ -40,7 +40,10 @@ export const formatRules = (rules: readonly number[]): string => {
   return formatNumbered("rule", sorted.map(String))
 }
 
-/** `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the score has no cap. */
+/**
+ * Returns a short text such as `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the
+ * score has no cap.
+ */
 export function formatLimit({ limit, checks: tests }: StageRecord): string | undefined {
   if (!limit) return undefined
 
@@ -61,7 +64,10 @@ export function describeLimits(results: readonly StageResult[]): readonly string
   })
 }
 
-/** One mistake can fail every safety test, so the ones after these are only named. */
+/**
+ * How many failed safety tests the feedback describes. Any others are only named, since one mistake can fail all of
+ * them.
+ */
 const maxDescribedTests = 2
 
 function formatTests<T extends Pick<TestRecord, "id">>(tests: readonly T[], format: (test: T) => string): string {

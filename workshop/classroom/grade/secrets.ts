@@ -1,7 +1,7 @@
 /**
  * Keeps the instructor's tests and seeds from students. A submission sees the arguments of every test, and can repeat
- * them in the failure of any other. So no text from a run with secrets is for students: theirs comes from a second run
- * without any. See ADR 10.
+ * them in the failure of any other. So students never get a message from a run that had private tests or seeds. Their
+ * messages come from a second run, with only the public ones. See ADR 10.
  */
 import type { Stage } from "../../course/stages.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
@@ -20,7 +20,7 @@ import type { SubmissionGrader } from "./submission-grader.ts"
 
 /**
  * Records the results of a run with secrets.
- * @param publicGrader  a judge that has only the public tests and seeds
+ * @param publicGrader  a grader that has only the public tests and seeds
  */
 export async function withPublicMessages(
   outcomes: readonly TestOutcome[],
@@ -82,7 +82,8 @@ export const forStudent = (record: StudentRecord): StudentRecord => ({
 })
 
 function withoutSecrets(result: StageResult): StageResult {
-  // The reason can name the instructor's files, and a student can do nothing about it.
+  // Hide why a project was not graded, unless it only needs `--trust`. The reason can name the instructor's files, and
+  // a student can do nothing about it.
   if (!isGraded(result)) {
     return result.needsTrust ? result : { ...result, notGraded: "grading failed; your instructor can see why" }
   }

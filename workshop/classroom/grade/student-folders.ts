@@ -1,4 +1,7 @@
-/** Gives each student a folder for their results (a "place"), and finds it again in later runs. */
+/**
+ * Gives each student a folder for their results, and finds it again in later runs. This needs a way to recognize the
+ * same student in two lists, which is also used for class lists and exams.
+ */
 import { compareIds, foldCase, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
 import { allRecords, studentFolderNamesIn } from "./record.ts"
 
@@ -48,7 +51,10 @@ const matchers: readonly ((person: Person, record: Person) => boolean)[] = [
   (a, b) => [a, b].some(hasMoodleId) && matchesByNameOnly({ ...a, id: null }, b),
 ]
 
-/** A record belongs to a student only if it could be nobody else's, and no other record could be theirs. */
+/**
+ * Matches people to records, trying each of the `ways` in turn. A match must be unique in both directions: the record
+ * fits no other person, and no other record fits the person.
+ */
 export function matchRecords<T extends Person>(
   people: readonly Person[],
   records: readonly T[],
@@ -74,8 +80,9 @@ export function matchRecords<T extends Person>(
 }
 
 /**
- * Finds each person's entry in a class list. If the two have no id in common, their ids are of different kinds, such as
- * a university's and Moodle's, and are ignored. So is the case of a name, since Ann's branch may be `ann`.
+ * Finds each person's entry in a class list. If no id occurs in both `people` and `list`, the ids are taken to be of
+ * different kinds, such as a university's and Moodle's, and are ignored. Names are compared without regard to case,
+ * since Ann's branch may be called `ann`.
  */
 export function matchLists<T extends Person>(people: readonly Person[], list: readonly T[]): ReadonlyMap<Person, T> {
   const haveSameKind = people.some(({ id }) => id !== null && list.some((entry) => entry.id === id))

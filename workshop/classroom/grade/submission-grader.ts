@@ -1,3 +1,7 @@
+/**
+ * Runs one project's suite on one submission, for `grade`, and makes sure that no failure is the fault of the grading
+ * machine.
+ */
 import { requiredFirst } from "../../course/required.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { hasCode } from "../../lib/files.ts"
@@ -40,7 +44,10 @@ export interface GraderOptions {
   readonly trust: boolean
 }
 
-/** A submission in Python or Go needs `--trust`, since the sandbox cannot run an interpreter or a compiler. */
+/**
+ * Thrown for a submission that cannot run in the sandbox. A submission in Python or Go needs `--trust`, since the
+ * sandbox cannot run an interpreter or a compiler.
+ */
 export class NeedsTrust extends NotGraded {
   constructor(language: string) {
     super(`it uses ${language}, which the instructor grades separately`)
@@ -63,7 +70,10 @@ const doubtfulKinds: readonly FailureKind[] = [
   "harness",
 ]
 
-/** A submission can have a file where we need a folder, or the reverse, or a name that this file system refuses. */
+/**
+ * The error codes for a submission whose files cannot be written to disk. It can have a file where we need a folder, or
+ * the reverse, or a name that this file system refuses.
+ */
 const badPathCodes = [
   "EEXIST",
   "EISDIR",
@@ -84,7 +94,10 @@ interface Run {
 export class SubmissionGrader {
   readonly #options: GraderOptions
   readonly #runner: SuiteRunner
-  /** The tests that the reference solution has passed on this machine, with its language. */
+  /**
+   * The tests that the reference solution has passed on this machine, each as the test's id and the solution's
+   * language.
+   */
   readonly #passedByReference = new Set<string>()
 
   constructor(options: GraderOptions) {
@@ -135,8 +148,9 @@ export class SubmissionGrader {
   }
 
   /**
-   * A failure counts against a student only if the reference solution passes that test, on this machine and in the same
-   * sandbox.
+   * Runs the reference solution on the tests whose failures the machine could have caused, and throws `NotGraded` if it
+   * fails too. Such a failure counts against a student only if the reference solution passes that test, on this machine
+   * and in the same sandbox.
    */
   async #requireReferenceToPass(stage: Stage, { tests, language }: Run): Promise<void> {
     const keyOf = ({ id }: TestInfo): string => `${id} ${language ?? ""}`

@@ -1,3 +1,4 @@
+/** Reads zip and tar archives that students have submitted, within limits on their size. */
 import { isUtf8 } from "node:buffer"
 import { readdirSync } from "node:fs"
 import { join, relative } from "node:path"
@@ -24,8 +25,8 @@ const maxEntries = 200_000
 const maxBytes = 2 ** 30
 
 /**
- * Limits the total size, since even small archives can expand enormously and all files from tar archives are held in
- * memory.
+ * Adds to the running totals, and throws if they exceed the limits. The total size is limited, since even small
+ * archives can expand enormously and all files from tar archives are held in memory.
  */
 function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
   unpacked.entries += entries

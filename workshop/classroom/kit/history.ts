@@ -1,6 +1,7 @@
 /**
- * A kit's git history. Each version that `kit` makes is a commit of its own, without the instructor's changes, and
- * follows the version before it. An update can then tell which files the instructor has changed.
+ * Maintains a kit's git history. Whenever `workshop kit` generates the kit's files, it commits exactly those files,
+ * without any changes that the instructor has made in the kit. The parent is the previous commit of that kind. By
+ * comparing with these commits, an update can tell which files the instructor has changed.
  */
 import { git, reasonOf } from "../../lib/git.ts"
 import type { Files } from "../../lib/files.ts"
@@ -29,14 +30,14 @@ export function commitKitFiles(kit: string, folder: string, files: Files): strin
   const byMessage = Object.values(messages).map((text) => `--grep=^${text}$`)
   const last = git(kit, ["log", "-1", "--format=%H", "--topo-order", ...byMessage])
 
-  // No commit has one of our messages if the instructor made the first one, which is then the parent.
+  // If no commit has one of our messages, the instructor made the first commit by hand. That commit is then the parent.
   const first = git(kit, ["rev-list", "--max-parents=0", "HEAD"]).split("\n").at(-1) ?? ""
 
   const tree = treeFrom(kit, (index) => addAll(kit, folder, files, { index }))
   return commitTree(kit, tree, [last === "" ? first : last], messages.later)
 }
 
-/** Git is told which files are executable, since Windows does not record that. */
+/** Stages all files in `folder`. Scripts are marked as executable explicitly, since Windows does not record that. */
 function addAll(repository: string, folder: string, files: Files, options: { readonly index?: string }): void {
   const scripts = [...files].filter(([, content]) => isExecutableScript(content)).map(([path]) => path)
   git(repository, ["--work-tree", folder, "add", "--all"], options)

@@ -1,4 +1,7 @@
-/** After `kit` has changed a kit, the instructor commits and pushes. That must hand out nothing else. */
+/**
+ * Checks that a kit's repository is in a safe state before `workshop kit` changes it. The instructor will commit and
+ * push afterwards, which must not hand out anything else by accident.
+ */
 import { formatProjects, kitFile, stages, type Stage } from "../../course/stages.ts"
 import { CannotUpdate } from "../../course/update/update.ts"
 import { git, remoteCommit, tryGit } from "../../lib/git.ts"
@@ -6,8 +9,8 @@ import { formatSome } from "../../lib/text/style.ts"
 import { referencePaths } from "./contents.ts"
 
 /**
- * An instructor may have switched to a student's branch to read it. A branch that is not on the code host yet is their
- * own, such as one for a pull request.
+ * Throws if the kit is on a branch that may be a student's, to which the instructor may have switched in order to read
+ * it. `main` is allowed. So is a branch that has not been pushed yet, which must be the instructor's own.
  */
 export function requireOwnBranch(kit: string): void {
   const branch = tryGit(kit, ["branch", "--show-current"])
@@ -20,8 +23,9 @@ export function requireOwnBranch(kit: string): void {
 }
 
 /**
- * An instructor who has typed the wrong number may release the right one next, and would then commit both. The files
- * decide, and not `kit.json`, since `git restore` and `git reset --hard` undo only that file.
+ * Throws if the kit has a released solution that is not committed yet. An instructor who has released the wrong project
+ * may release the right one next, and would then commit both. This looks at the files in `solutions/`, and not at
+ * `kit.json`, since `git restore` and `git reset --hard` undo `kit.json` but leave new files behind.
  * @param exempt  the projects that are meant to be committed now
  */
 export function requireReleasesCommitted(kit: string, exempt: readonly Stage[] = []): void {
@@ -40,7 +44,10 @@ export function requireReleasesCommitted(kit: string, exempt: readonly Stage[] =
   )
 }
 
-/** An instructor may have tried a project in the kit. */
+/**
+ * Throws if the kit has uncommitted changes. The instructor may have tried to solve a project there, and students must
+ * not get that work.
+ */
 export function requireNoChanges(kit: string): void {
   const changed = git(kit, ["diff", "--name-only", "HEAD"])
   const staged = git(kit, ["diff", "--name-only", "--cached"])

@@ -1,4 +1,7 @@
-/** Builds a kit's sealed files: the suites, solutions and Rafts that students can run but not read. */
+/**
+ * Builds a kit's sealed files: the suites, the reference solutions, and the Rafts with planted bugs. They are minified
+ * and compressed, so that students can run them but do not read them: see `course/sealed/seal.ts`.
+ */
 import { referenceSource, type CodeSource } from "../../run/code-source.ts"
 import { join } from "node:path"
 import { transform } from "esbuild"

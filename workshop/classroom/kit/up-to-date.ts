@@ -1,6 +1,6 @@
 /**
- * Checks that a kit would be up to date. It takes `projects/` from the recorded skeletons, since an instructor's own
- * work may be in that folder: see ADR 1.
+ * Checks that a kit made now would have the instructor's latest corrections. A kit takes `projects/` from the recorded
+ * skeletons (`skeletons.txt`), and not from the folder, since the instructor's own solutions may be there: see ADR 1.
  */
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import { readSkeletons, countStubs, findUnrecorded } from "../../course/skeletons.ts"
@@ -13,6 +13,7 @@ import { commandFiles, plainFiles } from "./contents.ts"
 const formatLines = (paths: readonly string[]): string => paths.map((path) => `\n  ${path}`).join("")
 
 /**
+ * Compares `projects/` with the recorded skeletons.
  * @param ignoresChanges  whether the instructor has chosen to leave out every change that is not recorded
  * @returns a notice of the changes in `projects/` that a kit will not have, if there are any
  * @throws UsageError if a kit would lack a correction, or have a solution in place of a skeleton

@@ -15,7 +15,7 @@ function parseAddress(text: string): string {
   return text.replace(/\/?$/, "/")
 }
 
-/** Where `site.yml` publishes the site. */
+/** The URL on GitHub Pages at which the workflow `site.yml` publishes the site. */
 function pagesAddress(): string | undefined {
   const [, owner, name] = /^https:\/\/github\.com\/([^/]+)\/(.+?)(?:\.git)?$/.exec(repositoryAddress() ?? "") ?? []
   return owner === undefined || name === undefined ? undefined : `https://${owner}.github.io/${name}/`

@@ -1,5 +1,6 @@
 /**
- * What a chat or a social network shows for a link to the site: a title, a description and a picture (https://ogp.me/).
+ * Adds Open Graph tags to the site's pages. They say what a chat or a social network shows for a link: a title, a
+ * description and a picture (https://ogp.me/).
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

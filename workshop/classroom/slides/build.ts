@@ -74,6 +74,10 @@ const withoutNotes = (text: string): string =>
 const roomWidth = 780
 const roomHeight = 520
 
+/**
+ * The factors by which pictures are enlarged: on a handout, for flat pictures (more than three times as wide as high),
+ * and at most.
+ */
 const scales = { handout: 0.8, flat: 1.5, max: 1.75 }
 
 /** Captures a picture's description, and its path below `docs/`. */

@@ -1,4 +1,4 @@
-/** The results of `workshop together`, for a projector. */
+/** Formats the results of `workshop together` as a page for a projector. */
 import { formatPage } from "../grade/html-reports.ts"
 import { inAnotherLanguage, type StudentOutcome } from "./together.ts"
 import { html } from "../../web/markup.ts"
@@ -15,7 +15,10 @@ export function resultOf({ verdict }: Cluster): "pass" | "todo" | "fail" {
   return wasNotTried ? "todo" : "fail"
 }
 
-/** `n1 and n2 both led` becomes `ann's n1 and the reference's n2 both led`. */
+/**
+ * Adds the owners to the servers' names in a text: `n1 and n2 both led` becomes `ann's n1 and the reference's n2 both
+ * led`.
+ */
 function withOwners(text: string, { owners }: Cluster): string {
   return text.replace(/\bn(\d)\b/g, (id, n: string) => {
     const owner = owners[Number(n) - 1]

@@ -1,3 +1,4 @@
+/** The work behind `workshop together`: runs the fuzzer on clusters whose servers come from different students. */
 import { execFile } from "node:child_process"
 import { writeFileSync } from "node:fs"
 import { join, dirname } from "node:path"
@@ -22,7 +23,7 @@ export interface StudentOutcome {
 
 type NoSearch = "not started" | "does not load" | typeof inAnotherLanguage
 
-/** The sandbox cannot run an interpreter or a compiler. */
+/** The verdict for a Raft in Python or Go. The sandbox cannot run an interpreter or a compiler. */
 export const inAnotherLanguage = "not tried, since this command can run only TypeScript"
 
 /** The result for a cluster that has only students' servers. */
@@ -75,14 +76,20 @@ export async function tryTogether(
   })
 }
 
-/** The sizes differ by at most one, so that nobody is left alone in the last cluster. */
+/**
+ * Splits the servers into as few clusters as possible. The clusters' sizes differ by at most one, so that nobody is
+ * left alone in the last cluster.
+ */
 export function splitIntoClusters<T>(servers: readonly T[]): readonly (readonly T[])[] {
   const clusters = Math.ceil(servers.length / maxServers)
   const startOf = (cluster: number): number => Math.ceil((cluster * servers.length) / clusters)
   return Array.from({ length: clusters }, (_, i) => servers.slice(startOf(i), startOf(i + 1)))
 }
 
-/** The page is for a projector, so students of one name are numbered, and their ids are not shown. */
+/**
+ * Returns the names of a submission's authors, as in `Ann & Bo 2`. The page is shown to the class, so students who have
+ * the same name get a number, and their ids are not shown.
+ */
 function describeAuthors(submission: Submission, all: readonly Submission[]): string {
   const names = authorsOf(submission, all).map((author) => {
     const namesakes = all.filter(({ student }) => student === author.student)

@@ -1,3 +1,7 @@
+/**
+ * After a failed run of `workshop test`, briefly fuzzes the student's Raft to find a safety violation that they can
+ * watch in the lab. "Figure 3" is the list of Raft's safety properties in the Raft paper.
+ */
 import type { Project as Testing } from "../../../projects/08-testing/contract.ts"
 import { replicationStage, consensusStage, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { choosesProgram } from "../../raft/program/index.ts"
@@ -58,7 +62,10 @@ function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   return !["not-written", "cpu-timeout", "load"].includes(next.failure.kind)
 }
 
-/** A search runs all of the student's Raft, so it would also find the faults of projects that the tests did not use. */
+/**
+ * Whether the student has begun, but not finished, a part of Raft that the tests did not use. A search runs all of
+ * their Raft, so it would find the faults of that part, and not the cause of the failed test.
+ */
 function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>
     stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))
@@ -83,7 +90,8 @@ export function searchForScene(
     return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
   }
 
-  // A program has no time limit, because it must not be interrupted in the middle of a call.
+  // A Raft in another program (`--program`) gets no time limit, because it must not be interrupted in the middle of a
+  // call.
   if (choosesProgram(choice)) return search(schedulesForProgram)
   return runWithin(() => search(maxSchedules), timeLimitMs)?.value ?? []
 }

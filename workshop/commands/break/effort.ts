@@ -8,19 +8,23 @@ import type { Program } from "../../raft/program/index.ts"
 
 const defaultTimeLimitMs = 60_000
 
+/** How many schedules or runs a command may try. */
 export interface Effort {
   readonly maxTries: number
   /** Whether to stop although there are tries left. */
   isOver(): boolean
 }
 
-/** A number of tries that was asked for is always made. Otherwise, a slow Raft gets as many as fit in a minute. */
+/**
+ * Decides how many tries to make. If the user has `asked` for a number, exactly that many are made. Otherwise, the
+ * command stops after the `usual` number or after a minute, whichever comes first.
+ */
 export function effortFor(
   { bug, subject }: Pick<Choice, "bug" | "subject">,
   asked: number | undefined,
   usual: number,
 ): Effort {
-  // The examples in the documents must have the same result on a busy machine
+  // The reference Raft has no time limit, so that the examples in the documents have the same result on a busy machine.
   const isReference = bug !== undefined || subject === "reference"
 
   const deadline = performance.now() + defaultTimeLimitMs
@@ -55,7 +59,7 @@ const enoughTries = { schedules: 200, runs: 50 }
 
 export interface Tried {
   readonly unit: keyof typeof enoughTries
-  /** For the tries in edge-case clusters that follow a search, this is the number of ordinary ones. */
+  /** How many were tried. Tries in edge-case clusters, which follow the ordinary ones, are not counted. */
   readonly count: number
 }
 
@@ -83,7 +87,9 @@ export function printBrokenInvariant({ property, what }: Violation, seed: number
   program?.adviceFor(property, []).forEach(printWarning)
 }
 
-/** For a program in which nothing was found: says what that does and does not mean. */
+/**
+ * After no violation was found in a Raft from `--program`, prints which of its features were tested and which were not.
+ */
 export function printCoverage(program: Program | undefined): void {
   if (!program) return
 

@@ -1,3 +1,4 @@
+/** The command `workshop exhaust`, which runs project 8's model checker on a Raft. */
 import type { Bounds, Exhausted, Violation } from "../../../projects/08-testing/contract.ts"
 import { testingStage } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"

@@ -48,7 +48,10 @@ export interface HuntOptions extends Omit<Choice, "servers"> {
 
 const stage = simulationStage
 
-/** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
+/**
+ * The code from which the student's nemesis is loaded. The earlier projects come from the reference solutions: a
+ * nemesis needs only their types, so a mistake in the student's versions must not get in its way.
+ */
 const studentsCode: CodeSource = {
   sourceRoot: root,
   referenceProjects: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
@@ -122,7 +125,8 @@ function withNemesisErrors<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) 
  */
 function runnerFor(setup: HuntSetup, other?: Chosen): (seed: number) => TicketRun {
   const line = progressLine()
-  // In milliseconds of processor time. A run takes a fiftieth of the shorter limit, but much longer in Python.
+  // The limit for one run, in milliseconds of CPU time. A run normally takes about 40 ms, but much longer if the Raft
+  // is in Python.
   const timeLimit = other ? 10_000 : 2_000
   const suspects = other ? ", in it or in the Raft" : ""
 
@@ -149,7 +153,8 @@ async function attackTicketRaft(name: TicketName, setup: HuntSetup, options: Hun
     return false
   }
 
-  // The trace names the step that breaks the ticket's invariant. Nothing is searched, so no steps need watching.
+  // Load the tools with the ticket's invariant, so that the trace can name the step that violates it. `watchedSteps` is
+  // 0 because it matters only in a search.
   const testing = await loadTesting(referenceSource, { invariants: [ticket.invariant], watchedSteps: 0 })
   printHuntTrace(testing, { raft }, result.earliestViolation, {
     subject: undefined,
@@ -176,7 +181,7 @@ function reportSingleRun(run: TicketRun, { ticket }: HuntSetup, options: HuntOpt
 }
 
 async function printOpenTicket(name: TicketName, result: TicketResult, options: HuntOptions): Promise<void> {
-  // A misspelled field or message type makes a nemesis silently miss the right time to attack.
+  // Show the type errors. A misspelled field or message type makes a nemesis silently miss the right time to attack.
   const typeProblems = await checkTypes(stage, studentsCode)
   if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
 

@@ -11,7 +11,10 @@ import {
   withPageOptions,
 } from "../options.ts"
 
-/** @param usual  the Raft that is used by default */
+/**
+ * Adds the options that choose a Raft.
+ * @param usual  the Raft that is used by default, for the help text
+ */
 const withRaftOptions = (command: Command, usual = "mine"): Command =>
   command
     .addOption(

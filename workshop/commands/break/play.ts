@@ -1,3 +1,4 @@
+/** The command `workshop play`, which opens the game Break Raft in the browser. */
 import { kit } from "../../course/sealed/kit-info.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold } from "../../lib/text/style.ts"

@@ -64,7 +64,10 @@ function shrinkWithProgress(testing: Testing, raft: Raft, schedule: Schedule): S
   return smallest
 }
 
-/** A hunt is longer than this only if its messages never end, and shrinking all of them would take minutes. */
+/**
+ * The most events of a hunt (a simulated run with a nemesis) that are turned into a schedule. A hunt has more only if
+ * its messages never end, and shrinking all of them would take minutes.
+ */
 const maxHappenings = 10_000
 
 /**

@@ -1,3 +1,4 @@
+/** The loop behind `workshop search`, which calls project 8's fuzzer in batches. */
 import type { Found, Project as Testing, SearchOptions } from "../../../projects/08-testing/contract.ts"
 import { progressLine } from "../../lib/text/output.ts"
 import { count } from "../../lib/text/style.ts"
@@ -9,7 +10,7 @@ import type { Effort } from "./effort.ts"
 /** About how long one batch of schedules takes. */
 const batchMs = 200
 
-/** A rate that is measured over less time is mostly noise. */
+/** The progress line shows a rate only after this many milliseconds. Before that, the rate would be mostly noise. */
 const minMsForRate = 50
 
 /** Runs the fuzzer with one seed after another, and shows its progress. */
@@ -32,7 +33,7 @@ export class RandomSearch {
 
   /**
    * Yields the first violation of each kind. It searches in batches, since project 8's `search` cannot be told to stop.
-   * The result does not depend on their sizes.
+   * The result does not depend on the sizes of the batches.
    */
   *findings(testing: Testing, options: SearchOptions, allowsEdgeCases: boolean): Generator<Found, undefined> {
     let isScheduleOwed = true // the first schedule, and one that is tried again, run even if the effort is used up
@@ -46,7 +47,7 @@ export class RandomSearch {
       this.line.clear()
       yield found
 
-      this.schedules-- // that schedule is tried again, and may now get further
+      this.schedules-- // the same seed runs again, and may now reach another kind of violation
       isScheduleOwed = true
     }
 

@@ -1,3 +1,4 @@
+/** The command `workshop search`, which runs project 8's fuzzer on a Raft and prints what it finds. */
 import type { Found, Raft, Searched, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import { withClusterForSeed, type Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
@@ -28,7 +29,10 @@ export interface RandomOptions extends ToolChoice {
 
 const defaultSchedules = 20_000
 
-/** After a search that finds nothing, one more schedule runs in an edge-case cluster for every so many. */
+/**
+ * A search that finds nothing goes on in edge-case clusters (see `announceEdgeCases`), with one schedule there for this
+ * many ordinary schedules.
+ */
 const schedulesPerEdgeCase = 10
 
 const loadTool = (source: CodeSource, { program }: Chosen) => loadTesting(source, program?.invariants)
@@ -43,7 +47,11 @@ export async function search(options: RandomOptions): Promise<boolean> {
   )
 }
 
-/** @param usualCount  how many schedules came before, if these are the additional ones in edge-case clusters */
+/**
+ * Runs one search and prints its result. Returns true if it found no violation.
+ * @param usualCount  given only for the follow-up search in edge-case clusters: how many ordinary schedules came before
+ *   it
+ */
 function searchWith(
   options: RandomOptions,
   chosen: Chosen,
@@ -109,7 +117,8 @@ function findFirst(
   }
 
   function searchFor(raft: Raft, { properties }: Pick<SearchOptions, "properties">): Pick<Searched, "found"> {
-    // The second call, if no safety property broke: repeat just the schedule that broke the worst invariant.
+    // `searchSafetyThenInvariants` calls this a second time if no safety property was violated. Then only the schedule
+    // that violated the worst invariant is repeated.
     if (properties === testing.invariants && worstViolation) {
       const { violation, seed: invariantSeed } = worstViolation
       const invariant = testing.invariants.filter(({ name }) => name === violation.property)
@@ -143,7 +152,8 @@ function reportFirst(
     ? `the violated invariant with seed ${found.seed}, but no safety violation in ${summary}`
     : `in ${summary}, with seed ${found.seed}`
   print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
-  // The schedule may break a lesser invariant first, which must not take over the trace.
+  // Check only the invariant that was found. The schedule may violate a less important one first, and the trace would
+  // then be about that one.
   const focus = isInvariant ? focusOn((kind) => kind === found.violation.property, testing, chosen.raft) : undefined
   const subject = withClusterForSeed({ ...chosen, raft: focus?.raft ?? chosen.raft }, servers, found.seed)
   printFound(subject, focus?.testing ?? testing, found, options)

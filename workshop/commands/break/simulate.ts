@@ -1,3 +1,7 @@
+/**
+ * The command `workshop simulate`, which runs a Raft in project 9's simulator. A run is either long, with faults at
+ * random, or a hunt: a short run in which a nemesis chooses the faults.
+ */
 import type { Raft, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import { loadHunting, loadSimulation, loadTesting } from "../../raft/loader/loader.ts"
 import type { TestingWithInvariants } from "../../raft/loader/with-invariants.ts"
@@ -45,8 +49,8 @@ export interface SimulateOptions extends Omit<ToolChoice, "servers">, Simulation
 const defaultSeeds = 1_000
 
 /**
- * A hunt is a short run in which a nemesis chooses the faults. After hunts that find nothing, one more runs in an
- * edge-case cluster for every so many.
+ * If the hunts find nothing, more follow in edge-case clusters (see `announceEdgeCases`): one there for this many
+ * ordinary hunts.
  */
 const huntsPerEdgeCase = 3
 
@@ -73,7 +77,10 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   })
 }
 
-/** @param usualCount  how many runs came before, if these are the additional ones in edge-case clusters */
+/**
+ * Makes the runs and prints their result. Returns true if none failed.
+ * @param usualCount  given only for the follow-up runs in edge-case clusters: how many ordinary runs came before them
+ */
 function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools, usualCount?: number): boolean {
   const { seed, untilFailure } = options
   const effort = effortFor(options, options.seeds, defaultSeeds)
@@ -200,7 +207,8 @@ function resolveOptions(options: SimulateOptions): SimulateOptions {
     throw new UsageError("--seconds cannot be used with --faults nemesis: a hunt ends when the cluster has recovered")
   }
 
-  // Servers that are named one by one must all take part.
+  // If `--subject` names the servers one by one, as in `n1=mine,n2=reference`, the cluster's size must not vary from
+  // run to run.
   const namesServers = subject?.includes("=") === true
   return { ...options, servers: servers ?? (namesServers ? usualServers : undefined) }
 }
@@ -243,7 +251,10 @@ function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): s
   return `${runs.join(" and ")} in ${seconds.toFixed(1)} s`
 }
 
-/** A hunt is short enough to be shrunk to a counterexample. For any other run, a search may find one. */
+/**
+ * Prints a short counterexample for a failed run, if possible. A hunt is short enough to be shrunk to one. A long run
+ * is not, so the fuzzer is used to look for one.
+ */
 function printCounterexample(
   { result, hunted }: SimulationVerdict,
   testing: TestingWithInvariants,
@@ -256,7 +267,7 @@ function printCounterexample(
     const isPrinted = printHuntTrace(testing, chosen, hunted, choice)
     if (isPrinted) return
   }
-  if (isAboutProgress(result.violation)) return // a search has no clock
+  if (isAboutProgress(result.violation)) return // the fuzzer has no clock, so it cannot find a lack of progress
 
   const scene = chosen.edgeCase === undefined ? searchForScene(testing, chosen, choice) : []
   if (scene.length > 0) print("A search also finds a violation, which may have another cause.")

@@ -10,6 +10,7 @@ import { printNothingFound, printWarning, type Tried } from "./effort.ts"
 import { printTrace } from "./print-trace.ts"
 
 /**
+ * Shrinks and prints a schedule that violates a property.
  * @param earlierCount  how many counterexamples for the same property have been printed already
  * @returns the violation in the shrunk schedule
  */
@@ -38,10 +39,14 @@ export function printFound(
   return found.violation
 }
 
-/** Without a leader nothing is committed, so finding no violation means nothing. */
+/**
+ * The situation that a search must reach at least once. Without a leader nothing is committed, so finding no violation
+ * means nothing.
+ */
 const leaderElected = "a leader is elected"
 
 /**
+ * Prints that no violation was found, and which situations were never tested.
  * @param never  the situations that did not occur in any schedule
  * @param tried  for a random search
  * @returns whether the search tested anything

@@ -1,3 +1,4 @@
+/** The command `workshop blame`, which finds out which of a student's projects makes a suite fail. */
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { importedStages, languageOf } from "../../course/project-files.ts"
 import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts"
@@ -131,7 +132,11 @@ function describeSuiteGap(stage: Stage, earlier: readonly Stage[], fixedByRefere
   return [wrap(explanation, 0), formatNextStep(stage, stage)].join("\n\n")
 }
 
-/** @param failing  the project whose suite failed. It can be tested on the reference solutions for now */
+/**
+ * Formats the line that says which command to run next.
+ * @param failing  the project whose suite failed. If it is given, the line also suggests testing that project on the
+ *   reference solutions for now
+ */
 function formatNextStep(stage: Stage, failing?: Stage): string {
   const test = (project: Stage, on = ""): string => cyan(`npx workshop test ${project.n}${on}`)
   const onReference = failing

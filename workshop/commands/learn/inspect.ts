@@ -5,7 +5,10 @@ import { bold, cyan } from "../../lib/text/style.ts"
 import { savedResult } from "../../run/saved-results.ts"
 import type { TestSession } from "../../run/test-session.ts"
 
-/** The one test that was asked for. By default, and within a group, it is the first one that failed in the last run. */
+/**
+ * Returns the id of the test to debug. If the student has named a group or nothing, it is the failure that the last run
+ * showed, or else the first test that has not passed.
+ */
 export async function testToInspect(session: TestSession, only: readonly string[]): Promise<string> {
   const { stage, subject } = session
   const language = subject.kind === "projects" ? languageOf(stage, subject.sourceRoot) : undefined

@@ -1,3 +1,6 @@
+/**
+ * The overview, which `workshop` prints without a command: the student's progress in each project, and their next step.
+ */
 import { isComplete, splitRequired, formatProgress } from "../../course/required.ts"
 import { chosenRoute, stagesOnRoute } from "../../course/routes.ts"
 import { readSpec } from "../../course/spec.ts"
@@ -43,7 +46,8 @@ function iconFor(stage: Stage, isCurrent: boolean): string {
 }
 
 /**
- * On a small screen, the projects that are still to come share one line, so that the current one does not scroll away.
+ * Replaces the rows of the projects that are not started with a single line. This is for a small screen, on which the
+ * current project would otherwise scroll away.
  */
 function withoutUnstarted(lines: readonly string[], current: Stage | undefined): readonly string[] {
   const route = stagesOnRoute()
@@ -78,7 +82,8 @@ function formatState(stage: Stage, started: boolean): string {
 
   const on = result.on !== "mine" ? dim(", built on the reference") : ""
   const progress = splitRequired(readSpec(stage), result.tests)
-  if (isDone(stage) && !isComplete(progress.required)) return green("done") // its files are again those that passed
+  // The last run failed, but the student has since restored files that passed.
+  if (isDone(stage) && !isComplete(progress.required)) return green("done")
   if (isDone(stage)) {
     return green(formatProgress(progress)) + on + (result.stale ? dim(" (before your last changes)") : "")
   }

@@ -1,3 +1,7 @@
+/**
+ * The command `workshop test 8 --bug ID`, which runs the tests that a student has written in project 8 on a planted
+ * bug.
+ */
 import type { Test, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { chooseTools } from "../../raft/choose/choose.ts"
 import { fallbacksFor, loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"

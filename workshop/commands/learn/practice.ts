@@ -1,3 +1,4 @@
+/** The command `workshop exam practice`, with which a student answers an exam paper in the browser. */
 import { memoize } from "../../lib/memoize.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { UsageError } from "../../lib/usage-error.ts"

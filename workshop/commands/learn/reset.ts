@@ -1,3 +1,4 @@
+/** The command `workshop reset`, which replaces a project's files and keeps a backup of the student's work. */
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, relative } from "node:path"
 import { writeFiles, filesIn, readFiles, type Files } from "../../lib/files.ts"

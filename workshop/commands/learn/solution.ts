@@ -1,3 +1,7 @@
+/**
+ * The commands `workshop solution` and `workshop diff`, which reveal a reference solution after asking for
+ * confirmation.
+ */
 import { spawnSync } from "node:child_process"
 import { sourcesIn } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf, languageOf } from "../../course/project-files.ts"
@@ -58,7 +62,7 @@ function pathsToCompare(stage: Stage): { readonly mine: string; readonly referen
   }
 }
 
-/** In a kit, solutions are readable only once they are released. */
+/** Throws if the solution cannot be read. In a kit, solutions are readable only once they are released. */
 function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
 

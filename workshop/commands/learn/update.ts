@@ -1,3 +1,7 @@
+/**
+ * The command `workshop update`, which fetches the course's repository and reports what was updated. `course/update/`
+ * does the updating.
+ */
 import { existsSync } from "node:fs"
 import { resolve } from "node:path"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
@@ -9,7 +13,7 @@ import { print } from "../../lib/text/output.ts"
 import { count, cyan, formatList, icon, yellow } from "../../lib/text/style.ts"
 import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/update/update.ts"
 
-/** Where git remembers an address that was typed. */
+/** The key in git's configuration that stores the course's URL, once the student has typed it. */
 const addressSetting = "workshop.course"
 
 /** `workshop update`: brings released solutions and corrections from the course's `main` into the current branch. */
@@ -77,8 +81,8 @@ export function printKept(kept: readonly string[], course: string): void {
 const absolute = (address: string): string => (existsSync(address) ? resolve(address) : address)
 
 /**
- * Prefers `origin` if it is the course, since the student may log in to it in another way, such as SSH instead of
- * HTTPS.
+ * Returns the URL to fetch from. If `origin` is the same repository as `course`, the URL of `origin` is used, since the
+ * student may log in to it in another way, such as SSH instead of HTTPS.
  */
 function addressToFetch(course: string | undefined): string {
   const origin = tryGit(root, ["remote", "get-url", "origin"])
@@ -95,7 +99,10 @@ function addressToFetch(course: string | undefined): string {
 const hostAndPath = (address: string): string =>
   address.replace(/^(\w+:\/\/)?([^/]*@)?|(\.git)?\/?$/g, "").replace(":", "/")
 
-/** @returns the commit that was fetched */
+/**
+ * Fetches the course's `main` branch, and checks that it is the right repository.
+ * @returns the commit that was fetched
+ */
 function fetchMain(address: string): string {
   print(`Fetching ${address} …`)
   try {

@@ -1,4 +1,7 @@
-/** The levels of the game that end a project or a chapter, as the overview and a finished suite show them. */
+/**
+ * Formats the lines about challenges, for the overview and for a suite that passes. A challenge is a level of the game
+ * that concludes a project or a chapter.
+ */
 import { groupOf } from "../../course/required.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -12,7 +15,10 @@ const challengesOf = ({ n }: Stage): readonly Level[] => levels.filter(({ challe
 
 const isWon = ({ id }: Level): boolean => wonLevels().includes(id)
 
-/** For a project's row on the overview. Empty if none is won. */
+/**
+ * Says how many of a project's challenges the student has won, for its row in the overview. Empty if they have won
+ * none.
+ */
 export function formatChallengesWon(stage: Stage): string {
   const won = challengesOf(stage).filter(isWon).length
   if (won === 0) return ""

@@ -1,4 +1,4 @@
-/** The list of all tests, group by group. */
+/** Formats the list of all tests and their results, group by group. */
 import { groupOf, isOptional, testsOnlyProvidedCode } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, icon, wrap } from "../../lib/text/style.ts"
@@ -21,8 +21,8 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
   const groups = inGroups(tests)
   const complete = leadingCompleteGroups(groups, decided)
 
-  // Dozens of optional tests would hide the required ones, and their failures would make a finished project look
-  // broken.
+  // Whether a failed optional test is only counted, and not listed. Dozens of them would hide the required tests, and
+  // make a finished project look broken.
   const isLeftForLater = (test: TestOutcome): boolean => {
     if (selection.only.length > 0 || !test.failure || !showsOptional(test)) return false
     return !isWrong(test) || !countsIfWrong(outcome, test)
@@ -85,7 +85,10 @@ function inGroups(tests: readonly TestInfo[]): readonly (readonly TestInfo[])[] 
   return groups
 }
 
-/** @param wrong  the failed tests. Only the first one that fails for a reason shows it */
+/**
+ * Formats one test's line, and the reason if it failed.
+ * @param wrong  all failed tests. If an earlier one failed for the same reason, this line only refers to it
+ */
 function formatLine({ id, title, failure }: TestOutcome, note: string, wrong: readonly TestOutcome[]): string {
   const line = (statusIcon: string, suffix = ""): string =>
     `  ${statusIcon} ${id.padEnd(7)}${wrap(title + note + suffix, titleIndent)}`
@@ -102,7 +105,7 @@ function formatLine({ id, title, failure }: TestOutcome, note: string, wrong: re
   return `${line(icon.fail)}\n${dim(" ".repeat(titleIndent) + reason)}`
 }
 
-/** The end of the line may be truncated, so the summary comes first. */
+/** Formats a failure on one line. The end of the line may be truncated, so the summary comes first. */
 function formatOneLine({ scenario, summary }: Failure): string {
   return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
 }

@@ -26,7 +26,7 @@ export function formatOwnServerOffer(next: Stage): string {
   return `Next: write your own server, and kill it: ${command}\n${formatHowToSkip(next)}`
 }
 
-/** The last line of a "Next" that is about the server. */
+/** The line that tells the student how to skip the exercise and start the next project. */
 export const formatHowToSkip = ({ n }: Stage): string =>
   `      It is optional. To skip it: ${cyan(`npx workshop start ${n}`)}`
 

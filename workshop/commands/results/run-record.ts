@@ -1,3 +1,4 @@
+/** Collects the events of one run of a suite, so that `workshop test` can show them while the run goes on. */
 import { withoutOurFrames } from "../../lib/text/stack.ts"
 import { byId, type TestOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
 import type { RunListener, TestSelection, TestSession } from "../../run/test-session.ts"
@@ -24,6 +25,7 @@ export class RunRecord {
   readonly passedBefore: ReadonlySet<string> | undefined
   /** The tests of this run, in the order in which they are listed. */
   tests: readonly TestInfo[] = []
+  /** The results so far, by test id. */
   readonly decided = new Map<string, TestOutcome>()
   /** The tests that are running, with the times at which they began. */
   readonly running = new Map<TestInfo, number>()

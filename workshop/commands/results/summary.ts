@@ -1,6 +1,6 @@
 /**
- * What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next
- * step.
+ * Formats the summary of a run, which fits on one screen: the tests whose results have changed, the first failure, what
+ * that test printed, and the progress.
  */
 import { countPassed } from "../../course/required.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
@@ -37,7 +37,7 @@ export function firstFailure({ next }: RunRecord): TestOutcome | undefined {
 type TypeErrors = "all" | "press f" | "add --types"
 
 /**
- * The summary up to the progress bar.
+ * Returns the blocks of the summary. The last one is the progress bar.
  * @param maxPrinted  the most lines of the student's output to show
  */
 export function summaryBlocks(record: RunRecord, maxPrinted: number, types: TypeErrors): readonly Block[] {
@@ -134,7 +134,10 @@ function sharedStateBlocks(record: RunRecord): readonly Block[] {
   return [block(`${yellow("!")} ${wrap(text, 2)}`.split("\n"))]
 }
 
-/** Code with type errors may well be right, so they take one line, unless they are asked for or explain the failure. */
+/**
+ * Formats the type errors. They are only counted, in one line, because code with type errors may well pass its tests.
+ * They are listed if the student asks for that, or if they seem to explain the failure.
+ */
 function typeBlocks(record: RunRecord, types: TypeErrors): readonly Block[] {
   const { typeProblems } = record
   const { failure } = firstFailure(record) ?? {}
@@ -173,7 +176,7 @@ function formatProgressBar({ outcome, selection }: RunRecord): string {
   return `${formatBar(share, width)} ${bold(text)}`
 }
 
-/** One line that shows that the run goes on, and which test takes its time. */
+/** Formats the progress line of a run that is not over, with the test that has been running longest. */
 export function formatRunning({ tests, decided, running }: RunRecord): string {
   if (tests.length === 0) return dim("starting …")
 

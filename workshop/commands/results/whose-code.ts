@@ -32,7 +32,10 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
   return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
 }
 
-/** A function can pass its tests with a stub in a branch that they never reach. Other commands then do not run it. */
+/**
+ * Warns about functions that pass their tests but still call `notImplemented`, in a branch that the tests never reach.
+ * Other commands take such a function for unfinished, and run the reference solution in its place.
+ */
 async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
   if (wasDone(stage) === false || !hasReference(stage) || readSpec(stage).hasChapters) return []
 
@@ -90,7 +93,7 @@ function describeLater(stage: Stage): readonly string[] {
 export const describeReferenceInUse = (referenceProjects: readonly Stage[]): string =>
   `This project uses the reference solution to ${formatProjects(referenceProjects)} until ${referenceProjects.length === 1 ? "yours is" : "yours are"} done.`
 
-/** What takes the place of an optional part that is not written. */
+/** A phrase that says what happens if the student does not write an optional part. */
 export const describeFallback = (stage: Stage): string =>
   hasReference(stage) ? "until you write it, the reference is used" : "unless a required test asks for it"
 

@@ -1,3 +1,7 @@
+/**
+ * The command `workshop cluster`, which runs a student's servers as real processes, and reads commands to kill or pause
+ * them.
+ */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { createInterface } from "node:readline"
@@ -81,7 +85,7 @@ function hashCode(server: readonly string[], bundle: string, stage: Stage, { sou
   )
 }
 
-/** Client ports start at `--port`. */
+/** Returns each server's ports, and checks that they are free. The ports for clients start at `--port`. */
 async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly Ports[]> {
   const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - raftPortOffset }))
 

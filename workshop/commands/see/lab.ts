@@ -1,3 +1,7 @@
+/**
+ * The command `workshop lab`, which chooses what the lab shows (a scene, the traffic light or a live cluster) and
+ * serves its page.
+ */
 import type { After } from "../../lib/clean-up.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { parseStage, trafficLightStage } from "../../course/stages.ts"

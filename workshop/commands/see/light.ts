@@ -1,3 +1,4 @@
+/** The command `workshop light`, which simulates the lamps and buttons that project 2's controller drives. */
 import { createSocket } from "node:dgram"
 import { once } from "node:events"
 import { UsageError } from "../../lib/usage-error.ts"

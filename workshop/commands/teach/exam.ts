@@ -1,3 +1,4 @@
+/** The commands `workshop exam make` and `workshop exam mark`. `classroom/exam/` does their work. */
 import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
@@ -29,7 +30,7 @@ import { pointsField, totalPoints } from "../../exam/questions.ts"
 import { loadExamRafts, type ExamRafts } from "../../exam/rafts.ts"
 import { namesOf, warn, warnAbout, warnAboutEditedGrades, warnAboutExamOnly } from "./grade-warnings.ts"
 
-/** A shorter seed could be guessed. */
+/** A seed with fewer characters gets a warning, since students could guess it and generate the papers. */
 const minSeedLength = 12
 const maxListedRefusals = 5
 const maxListedReviewNotes = 10
@@ -195,7 +196,10 @@ function describeMissing(waiting: readonly ExamResult[]): string {
   return formatList([...new Set(numbers)].map((number) => `"${pointsField(number)}"`))
 }
 
-/** A column whose heading was not recognized would cost everybody its points. */
+/**
+ * Returns the fields that no student has answered. The heading of such a column was probably not recognized, which
+ * would cost everybody its points.
+ */
 function unusedFields(entries: readonly AnswerEntry[], { papers }: Exam): readonly string[] {
   const isUsed = (field: string): boolean => entries.some(({ answers }) => field in answers)
   return neededFields(papers[0].questions).filter((field) => !field.endsWith("points") && !isUsed(field))

@@ -69,7 +69,10 @@ export function warnAboutOthers(
   warnAbout(namesOf(byName), "Moodle has other ids in each assignment, so these were recognized by their names")
 }
 
-/** Names everyone, since a student whose work has another name is in both lists, and would get a wrong 0. */
+/**
+ * Warns about students on the class list who have handed in nothing, and about submissions from nobody on the list.
+ * Both lists are printed in full: a student whose submission has another name is in both, and would wrongly get 0.
+ */
 export function warnAboutAbsent(students: readonly StudentRecord[], classList: readonly Person[]): void {
   if (classList.length === 0) return
 
@@ -128,7 +131,8 @@ function describeMatching(
 const formatEarlierScore = (earlier?: StageRecord): string => ` (had ${earlier?.mark ?? 0})`
 
 /**
- * A new result replaces the old one, even if the student has only reset or overwritten their work by mistake.
+ * Warns about projects that earn fewer points than in the last run. A new result replaces the old one, even if the
+ * student has only reset or overwritten their work by mistake.
  * @param before  the records as they were before this run
  */
 export function warnAboutLostPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
@@ -138,7 +142,8 @@ export function warnAboutLostPoints(students: readonly StudentRecord[], before: 
 }
 
 /**
- * The instructor may have included a project by mistake, after its deadline.
+ * Lists the projects that earn more points than in the last run. The instructor may have included a project by mistake,
+ * after its deadline.
  * @param before  the records as they were before this run
  */
 export function warnAboutGainedPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
@@ -182,7 +187,7 @@ export function warnAboutEditedGrades(out: string): void {
   warn(`grades.csv is written anew in each run, so it lacks your changes. They are kept in ${formatList(copies)}`)
 }
 
-/** Two lines of a list may have the same path by mistake. */
+/** Lists the students who share a submission. Two lines of a list may have the same path by mistake. */
 export function warnAboutPartners(submissions: readonly Submission[]): void {
   const groups = withoutPartners(submissions).map((submission) => authorsOf(submission, submissions))
   const teams = groups.filter((authors) => authors.length > 1)
@@ -287,7 +292,10 @@ export function printNotGraded(students: readonly StudentRecord[]): void {
   )
 }
 
-/** A student chooses the name of their branch, and a shell would run a `$(…)` in it even between double quotes. */
+/**
+ * Quotes a word for a command that the instructor may paste into a shell. A student chooses the name of their branch,
+ * and a shell would run a `$(…)` in it even between double quotes.
+ */
 export function quoteForShell(word: string): string {
   return /^[\w.-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }

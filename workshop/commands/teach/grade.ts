@@ -1,3 +1,7 @@
+/**
+ * The command `workshop grade`: reads its options, shows the progress, and prints the totals and warnings.
+ * `classroom/grade/` does the grading.
+ */
 import { rmSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
@@ -67,7 +71,7 @@ interface GradeOptions {
   readonly students?: string
   readonly seconds: number
   readonly memory: number
-  /** Everybody, or these students. */
+  /** The students whose code runs outside the sandbox. `true` means everybody. */
   readonly trust?: true | readonly string[]
   readonly watch?: boolean
   readonly classroom50?: string
@@ -112,7 +116,7 @@ async function watchBranches(path: string, options: GradeOptions, initial: Class
 const isAllGraded = (students: readonly StudentRecord[]): boolean =>
   students.every(({ stages }) => stages.every(isGraded))
 
-/** Returns `undefined` after an error, since `--watch` should keep running. */
+/** Finds the submissions again. Prints any error and returns `undefined`, since `--watch` should keep running. */
 function refetch(path: string): ClassSubmissions | undefined {
   try {
     return findSubmissions(path)
@@ -122,7 +126,10 @@ function refetch(path: string): ClassSubmissions | undefined {
   }
 }
 
-/** Writes `file` only if there is a score. Classroom 50 shows a failed run as an error, not as 0 points. */
+/**
+ * Grades one submission for the platform Classroom 50, and writes `file` only if there is a score. Classroom 50 shows a
+ * failed run as an error, not as 0 points.
+ */
 async function gradeForClassroom50(
   path: string,
   options: GradeOptions,
@@ -172,7 +179,7 @@ async function gradeAll(
   function updateReports() {
     if (classList) saveClassList(out, classList)
 
-    const all = classRecords(out) // whoever misses a week stays in the reports
+    const all = classRecords(out) // includes the students who have handed in nothing this time
     const examOnly = writeReports(out, all, watch)
     return { students: all.filter(isInClass), examOnly }
   }
@@ -224,7 +231,10 @@ function printFooter(results: readonly GradeProgress[], elapsedMs: number, { out
   print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
 }
 
-/** Trust is for the code, so it includes a student's partners. */
+/**
+ * Returns the submissions that `--trust` names. A named student's partners are included, because they have submitted
+ * the same code.
+ */
 function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions): readonly Submission[] {
   if (trust === true) return all
 

@@ -1,3 +1,4 @@
+/** The command `workshop gradescope`, which makes the zip file that Gradescope runs as an autograder. */
 import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"

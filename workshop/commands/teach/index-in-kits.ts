@@ -1,3 +1,4 @@
+/** The "Teach" commands as a kit has them. `workshop kit` copies this file to `index.ts`. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import type { Command } from "commander"
@@ -6,7 +7,9 @@ import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { addPractice } from "../learn/index.ts"
 
-/** Replaces `index.ts` in kits, and rejects the instructor-only commands. */
+/**
+ * Adds the commands of this group that students can use. Those for instructors only say that they are not in the kit.
+ */
 export function addTeachCommands(program: Command): void {
   const exam = program.commandsGroup("Learn").command("exam").description("practise for an exam on paper")
   addPractice(exam)

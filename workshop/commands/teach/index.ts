@@ -1,8 +1,9 @@
+/** Defines the commands for instructors and maintainers. In a kit, this file is replaced by `index-in-kits.ts`. */
 import { Option, type Command } from "commander"
 import { allowHostOption, lazyAction, integer, listenOption, whoseOption, withExamOptions } from "../options.ts"
 import { addPractice } from "../learn/index.ts"
 
-/** The commands for instructors and maintainers. In a kit, this file is replaced by `index-in-kits.ts`. */
+/** Adds the commands that `--help` lists under "Teach". */
 export function addTeachCommands(program: Command): void {
   program
     .command("kit")
@@ -96,7 +97,10 @@ function addExam(program: Command): void {
     .action(lazyAction(async () => (await import("./exam.ts")).mark))
 }
 
-/** It is for students, but it needs the kit's templates, which only this repository has. */
+/**
+ * Adds `tutor`. The command is for students, but it is defined here because it needs the kit's templates, which only
+ * the full repository has.
+ */
 function addTutor(program: Command): void {
   program
     .command("tutor")

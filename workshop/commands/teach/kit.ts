@@ -1,3 +1,7 @@
+/**
+ * The command `workshop kit`, which creates the repository that students get, updates it, or releases solutions into
+ * it. `classroom/kit/` does the work.
+ */
 import { join, relative, resolve } from "node:path"
 import { makeKit, releaseSolutions, requireEmptyFolder, updateKit, type KitContents } from "../../classroom/kit/make.ts"
 import { hashSources, requireRecorded } from "../../classroom/kit/up-to-date.ts"
@@ -29,7 +33,7 @@ export async function kit(folder: string, options: KitOptions): Promise<void> {
 }
 
 /**
- * Returns what the options ask for, without doing it yet.
+ * Validates the options, and returns a function that does what they ask for.
  * @throws UsageError if they do not fit the folder
  */
 function chooseWork(folder: string, options: KitOptions): () => Promise<void> | void {

@@ -1,3 +1,4 @@
+/** The command `workshop present`. `classroom/slides/` builds the slides that it shows. */
 import { join } from "node:path"
 import { deckNames, slideFiles } from "../../classroom/slides/build.ts"
 import { writeFiles } from "../../lib/files.ts"

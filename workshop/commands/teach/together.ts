@@ -1,3 +1,4 @@
+/** The command `workshop together`. `classroom/together/` runs the clusters. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"

@@ -1,3 +1,7 @@
+/**
+ * The command `workshop tutor`, which writes `AGENTS.md` and similar files that ask a coding assistant to teach, and
+ * not to solve.
+ */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { tutorFiles } from "../../classroom/kit/contents.ts"

@@ -1,6 +1,6 @@
 /**
- * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with the reference solutions packed
- * or left out.
+ * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with the suites and reference
+ * solutions sealed (minified and compressed: see `seal.ts`) or left out.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -14,11 +14,13 @@ const schema = z.object({
   /** The workshop's version, and the commit that the kit was made from, if known. */
   version: z.string(),
   from: z.string().nullable(),
-  /** Where `workshop update` finds the course. */
+  /** The URL of the git repository from which `workshop update` fetches the course. */
   address: z.string().optional(),
+  /** A hash of the kit's sealed files, which changes whenever one of them does. */
   edition: z.string(),
   /** A hash of the files that the kit was made from, to tell whether it is out of date. */
   sources: z.string().optional(),
+  /** Whether the kit has the suites. */
   suites: z.boolean(),
   /**
    * The projects whose reference solution is sealed (packed so that students do not read it: see `seal.ts`), and those
@@ -43,9 +45,12 @@ export function parseKit(text: string, file: string): Kit {
   return parsed.data
 }
 
-/** The kit that contains this command; `undefined` in the full repository. */
+/** The kit from which the `workshop` CLI is running; `undefined` in the full repository. */
 export const kit: Kit | undefined = readKit(root)
 
+/**
+ * The paths of a kit's sealed files. `rafts` has the bundled reference Raft, and one for each planted bug and variant.
+ */
 export const sealedPath = {
   suite: ({ name }: Stage): string => `sealed/suites/${name}.br`,
   reference: ({ name }: Stage): string => `sealed/references/${name}.br`,

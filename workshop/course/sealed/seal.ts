@@ -1,3 +1,7 @@
+/**
+ * Sealing packs texts into one compressed file. A kit's suites and reference solutions are sealed, so that students can
+ * run them but do not come across the answers in an editor or a search. This is not encryption.
+ */
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib"
 import * as z from "zod"
 
@@ -5,7 +9,7 @@ export type Texts = Readonly<Record<string, string>>
 
 const schema = z.record(z.string(), z.string())
 
-/** Packs strings into one file to hide them from editors and search tools. They are not secret: see `unseal`. */
+/** Packs named texts into one compressed file. Anybody can read them again with `unseal`. */
 export function seal(texts: Texts): Buffer {
   const text = Buffer.from(JSON.stringify(texts))
   const params = {

@@ -1,3 +1,4 @@
+/** Reads the reference solutions, from `solutions/` or from a kit's sealed files. */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { memoize } from "../../lib/memoize.ts"

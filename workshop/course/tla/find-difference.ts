@@ -1,3 +1,6 @@
+/**
+ * Replays a run of the traffic light's formal specification on project 2's code, and finds where the two first differ.
+ */
 import type { CrossingEvent, Project } from "../../../projects/02-traffic-light/contract.ts"
 import { count } from "../../lib/text/style.ts"
 

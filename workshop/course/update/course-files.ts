@@ -1,6 +1,7 @@
 /**
- * Tells the course's own files from the others on its `main`. A class may share that repository, and a student may push
- * their work to `main` by mistake. It must not reach their classmates, nor be taken for an old skeleton later.
+ * Works out which files on the course's `main` branch really come from the course. A class may share that repository,
+ * and a student may push their work to `main` by mistake. Such work must not reach their classmates through `update`,
+ * nor be taken for an old skeleton later.
  */
 import { createHash } from "node:crypto"
 import { git, tryGit } from "../../lib/git.ts"
@@ -11,29 +12,41 @@ import { has, versionsIn, toFileVersions, treeOf, type FileVersion, type FileVer
 export interface CourseFiles {
   /** What a student who has changed nothing should have, by path. */
   readonly latest: ReadonlyMap<string, FileVersion>
-  /** The versions that are nobody's work, so that nothing is lost by replacing them. */
+  /**
+   * Every version of each file that the course has shipped. A file that matches one of these has none of a student's
+   * work, so nothing is lost by replacing it.
+   */
   readonly history: FileVersions
   /** The files in which `main` differs from `latest`. */
   readonly modifiedOnMain: readonly string[]
 }
 
-/** Whether the suites or the command cannot do without this file. */
+/** Whether the suites or the `workshop` CLI cannot do without this file. */
 export const isNeeded = (path: string): boolean =>
   /^(workshop|sealed|solutions|tests)\/|^projects\/[^/]+\/(given\/|contract\.ts$)/.test(path)
 
-/** An instructor may edit a document in the kit itself. Students write in their plan, so that is not one. */
+/**
+ * Whether a file is a document, which an instructor may edit directly in the kit. `PLAN.md` does not count, because
+ * students write in it.
+ */
 const isDocument = (path: string): boolean => path.endsWith(".md") && !isPlan(path)
 
 /** Whether the record of skeletons (`skeletons.txt`) says what is in this file, and whether it exists at all. */
 const comesFromRecord = (path: string): boolean => /^projects\/[^/]+\//.test(path) && !isDocument(path)
 
-/** The record itself, the skeletons in other languages, and the files that all projects share. */
+/**
+ * Whether only the commits in `Releases` may change this file. That is so for the record of skeletons, the skeletons in
+ * other languages, and the files that all projects share.
+ */
 function comesFromRelease(path: string): boolean {
   const isShared = /^projects\/[^/]+$/.test(path) && !isDocument(path)
   return isShared || path === recordPath || path.startsWith("workshop/languages/")
 }
 
-/** @param course  the latest commit on the course's `main` */
+/**
+ * Reads the course's files from git's history.
+ * @param course  the latest commit on the course's `main`
+ */
 export function readCourseFiles(repository: string, course: string): CourseFiles {
   const releases = releasesOf(repository, course)
   const onMain = treeOf(repository, course)
@@ -48,7 +61,8 @@ export function readCourseFiles(repository: string, course: string): CourseFiles
     if (comesFromRelease(path) && path !== recordPath) return released.get(path)
     if (isNeeded(path)) return pushed.get(path)
 
-    // If `main` has taken a change back, it may have been a student's, who must keep it.
+    // If `main` has since removed the file or restored its released version, the versions in between may be a student's
+    // work that was reverted. They do not count as the course's, so that the student keeps them.
     const wanted = latest.get(path)
     const isCode = /\.([cm]?[jt]s|py|go)$/.test(path)
     const mayBeReverted = wanted === undefined || (isCode && has(released, path, wanted))
@@ -61,7 +75,7 @@ export function readCourseFiles(repository: string, course: string): CourseFiles
   return { latest, history, modifiedOnMain }
 }
 
-/** The commits whose record of skeletons counts. */
+/** The commits in which the course itself published its files. Only their record of skeletons is trusted. */
 interface Releases {
   readonly newest: string
   /** Arguments for `git log` that select all of them. */
@@ -69,8 +83,9 @@ interface Releases {
 }
 
 /**
- * In a kit, these are the commits that `workshop kit` made, since a student may have committed a changed record too.
- * Only that command changes `sources` in `kit.json`. The full repository has no such marker, so every commit counts.
+ * Finds the `Releases`. In a kit, these are the commits that `workshop kit` made, since a student may have committed a
+ * changed record too. Only that command changes `sources` in `kit.json`. The full repository has no such marker, so
+ * every commit counts.
  */
 function releasesOf(repository: string, course: string): Releases {
   const options = ["--format=%H", "--no-patch", "--root", "--no-merges", "--full-history", "--date-order"]
@@ -109,7 +124,10 @@ function store(repository: string, text: string): FileVersion {
   return { mode: "100644", hash: git(repository, ["hash-object", "-w", "--stdin"], { input: text }) }
 }
 
-/** Every text that the record has had. Reading only the added lines is much quicker than reading each record. */
+/**
+ * Returns every version of each skeleton that the record has ever had. Reading only the added lines is much quicker
+ * than reading each record.
+ */
 function recordedVersions(repository: string, { newest, selection }: Releases): FileVersions {
   const format = ["--format=", "--patch", "--unified=0", "--text", "--no-color", "--root", "-m", "--full-history"]
   const patches = git(repository, ["log", ...format, ...selection, "--", recordPath])

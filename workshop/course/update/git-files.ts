@@ -18,7 +18,10 @@ export function treeOf(repository: string, commit: string): ReadonlyMap<string, 
   return new Map([...entries].map(([, mode = "", hash = "", path = ""]) => [path, { mode, hash }]))
 }
 
-/** @param selection  arguments for `git log` that select commits */
+/**
+ * Returns the hash of every version that the selected commits gave to each file.
+ * @param selection  arguments for `git log` that select commits
+ */
 export function versionsIn(repository: string, selection: readonly string[]): FileVersions {
   const format = ["--format=", "--raw", "-z", "--no-abbrev", "--no-renames", "--root", "-m"]
   // An entry reads `:OLD-MODE NEW-MODE OLD-HASH NEW-HASH STATUS\0PATH`. The mode of a regular file starts with 100.

@@ -11,12 +11,13 @@ import { isNeeded, readCourseFiles } from "./course-files.ts"
 import { has, versionsIn, treeOf, type FileVersion } from "./git-files.ts"
 
 export interface UpdatePlan {
-  /** By path. `undefined` means that the file is removed. */
+  /** The new version of each file to replace, by path. `undefined` means that the file is removed. */
   readonly changes: ReadonlyMap<string, FileVersion | undefined>
-  /** Files that both the course and this repository have changed, or added. */
+  /** The files that are not updated, because both the course and this repository have changed or added them. */
   readonly kept: readonly string[]
   /**
-   * The same for skeletons. Students are meant to change those, so only the update that brings a new version lists it.
+   * Like `kept`, but for the files that students write in. Students are meant to change those, so a file is listed only
+   * once, by the update that brings its new skeleton.
    */
   readonly keptWork: readonly string[]
   /** Files whose changes on the course's `main` are not the course's own, and are not taken. */
@@ -24,6 +25,7 @@ export interface UpdatePlan {
 }
 
 /**
+ * Compares each file of the course with this repository's versions in the last commit, in the index and on disk.
  * @param course  the course's latest commit
  * @param isGenerated  selects the files that are replaced even if they were changed
  */
@@ -107,7 +109,10 @@ function stagedIn(repository: string): ReadonlyMap<string, Pick<FileVersion, "ha
   return new Map([...entries].map(([, hash = "", path = ""]) => [path, { hash }]))
 }
 
-/** Git converts line endings before it computes a hash. A folder in place of a file counts as a version of its own. */
+/**
+ * Hashes the files in the working tree, as git would. Git converts line endings before it computes a hash. A folder in
+ * place of a file counts as a version of its own.
+ */
 function onDisk(repository: string, paths: readonly string[]): ReadonlyMap<string, Pick<FileVersion, "hash">> {
   const existing = paths.filter((path) => existsSync(join(repository, path)))
   const files = existing.filter((path) => statSync(join(repository, path)).isFile())

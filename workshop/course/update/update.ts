@@ -6,7 +6,10 @@ import { git, reasonOf, tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { planUpdate, type UpdatePlan } from "./plan.ts"
 
-/** The commands were right, but git cannot do its part. */
+/**
+ * Thrown if the state of the git repository prevents an update. The exit code is 1, because the command was used
+ * correctly.
+ */
 export class CannotUpdate extends UsageError {
   override readonly exitCode = 1
 }
@@ -81,7 +84,10 @@ export function treeFrom(repository: string, fill: (index: string) => void): str
   }
 }
 
-/** Someone without commits of their own simply moves forward to the course's. */
+/**
+ * Returns the commit that `HEAD` moves to. For a student without commits of their own, that is the course's commit
+ * itself, as in a fast-forward. Otherwise, it is a new commit with this tree.
+ */
 function commitFor(repository: string, tree: string, course: string): string {
   const isAncestor = (a: string, b: string) => tryGit(repository, ["merge-base", "--is-ancestor", a, b]) !== undefined
   if (isAncestor("HEAD", course) && tree === git(repository, ["rev-parse", `${course}^{tree}`])) return course

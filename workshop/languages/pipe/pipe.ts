@@ -18,18 +18,20 @@ export interface Replies {
 
 /** How long a program may take for one reply, in seconds of processor time: see `availableTime` in thread.js. */
 export interface Limits {
-  /** Until it has written its first line. It may have to be compiled. */
+  /**
+   * The limit until the program has written its first line. It is longer, because the program may have to be compiled.
+   */
   readonly start: number
   readonly reply: number
 }
 
 /**
- * In characters. What is written at once must fit in the system's buffer, or each side could wait for the other to
- * read.
+ * The most characters that are sent in one write. A write must fit in the system's buffer, or each side could wait for
+ * the other to read.
  */
 const batchSize = 2_000
 
-/** In characters. A program that never ends its line must not fill our memory. */
+/** The longest line that is read, in characters. A program that never ends its line must not fill our memory. */
 const longestLine = 100_000_000
 
 export class Pipe {

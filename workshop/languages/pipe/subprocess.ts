@@ -44,7 +44,7 @@ export interface Shared {
   readonly timedProgram: Int32Array
   /** That program's time limit, in milliseconds. */
   readonly timeLimit: Int32Array
-  /** How often the clock has been set. */
+  /** How often a time limit has been set. When this changes, the thread starts measuring anew. */
   readonly clockResets: Int32Array
 }
 
@@ -52,7 +52,10 @@ export interface Shared {
 export interface Subprocess {
   /** Writes `text`, and waits for any output. Returns `null` once the program has ended. */
   exchange(text: string): string | null
-  /** Has the program killed unless this is called again within `seconds` of processor time. `null` stops the clock. */
+  /**
+   * Sets a time limit: the program is killed unless this is called again within `seconds` of processor time. `null`
+   * removes the limit.
+   */
   allow(seconds: number | null): void
   /**
    * Ends the program's input, and waits until it has exited. After `grace` ms, it is killed with all that it started.

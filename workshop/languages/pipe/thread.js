@@ -147,10 +147,10 @@ port.on("message", async (/** @type {[number, ThreadRequest]} */ [number, reques
 const tick = 200
 
 /**
- * How many milliseconds of processor time a program can have had during one tick. Systems have no common way to ask for
- * another process's time, but they share a processor evenly: so this thread computes for a moment, and sees what share
- * it gets. On a busy machine, a time limit therefore lasts longer. Only a call that has already taken a whole tick is
- * measured.
+ * Estimates how many milliseconds of processor time a program can have had during one tick. Operating systems have no
+ * common way to report another process's time, but they share a processor evenly. So this thread computes for a moment,
+ * and assumes that the program gets the same share as it did. On a busy machine, a time limit therefore lasts longer.
+ * This runs only during a call that has already taken a whole tick.
  */
 function availableTime() {
   const began = performance.now()

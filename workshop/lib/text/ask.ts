@@ -1,3 +1,4 @@
+/** Asks the user to confirm an action in the terminal. */
 import { createInterface } from "node:readline/promises"
 
 export interface Consent {

@@ -5,7 +5,7 @@ import { columns, count, dim } from "./style.ts"
 export interface Block {
   /** The number of lines when it is shown in full. */
   readonly size: number
-  /** The number of lines below which it says too little. */
+  /** The block is never shortened to fewer lines than this, unless the screen is too small even for that. */
   readonly minLines: number
   /** A block with twice the weight keeps twice as many lines. */
   readonly weight: number
@@ -45,7 +45,10 @@ function withEllipsis(line: string): string {
   return plain.length + 2 <= columns() ? `${line} ${dim("…")}` : `${plain.slice(0, columns() - 2)} …`
 }
 
-/** @returns at most `height` lines, and whether any text was left out */
+/**
+ * Shortens the blocks line by line until they fit, always taking from the block that is longest for its weight.
+ * @returns at most `height` lines, and whether any text was left out
+ */
 export function fit(blocks: readonly Block[], height: number): { lines: readonly string[]; isShortened: boolean } {
   const shown = blocks.map((block) => ({ block, size: Math.min(block.size, height) }))
   const isTooTall = (): boolean => shown.reduce((sum, { size }) => sum + size, 0) > height

@@ -1,3 +1,4 @@
+/** Reads single key presses from the terminal. */
 import { Socket } from "node:net"
 
 const ctrlC = "\x03"

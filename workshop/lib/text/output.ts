@@ -1,3 +1,4 @@
+/** Prints lines and progress to the terminal. */
 import { dim } from "./style.ts"
 
 export function print(text: string): void {

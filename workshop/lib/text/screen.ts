@@ -1,3 +1,4 @@
+/** Draws a full screen of text in the terminal, for `workshop test --watch`. */
 import { print } from "./output.ts"
 
 // ANSI escape sequences.

@@ -1,3 +1,4 @@
+/** Formats text for the terminal: colours, icons, wrapping and counts. */
 import { stripVTControlCharacters } from "node:util"
 import pc from "picocolors"
 import { formatList } from "./list.ts"
@@ -59,14 +60,14 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 
 export const formatJson = (value: unknown): string => JSON.stringify(value, null, 2) + "\n"
 
-/** `1 test`, `2,000 tests`. */
+/** Formats a number with a noun, as in `1 test` or `2,000 tests`. */
 export function count(n: number, noun: string): string {
   return `${n.toLocaleString("en-US")} ${noun}${n === 1 ? "" : "s"}`
 }
 
 export { formatList }
 
-/** `a, b, c, d, e and 3 more` */
+/** Lists the first five items and counts the rest, as in `a, b, c, d, e and 3 more`. */
 export function formatSome(all: readonly string[]): string {
   const shown = all.slice(0, 5)
   const omitted = all.length - shown.length

@@ -1,3 +1,7 @@
+/**
+ * Benchmarks of project 9's simulator: how many planted bugs it finds, and how long judging the tickets takes. A hunt
+ * is a short run in which a nemesis chooses the faults.
+ */
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { referenceSource } from "../../run/code-source.ts"

@@ -1,3 +1,4 @@
+/** The benchmark of the lab's page, which runs in a real browser. */
 import { chromium } from "playwright-core"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { referenceSource } from "../../run/code-source.ts"

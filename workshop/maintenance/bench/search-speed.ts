@@ -1,3 +1,4 @@
+/** The benchmarks of project 8's fuzzer and model checker. */
 import { referenceSource } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"

@@ -1,3 +1,4 @@
+/** Benchmarks of the reference servers of projects 10 and 11, as real processes. */
 import { execFile } from "node:child_process"
 import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
@@ -12,8 +13,8 @@ import { bundleReference } from "../../raft/loader/find-code.ts"
 import { stop } from "../soak/recipes.ts"
 
 /**
- * Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. Then a
- * follower returns to each.
+ * Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. Then
+ * measures, for each project, how a follower catches up after an absence.
  */
 export async function measureServers(): Promise<void> {
   for (const project of [10, 11]) {
@@ -123,7 +124,10 @@ export async function measureSnapshots(): Promise<void> {
 const printPeak =
   "--import=data:text/javascript,process.on('exit',()=>console.log('maxRSS '+process.resourceUsage().maxRSS))"
 
-/** @param isWatched  whether bytes and memory can be measured, which is slower */
+/**
+ * Starts a cluster of a project's reference servers.
+ * @param isWatched  whether bytes and memory can be measured, which is slower
+ */
 async function startCluster(after: After, project: number, { isWatched = false } = {}): Promise<LocalCluster> {
   const folder = makeTempFolder("bench")
   const server = await bundleReference(project, undefined, join(folder, "program"))

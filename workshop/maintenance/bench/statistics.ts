@@ -1,3 +1,4 @@
+/** Measures and prints the figures of the benchmarks. */
 import { print } from "../../lib/text/output.ts"
 
 /** Returns the median. If the number of values is even, returns the larger of the two middle values. */

@@ -1,7 +1,8 @@
 /**
  * `npm run carry [COMMIT [FILE…]]`: after a change of a solution or a skeleton, rewrites the planted bugs, variants and
- * lesson steps so that they make the same changes in the new text. COMMIT is the one that they were written for; by
- * default, the last. With files, such as an instructor's `private/bugs/06-consensus.diff`, it rewrites only those.
+ * lesson steps so that they make the same changes in the new text. COMMIT is the last commit at which they still
+ * applied; by default, HEAD. With files, such as an instructor's `private/bugs/06-consensus.diff`, it rewrites only
+ * those.
  */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
@@ -26,7 +27,7 @@ export interface Carried {
 
 /**
  * Rewrites the `.diff` files below `sourceRoot`.
- * @param earlier  returns the text of a file for which they were written
+ * @param earlier  returns the old text of a source file, to which the diffs still apply
  */
 export async function carry(
   sourceRoot: string,
@@ -94,8 +95,8 @@ async function carryChange(change: DiffChange, textsOf: (path: string) => Texts,
 }
 
 /**
- * A hunk with only context lines changes nothing, so no comparison of texts would find it again. A variant has one to
- * keep `verify` from combining it with another variant that changes those lines.
+ * Formats an edit that changes nothing as a hunk. Such a hunk has only context lines, so no comparison of texts would
+ * find it again. A variant has one to keep `verify` from combining it with another variant that changes those lines.
  */
 function toContextHunk({ find }: Edit): readonly string[] {
   const lines = find.split("\n").slice(0, -1)
@@ -126,7 +127,10 @@ function tryEdits(text: string, edits: readonly Edit[]): string | undefined {
   }
 }
 
-/** Keeps the heading, the comments, and the empty lines that follow. */
+/**
+ * Replaces the hunks of one change in its `.diff` file. Keeps the heading, the comments, and the empty lines that
+ * follow.
+ */
 function replaceBody(sourceRoot: string, { diff, line }: DiffChange, body: readonly string[]): void {
   const lines = readFileSync(resolve(sourceRoot, diff), "utf8").split("\n")
   const nextHeading = lines.findIndex((text, i) => i >= line && /^[a-z0-9]/.test(text))

@@ -1,3 +1,4 @@
+/** Turns the difference between two texts into hunks for a `.diff` file. */
 import { diffIndices } from "node-diff3"
 
 /**

@@ -43,8 +43,9 @@ export async function merge(original: Versions): Promise<Merged> {
 const stubCall = /notImplemented\(\s*("[^"]*"),\s*"[^"]*",?\s*\)/g
 
 /**
- * A new rule changes the numbers in a call to `notImplemented`, and a first step replaces that same call. So that this
- * is no conflict, the older versions get the new numbers first.
+ * Copies the rule numbers in the calls to `notImplemented` from the new version into the two older ones. Adding a rule
+ * changes those numbers, and an entry of `first-steps.diff` replaces the same call, which would otherwise be a
+ * conflict.
  */
 function withCurrentStubs({ before, changed, after }: Versions): Versions {
   const current = new Map([...after.matchAll(stubCall)].map(([call, name]) => [name, call]))
@@ -62,7 +63,10 @@ const compare = memoize((before: string) =>
   }),
 )
 
-/** Where a text is split. No character is lost, so the pieces can be joined again. */
+/**
+ * The patterns at which a text is split into lines or into words. No character is lost, so the pieces can be joined
+ * again.
+ */
 const pieces = { lines: /(?<=\n)/, words: /(?<=\w)(?=\W)|(?<=\W)(?=\S)/ }
 
 /** Merges lines. With `words`, lines that both sides have changed are then merged word by word. */

@@ -1,5 +1,6 @@
 /**
- * A merge alone cannot follow a rename: a planted bug may use the old name in a line of its own. It would then throw a
+ * Finds the identifiers that were renamed between two versions of a file, and renames them in a planted bug too. A
+ * merge alone cannot follow a rename: a planted bug may use the old name in a line of its own. It would then throw a
  * ReferenceError, and be "caught" for the wrong reason. So the compiler repeats each rename in the bug's version of the
  * file.
  */
@@ -7,7 +8,7 @@
 import { diffIndices } from "node-diff3"
 import ts from "typescript"
 
-/** The new names of a file's declarations, by their position among all that it declares. */
+/** The new names of a file's declarations, by their index in the list of all its declarations. */
 export type Renames = ReadonlyMap<number, string>
 
 /** Compares the names that two versions declare. In each difference, `added` replaces `removed` from `start` on. */

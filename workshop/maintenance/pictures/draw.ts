@@ -65,8 +65,9 @@ function layoutOf(scene: Replayed, group: PictureGroup): Layout {
 }
 
 /**
- * The messages that matter at a step: those just sent, and the one that is delivered next, which has the first claim to
- * its gutter. None leaves or reaches a server that is cut off.
+ * Chooses the messages that a picture shows, one for each gutter (the strip below a server). These are the messages
+ * that were just sent, and the one that is delivered next, which takes precedence in its gutter. Messages from or to a
+ * server that is cut off are not shown.
  */
 function messagesByGutter(
   scene: Replayed,
@@ -95,7 +96,8 @@ function messagesByGutter(
 /** The rows of the board, without what the picture's group hides. */
 function rowsOf(scene: Replayed, group: PictureGroup, picture: Picture): readonly Row[] {
   const state = stateAt(scene, picture.at)
-  const highlights = shows(group, "commands") ? highlightsAt(scene.states, picture.at) : [] // they name commands
+  // Highlights mention commands.
+  const highlights = shows(group, "commands") ? highlightsAt(scene.states, picture.at) : []
   const next = picture.verdict ? stateAt(scene, picture.at + 1).frame : null
   const absence = picture.crashed ? "has crashed" : "is cut off"
 
@@ -155,7 +157,7 @@ function drawCluster(scene: Replayed, sharedLayout: SharedLayout, picture: Pictu
   return { parts, bottom: y - rowGap / 2 }
 }
 
-/** The key below a picture, one line for each thing that needs it. */
+/** Returns the legend below a picture, as a function for each line that draws it at a given height. */
 function keyOf(scene: Replayed, layout: Layout): readonly ((y: number) => string)[] {
   const sample = (style: string, x: number, y: number, words: string): string =>
     group(style, rect(x, y - 11, 16, 12, "box", 3)) + text(x + 22, y, "s grey", words)
@@ -205,7 +207,8 @@ export function drawPicture(scene: Replayed, group: PictureGroup, picture: Pictu
  * book.
  */
 export function drawSteps(scene: Replayed, group: PictureGroup, steps: readonly Picture[]): readonly string[] {
-  // Messages are what moves. If the still picture has none, its page may not have given their names.
+  // An animation always shows messages, because they are what moves. If the still picture hides them, they appear
+  // without their names, which its page may not have introduced yet.
   const hide = group.hide.map((detail) => (detail === "messages" ? "names" : detail))
   const draw = Object.fromEntries(steps.entries())
 

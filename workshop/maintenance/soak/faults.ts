@@ -107,7 +107,7 @@ export const faults = {
   "wrong clock": perVictim((id, { cluster }) => trigger(cluster, id, "SIGALRM")),
 } satisfies Record<string, Fault>
 
-/** Membership changes must not overlap. */
+/** Runs the faults that change the membership one at a time, because membership changes must not overlap. */
 const enqueueChange = createQueue()
 
 /** Faults that need commands from project 11. Servers are repaired as described in docs/reference/operating.md. */

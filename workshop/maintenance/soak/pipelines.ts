@@ -1,3 +1,4 @@
+/** The soak test's check that pipelined commands take effect in the order in which they were sent. */
 import { setTimeout as wait } from "node:timers/promises"
 import { Random } from "../../lib/random.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
@@ -59,7 +60,10 @@ function numberIn(reply: string): number {
   return Number(/^(?::|\$\d+\r\n)(\d+)\r\n$/.exec(reply)?.[1])
 }
 
-/** @param value  the key's value before the command, or 0 if it is missing */
+/**
+ * The number that a GET, INCR or DEL must return.
+ * @param value  the value of the pipeline's own key before the command, or 0 if it is missing
+ */
 function expectedReply(command: string | undefined, value: number): number {
   if (command === "INCR") return value + 1
   if (command === "DEL") return value === 0 ? 0 : 1

@@ -7,14 +7,18 @@ import { join } from "node:path"
 import type { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pollUntil, ClusterViolation } from "../../raft/cluster/violation.ts"
 
-/** "A lost or damaged folder". The servers must be stopped. */
+/**
+ * Follows the section "A lost or damaged folder": the servers join the cluster again without their files. They must be
+ * stopped first.
+ */
 export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Promise<void> {
   for (const id of ids) {
     hideFiles(cluster, id)
     cluster.start(id, ["--join"])
   }
 
-  // Until the leader has heard from a new member, it takes the name for the old one, and sees nothing to change.
+  // Repeat the command until it works. Before the leader has heard from the new server, it takes the name for the old
+  // member, and sees nothing to change.
   for (const id of ids) {
     await pollUntil(`${id} to be a voter again`, async () => {
       await setMembers(cluster, cluster.ids)
@@ -24,7 +28,7 @@ export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Pro
   }
 }
 
-/** "Backup and restore", the first part: stops a server and writes its state to `file`. */
+/** Follows the first part of the section "Backup and restore": stops a server and writes its state to `file`. */
 export async function backUp(cluster: LocalCluster, id: string, file: string): Promise<void> {
   await stop(cluster, id)
   cluster.start(id, ["--backup", file])
@@ -35,7 +39,7 @@ export async function backUp(cluster: LocalCluster, id: string, file: string): P
   }
 }
 
-/** "Backup and restore", the second part. */
+/** Follows the second part of the section "Backup and restore": starts a new cluster from the backup in `file`. */
 export async function restore(cluster: LocalCluster, file: string): Promise<void> {
   const [first = "", ...others] = cluster.ids
   for (const id of cluster.ids) await stop(cluster, id)
@@ -58,8 +62,9 @@ export async function stop(cluster: LocalCluster, id: string): Promise<void> {
 }
 
 /**
- * "Changing the members". Does not repeat a change that is in progress, which would restart it, unless it waits for a
- * lost folder.
+ * Follows the section "Changing the members", and waits until the members are `wanted`. The command is not repeated
+ * while a change is in progress, because that would restart the change. The exception is a change that is stuck waiting
+ * for a server that has lost its folder.
  */
 export async function setMembers(cluster: LocalCluster, wanted: readonly string[]): Promise<void> {
   await pollUntil(`the members to be ${wanted.join(", ")}`, async () => {

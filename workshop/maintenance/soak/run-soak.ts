@@ -1,3 +1,4 @@
+/** Plans the faults of a soak test from a seed, and runs the test. */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
@@ -32,7 +33,10 @@ export interface PlannedFault {
 /** The approximate number of client requests per second. It is low because project 10's log is never compacted. */
 const requestsPerSecond = 100
 
-/** A little less than the average of `PlannedFault.after`. */
+/**
+ * An estimate of the requests between two faults, for deciding how many faults to plan. It is a little less than the
+ * average of `PlannedFault.after`, so that the plan does not run out.
+ */
 const requestsPerFault = 100
 
 /** The bits of a seed that choose how the cluster is set up. */

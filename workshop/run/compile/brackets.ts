@@ -17,7 +17,11 @@ const closers: Readonly<Record<string, string>> = { "{": "}", "${": "}", "(": ")
 const isOpener = ({ text }: Token): boolean => Object.hasOwn(closers, text)
 const isCloser = ({ text }: Token): boolean => ["}", ")", "]"].includes(text)
 
-/** @returns `undefined` if there are as many closing brackets as opening ones */
+/**
+ * Finds the line with a missing or an extra bracket.
+ * @returns `undefined` if there are as many closing brackets as opening ones, if the text cannot be split into tokens,
+ *   or if no bracket looks suspicious
+ */
 export async function findUnmatched(text: string): Promise<Unmatched | undefined> {
   const tokens = await tokensOf(text)
   const missingClosers = tokens.filter(isOpener).length - tokens.filter(isCloser).length
@@ -35,7 +39,8 @@ export async function findUnmatched(text: string): Promise<Unmatched | undefined
     if (innermost && isOutside(token, innermost)) suspect ??= innermost
     if (isOpener(token)) open.push(token)
     if (isCloser(token)) open.pop()
-    if (open.length === 0) suspect = undefined // all is closed so far, so that was only an unusual layout
+    // All brackets so far are closed, so the suspect only had an unusual layout.
+    if (open.length === 0) suspect = undefined
   }
 
   suspect ??= open.at(-1)
@@ -46,13 +51,19 @@ export async function findUnmatched(text: string): Promise<Unmatched | undefined
   }
 }
 
-/** Whether a token looks as if the bracket had been closed before it. */
+/**
+ * Whether the layout suggests that `token` is outside the block that `opener` begins, although that bracket is still
+ * open. This is so if the token begins a line that is not indented more than the opener's line. A closing bracket
+ * counts only if it is of another kind, or is indented less.
+ */
 function isOutside(token: Token, opener: Token): boolean {
   if (!isCloser(token)) return token.beginsLine && token.indent <= opener.indent
   return token.text !== closers[opener.text] || (token.beginsLine && token.indent < opener.indent)
 }
 
-/** Empty if the text has another mistake, such as a string that does not end. */
+/**
+ * Splits the text into tokens. Returns an empty list if that is impossible, for example because a string does not end.
+ */
 async function tokensOf(text: string): Promise<readonly Token[]> {
   const { tokenizer } = await import("acorn")
   const indents = text.split("\n").map((line) => line.search(/\S/))

@@ -1,6 +1,6 @@
 /**
- * A few lines of a submission can make the bundler use up all memory, or take years. It runs outside the sandbox, so it
- * has its own limits.
+ * Limits the time and memory of esbuild's process, and recovers if it dies. A few lines of a submission can make the
+ * bundler use up all memory or run for years, and the bundler runs outside the sandbox.
  */
 import { spawnSync } from "node:child_process"
 import { setTimeout as wait } from "node:timers/promises"
@@ -12,9 +12,10 @@ import { timesBetween, Stopwatch } from "../time/stopwatch.ts"
 const limits = { computed: 15_000, memory: 1024 }
 
 /**
- * A backstop for memory that grows between two samples. On Linux, the bundler inherits this limit from us. It is a soft
- * limit, so a sandbox can set a higher one.
- * @returns a function that lifts the limit. It applies to this process too, and every thread uses up a large part of it
+ * Has Linux limit the bundler's memory, in case it grows too fast for `withinLimits` to notice. The limit is set on
+ * this process, and the bundler inherits it. It is a soft limit, so a sandbox can set a higher one.
+ * @returns a function that lifts the limit. This is needed because every thread of this process uses up a large part of
+ *   it
  */
 export async function limitBundler(): Promise<() => void> {
   const setLimit = (bytes: number | "unlimited"): void => {
@@ -55,19 +56,25 @@ export async function withinLimits<T>(build: Promise<T>): Promise<T> {
   }
 }
 
-/** The next build starts a new process. */
+/** Stops esbuild's process. The next build starts a new one. */
 async function stopBundler(): Promise<void> {
   const { stop } = await import("esbuild")
   await stop()
 }
 
-/** When esbuild's process dies, its error begins with "The service". Any other error is rethrown. */
+/**
+ * Returns `null` for the error that says that esbuild's process has died, which begins with "The service". Any other
+ * error is rethrown.
+ */
 function nullIfDied(error: unknown): null {
   if (error instanceof Error && error.message.startsWith("The service")) return null
   throw error
 }
 
-/** Only CPU time counts, since the bundler sleeps while it waits for our plugins. */
+/**
+ * Resolves once the bundler has exceeded its limit for CPU time or memory. Time by the clock does not count, since the
+ * bundler sleeps while it waits for our plugins.
+ */
 async function limitExceeded(signal: AbortSignal): Promise<null> {
   const stopwatch = new Stopwatch(process.pid, ({ name }) => name.endsWith("esbuild"))
   const sample = () => wait(samplingInterval, undefined, { signal }).then(() => stopwatch.sample())

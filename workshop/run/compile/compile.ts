@@ -77,7 +77,10 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
 export const firstErrorOf = (error: unknown): esbuild.Message | undefined =>
   (error as Partial<esbuild.BuildFailure>).errors?.[0]
 
-/** If a syntax error comes from a bracket further up, moves the error there. */
+/**
+ * If a syntax error is caused by an unmatched bracket further up, changes the error's message and line to point to that
+ * bracket.
+ */
 async function pointToBracket({ sourceRoot, edits }: CodeSource, error: esbuild.Message | undefined): Promise<void> {
   if (!error?.location) return
 

@@ -11,7 +11,10 @@ export interface DeclaredExport {
   readonly name: string
   /** Relative to the project's folder. */
   readonly file: string
-  /** What is left to write in the skeleton. Empty for a constant or an error class. */
+  /**
+   * The export's calls to `notImplemented` in the skeleton, each with the name and the rules that it gives. Empty for a
+   * constant or an error class.
+   */
   readonly stubs: readonly { readonly label: string; readonly rules: readonly number[] }[]
   /**
    * Whether the project can be finished without it: all its rules are _Optional_, or in a chapter that one may choose.

@@ -43,7 +43,8 @@ export function mayFallBack(
     return isGiven || (declaredExport.isOptional && !noFallbackIn.includes(declaredExport.file))
   }
 
-  // With the reference Raft at hand, project 8's tests could find every planted bug by comparing the two.
+  // While project 8 is tested, Raft's logic never falls back. If the student's tests could import the reference Raft,
+  // they could find every planted bug by comparing the two.
   const isRaftLogic = stage.n > logStage.n || declaredExport.name === "appendEntries"
   if (fallbackScope === testingStage.n && isRaftLogic) return false
   return stage.n < fallbackScope
@@ -72,13 +73,18 @@ export function toReplace(
   })
 }
 
-/** For a page: a trailing clause that lists all the fallbacks, or an empty string. */
+/**
+ * Returns a clause that lists all the fallbacks, to be appended to a sentence on a web page. Empty if there are none.
+ */
 export function describeFallbacks(all: readonly Fallback[]): string {
   const replaced = describeReplacedWork(all)
   return replaced === undefined ? describeUnwritten(all) : `${describeUnwritten(all)}. ${replaced}`
 }
 
-/** For a terminal: the warning that a command prints before anything else, if a fallback replaces begun work. */
+/**
+ * Returns the warning that a command prints first if the reference solution replaces a function that the student has
+ * begun. Empty if it replaces none.
+ */
 export function formatReplacedWork(all: readonly Fallback[]): readonly string[] {
   const replaced = describeReplacedWork(all)
   return replaced === undefined ? [] : [`${yellow("!")} ${wrap(`${replaced}.`, 2)}`]
@@ -110,7 +116,7 @@ export function describeUnwritten(all: readonly Fallback[]): string {
   return text
 }
 
-/** `termAt and lastIndex in project 4, 3 functions in project 5` */
+/** Lists functions by project, as in `termAt and lastIndex in project 4, 3 functions in project 5` */
 function describeByProject(unwritten: readonly Fallback[]): string {
   const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
   const maxNamed = projects.length === 1 ? 4 : 2

@@ -65,7 +65,8 @@ export class Imports {
   readonly plugin: Plugin = {
     name: "imports",
     setup: (builder) => {
-      // A facade imports "0", "1" and so on: the position of the line whose `from` says where that leads.
+      // In a facade's text, the import paths are only "0", "1" and so on. Each is an index into the facade's list of
+      // `Reexport`s, whose `from` says where the import really leads.
       builder.onResolve({ filter: /.*/, namespace: "facade" }, ({ path, importer }) => {
         return this.#facades.get(importer)?.[Number(path)]?.from
       })
@@ -110,7 +111,10 @@ export class Imports {
     return all.toSorted((a, b) => a.project - b.project || a.name.localeCompare(b.name, "en"))
   }
 
-  /** `#NN-name`, wherever it is imported: a `package.json` of the student's own has no effect. */
+  /**
+   * Resolves an import of `#NN-name`. The result is the same in every file, so a `package.json` of the student's own
+   * has no effect.
+   */
   async #resolveProject({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
     const exercise = exercises.find((each) => moduleNameOf(each) === path)
     if (exercise) return this.#resolveExercise(exercise)
@@ -125,7 +129,8 @@ export class Imports {
       return (await this.#facadeFor(index)) ?? { path: index }
     }
 
-    // A project in another language has no `replication`, for example, but a later one in TypeScript needs it.
+    // The reference solution supplies exports that are missing and that the importer needs. For example, a project 5 in
+    // Python does not export `replication`, but a later project in TypeScript imports it.
     const missing = (await this.#replaced(stage)).filter(({ state }) => state === "missing")
     const wanted = missing.length === 0 ? [] : await this.#namesImported(importer, path)
     const added = missing
@@ -145,7 +150,10 @@ export class Imports {
     return this.#files.text(path) === "" ? { path, namespace: "skeleton" } : { path }
   }
 
-  /** @returns `undefined` if the bundler can resolve the import itself */
+  /**
+   * Resolves an import by a relative path.
+   * @returns `undefined` if the bundler can resolve the import itself
+   */
   async #resolveRelative({ path, importer }: OnResolveArgs): Promise<OnResolveResult | undefined> {
     const target = join(dirname(importer), path)
     const solution = projectFileAt(target, root, "solutions")
@@ -160,7 +168,8 @@ export class Imports {
     }
 
     if (!this.#files.has(importer)) return undefined
-    // Editors offer this import, since the reference solutions export the same names.
+    // A student's file must not import the reference solution. That can happen by accident: editors suggest such an
+    // import, since the reference solutions export the same names.
     if (solution ?? projectFileAt(target, this.#source.sourceRoot, "solutions")) {
       return refuse(`cannot import "${path}": it is outside projects/, in the reference solution`)
     }
@@ -262,7 +271,10 @@ export class Imports {
 
 const formatSpecifier = (name: string, as: string): string => `{ ${JSON.stringify(name)} as ${JSON.stringify(as)} }`
 
-/** In a kit, this file may not exist on disk: `read-files.ts` provides its text. */
+/**
+ * The path of a file of the reference solution. In a kit, the file may not exist on disk: `read-files.ts` then provides
+ * its text.
+ */
 const referencePath = ({ stage, file }: ProjectFile): string => join(root, folder("solutions", stage), file)
 
 const resolveToReference = (file: ProjectFile): OnResolveResult => ({ path: referencePath(file), sideEffects: false })

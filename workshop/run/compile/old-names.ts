@@ -20,7 +20,10 @@ interface Use {
   readonly line: number
 }
 
-/** @returns the error for the bundler, or `undefined` if the file has no old name */
+/**
+ * Looks for names from release 5 in one file.
+ * @returns the error for the bundler, or `undefined` if the file has no old name
+ */
 export async function findOldNames(
   source: CodeSource,
   { stage, file }: ProjectFile,

@@ -10,8 +10,8 @@ export interface OptionalPart {
   /** Relative to the project's folder. */
   readonly file: string
   /**
-   * A test that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts
-   * together.
+   * The part's rules. A test that cites one of them is a test of this part. An optional rule that no stub lists
+   * concerns all parts together, so every part has it.
    */
   readonly rules: readonly number[]
   /** The group of tests that its first rule is in. In project 11, this is its chapter. */

@@ -1,5 +1,6 @@
 /**
- * Keeps outlines between commands. A run needs about forty, and parsing them again would take as long as a small suite.
+ * Caches outlines (see `outline.ts`) on disk between commands. A run needs about forty of them, and parsing them again
+ * would take as long as a small suite.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,15 +12,21 @@ import { parseOutline, type Outline } from "./outline.ts"
 
 const file = join(stateFolder, "outlines.bin")
 
-/** About five times the number of files in all projects. */
+/** The most outlines that the cache keeps. This is about five times the number of files in all projects. */
 const maxKept = 500
 
-/** By a hash of the text and of the code that outlines it, most recently used last. */
+/**
+ * The outlines, with the most recently used last. The key is a hash of the file's text and of `outline.ts`, so that a
+ * change to the parser invalidates the cache.
+ */
 let cache: Map<string, Outline> | undefined
 let parserSource: Buffer | undefined
 let hasNew = false
 
-/** @returns `undefined` if the text does not parse. The bundler reports why */
+/**
+ * Returns a file's outline, from the cache if possible.
+ * @returns `undefined` if the text does not parse. The bundler reports the syntax error
+ */
 export const outlineOf = memoize(async (text: string): Promise<Outline | undefined> => {
   cache ??= load()
   parserSource ??= readFileSync(join(root, "workshop/run/compile/outline.ts"))

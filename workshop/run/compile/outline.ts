@@ -9,7 +9,10 @@ export interface Outline {
   readonly exports: ReadonlyMap<string, string>
   /** The paths in `export * from "path"`. */
   readonly stars: readonly string[]
-  /** By local name. `all.member` and `import("path")` count as local names. */
+  /**
+   * The imports, by local name. Two kinds of expression count as local names too: `all.member` after `import * as all`,
+   * and `import("path")`.
+   */
   readonly imports: ReadonlyMap<string, Import>
   /** The paths in `import "path"`. */
   readonly bare: ReadonlySet<string>
@@ -137,7 +140,10 @@ function declaredBy(node: AnyNode): readonly string[] {
   return isDeclaration && "id" in node && node.id ? [...scan(node.id, new Map()).uses] : []
 }
 
-/** Finds what a piece of code mentions. What it takes from a whole module is added to `imports`. */
+/**
+ * Finds the names and stubs in a piece of code. If the code uses a member of a namespace import, or calls `import()`,
+ * that is added to `imports`.
+ */
 function scan(top: AnyNode, imports: Map<string, Import>): Declaration {
   const found: Declaration = { uses: new Set(), stubs: [], size: 0 }
 

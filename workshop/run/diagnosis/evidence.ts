@@ -13,6 +13,7 @@ const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]
 
 const shareAny = (a: readonly number[], b: readonly number[]): boolean => a.some((rule) => b.includes(rule))
 
+/** What a run of the suite reveals about one failed test. `suspects.ts` draws the conclusions. */
 export class Evidence {
   /** The files that the skeleton has for the rules of the test's group. */
   readonly filesOfGroup: readonly string[]
@@ -29,7 +30,7 @@ export class Evidence {
       .filter((original) => shareAny(original.rules, rulesOfGroup))
       .map(({ file }) => file)
 
-    // A chapter's tests run the reference solution for the other chapters.
+    // Ignore the files of other chapters, because a chapter's tests run the reference solution in their place.
     const isOfOtherChapter = ({ file }: Pick<Line, "file">): boolean =>
       hasChapters && !this.filesOfGroup.includes(file) && skeletonFunctions.some((original) => original.file === file)
 
@@ -84,9 +85,9 @@ export class Evidence {
   }
 
   /**
-   * The student's version of a skeleton's function. If they have renamed or split it, that is one of their own parts in
-   * the same table: one that has acted in the failure, or else the one that correlates best with the tests of its
-   * rules.
+   * Finds the student's version of a skeleton's function. If the student has renamed or split the function, this looks
+   * among their own parts in the same table (`guards`, `handlers` or `triggers`). It prefers parts that acted in the
+   * failure, and among those the part that correlates best with the tests of the function's rules.
    */
   studentVersionsOf(original: SkeletonFunction, { acted }: CallTrace): readonly Line[] {
     const kept = this.#linesOf((other) => isSameFunction(other, original))
@@ -128,7 +129,10 @@ export class Evidence {
     return !this.#isFromSkeleton(line) && table === original.table && line.file === original.file
   }
 
-  /** High if a part acts in many tests that cite these rules, and in few others. Long tests make every part act. */
+  /**
+   * Scores how well a part matches some rules. The score is high if the part acts in many tests that cite these rules,
+   * and in few other tests. Long tests are ignored, because every part acts in them.
+   */
   #correlation(name: string, rules: readonly number[]): number {
     const actedIn = this.#tests.filter(({ timeFactor, acted }) => timeFactor === 1 && acted?.includes(name))
     const citing = actedIn.filter((test) => shareAny(test.rules, rules))

@@ -7,13 +7,20 @@ import { declaredIn, linesIn, type StudentCode, type Line } from "./student-code
 
 export interface SkeletonFunction {
   readonly file: string
-  /** The declaration at the top of the file that has the function, or is it. */
+  /**
+   * The name of the top-level declaration that contains the function. For a top-level function, this is its own name.
+   */
   readonly owner: string
-  /** For a handler, this is the type of its event. `undefined` if the student is to add the function, and name it. */
+  /**
+   * The function's name, which for a handler is the type of its event. `undefined` if the student has to add the
+   * function and choose its name.
+   */
   readonly name: string | undefined
   /** The name that its stub reports. A test calls it by that name, if it calls it at all. */
   readonly label: string | undefined
-  /** `undefined` if it is not a guard, handler or trigger. */
+  /**
+   * Whether the function is among a feature's `guards`, `handlers` or `triggers`. `undefined` for any other function.
+   */
   readonly table: Line["table"]
   readonly rules: readonly number[]
 }
@@ -48,7 +55,10 @@ export function skeletonFunctionsOf(stage: Stage, sourceRoot: string): readonly 
   return skeletonFunctions
 }
 
-/** A trigger may be declared on its own, and only be listed in its feature. */
+/**
+ * Returns "triggers" if a feature lists this name among its triggers. A trigger may be declared as a top-level
+ * function, with only its name in the feature.
+ */
 function tableListing(skeleton: readonly Line[], name: string): Line["table"] {
   const listing = skeleton.find(({ table, text }) => table === "triggers" && text.split(/\W+/).includes(name))
   return listing?.table

@@ -12,7 +12,7 @@ export interface Line {
   readonly file: string
   readonly text: string
   readonly location: Location
-  /** The declaration at the top of the file that the line belongs to. */
+  /** The name of the top-level declaration that contains the line. */
   readonly owner: string
   /**
    * `guards`, `handlers` or `triggers`, if the line is in the object of that name in a feature. Such an object is a
@@ -33,7 +33,7 @@ const topLevelDeclaration = /^(?:export )?(?:async )?(?:function|def|func|const|
 
 const startOfTable = /^\s+(guards|handlers|triggers): \{/
 
-/** A method, and a property that is a function. */
+/** The patterns for the first line of a method, and of a property whose value is a function. */
 const memberDeclarations = [
   /^\s+(?:async |get )?(?!(?:if|for|while|switch)\b)(\w+)\(.*\)(?::.*)? \{$/,
   /^\s+["']?(\w[\w -]*)["']?: (?:async )?(?:\(|function\b|\w+ =>)/,
@@ -79,13 +79,19 @@ export class StudentCode {
     this.lines = linesIn(stage, readFiles(ownFiles(stage, sourceRoot), sourceRoot), sourceRoot)
   }
 
-  /** A declaration at the top of a file. The student may have moved it out of `file`. */
+  /**
+   * Finds a top-level declaration by its name. It looks in `file` first, but the student may have moved it to another
+   * file.
+   */
   findTopLevel(name: string, file: string): Line | undefined {
     const found = this.lines.filter(({ text }) => topLevelDeclaration.exec(text)?.[1] === name)
     return found.find((line) => line.file === file) ?? found[0]
   }
 
-  /** A function of an object or a class. If the object only lists it, as in `{ vote: onVote }`, its declaration. */
+  /**
+   * Finds a method of an object or a class. If the object only refers to a function, as in `{ vote: onVote }`, this
+   * returns the declaration of that function.
+   */
   findMember({ file, owner }: Line, name: string): Part | undefined {
     const inOwner = this.lines.filter((line) => line.file === file && line.owner === owner)
     const declared = inOwner.find((line) => declaredIn(line) === name)
@@ -102,7 +108,7 @@ export class StudentCode {
     return undefined
   }
 
-  /** A guard, handler or trigger, by its name in `because`, such as `election.becomeLeader`. */
+  /** Finds a guard, handler or trigger by its name in `because`, such as `election.becomeLeader`. */
   findPart(qualifiedName: string): Part | undefined {
     const [featureName = "", ...rest] = qualifiedName.split(".")
     const naming = new RegExp(`\\bname: ["'\`]${escapeRegExp(featureName)}["'\`]`)

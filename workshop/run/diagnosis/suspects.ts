@@ -38,7 +38,7 @@ export function findSuspects(outcome: SuiteOutcome, test: TestOutcome, code: Stu
   return { functions, file: functions[0]?.file ?? file }
 }
 
-/** Narrows the candidates down by what has run. A filter that would leave none of them has no effect. */
+/** Narrows the possible culprits down by what has run. A filter that would leave none of them has no effect. */
 function mostLikely(
   evidence: Evidence,
   possibleCulprits: readonly Line[],
@@ -48,14 +48,16 @@ function mostLikely(
   const ran = evidence.ranIn(callTrace)
   const hasRun = (line: Line): boolean => ran.includes(line)
 
-  // One mistake usually causes all the failures. A guard or a trigger that does nothing leaves no call trace, though.
+  // One mistake usually causes all the failures, so prefer a function that ran in all of them. A function that is not
+  // in the call trace stays a suspect too, because a guard or a trigger that wrongly does nothing is never recorded.
   const mayExplainAll = (line: Line): boolean => !hasRun(line) || evidence.ranInAllFailures(line)
   let functions = prefer(possibleCulprits, mayExplainAll)
 
   const hasOtherSuspect = functions.some((line) => otherSuspects.includes(line))
   if (!hasOtherSuspect) functions = prefer(functions, hasRun)
 
-  // A function of the contract keeps no state, so a wrong result is from the last call. That is not so for methods.
+  // An exported function keeps no state, so a wrong result must come from the last call. A method is different: an
+  // earlier call may have corrupted its object.
   const lastCalled = callTrace.called.at(-1) ?? ""
   const isMethod = lastCalled.includes(".")
   if (isMethod) return functions
@@ -65,7 +67,8 @@ function mostLikely(
 }
 
 /**
- * The functions whose job it is to keep the broken rules. One that should have acted is a suspect even if it did not.
+ * The student's functions that implement the broken rules. Such a function is a suspect even if it did nothing, since
+ * doing nothing may be the mistake.
  * @returns `undefined` if it is not clear which of the student's functions replaces one of the skeleton's
  */
 function responsibleFunctions(

@@ -5,8 +5,8 @@ import { join, resolve, sep } from "node:path"
 import { isSandboxed } from "../messages.ts"
 
 /**
- * Files cannot be fsynced under Node's permission model, so fsyncing is a no-op here. No data is lost without a real
- * power failure. This module runs before the suite's own files, which may count the calls.
+ * In the sandbox, the fsync functions are replaced with no-ops, because Node's permission model forbids them. No data
+ * is lost without a real power failure. This module runs before the suite's own files, which may count the calls.
  */
 if (isSandboxed) {
   const nothing = (): void => undefined
@@ -64,7 +64,7 @@ export function confinedFs(isAllowed: IsAllowed, original: object = fs): Readonl
     }
   }
 
-  /** A stream accepts file functions as an option, so pass it the confined ones. */
+  /** Adds the confined functions to a stream's options. A stream would otherwise open its file with Node's own. */
   const streamOptions = (options: unknown): object => ({
     ...(typeof options === "string" ? { encoding: options } : (options as object | undefined)),
     fs: disk,

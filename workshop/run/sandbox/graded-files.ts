@@ -20,11 +20,11 @@ const unwanted = /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MAC
 export const depthOf = (path: string): number => path.split("/").length
 export const isWanted = (path: string): boolean => !unwanted.test(path) && depthOf(path) <= limits.depth
 
-/** Whether the bundler can import it, or it is in a folder made by `start --language`. */
+/** Whether a file counts as source: the bundler can import it, or it is in a folder made by `start --language`. */
 export const isSource = (path: string): boolean => /\.([cm]?[jt]s|[jt]sx|json|txt)$|^projects\/[a-z]+\//.test(path)
 
 /**
- * What is wrong with a file, if anything.
+ * Returns why `grade` ignores a file, or `undefined` if its path and size are acceptable.
  * @param path  starts with `projects/`
  * @param size  `null` for a link or a special file
  */

@@ -7,7 +7,7 @@ import { TestFailure } from "../../suite/failure.ts"
 
 /**
  * Freezes the named globals, the modules, and everything that can be reached from them.
- * @param spared  an inherited property that stays as it is
+ * @param spared  the name of a property that is left as it is on prototypes, such as `constructor`
  */
 export function freezeShared(globals: readonly string[], modules: readonly unknown[], spared?: string): void {
   const seen = new Set<unknown>([globalThis, process, Object.getPrototypeOf(process)])
@@ -47,8 +47,10 @@ function harden(value: unknown, seen: Set<unknown>, spared: string | undefined):
     for (const part of [descriptor?.value, descriptor?.get, descriptor?.set]) harden(part, seen, spared)
   }
 
-  // V8 disables its fast paths for arrays if an inherited property is redefined, and for typed arrays if their
-  // prototype is frozen.
+  // Most objects are simply frozen, but two kinds of prototype are not. If ordinary code overrides a prototype's
+  // properties, they become accessors that allow that: see `overridable`. The prototypes of typed arrays get read-only
+  // properties, because V8 disables its fast paths if they are frozen. For the same reason, `Array.prototype` gets no
+  // accessors.
   const isInherited = needsOverrides(value)
   if (!isInherited && !typedArrayPrototypes.includes(value)) {
     Object.freeze(value)

@@ -35,7 +35,7 @@ export function languagesOf(source: CodeSource, stage: Stage): readonly string[]
 }
 
 /**
- * Only refuses imports, and resolves none.
+ * Returns a plugin that refuses forbidden imports. It leaves resolving the others to later plugins.
  * @param isForSandbox  if not, the project may import any module or package
  */
 export function importPolicy(sourceRoot: string, isForSandbox: boolean): Plugin {
@@ -79,7 +79,10 @@ function whyFileIsRefused(sourceRoot: string, files: StudentFiles, importer: str
   return why && `the grader does not read this file: ${why}`
 }
 
-/** For an `import()` of a template, the bundler includes all files that match, without consulting plugins. */
+/**
+ * Returns an error if an `import()` of a template string can reach outside `projects/`. The bundler includes all files
+ * that match such a template without consulting plugins, so this is checked after the build.
+ */
 function wildcardErrors(sourceRoot: string, files: StudentFiles, metafile: Metafile | undefined): PartialMessage[] {
   for (const [file, { imports }] of Object.entries(metafile?.inputs ?? {})) {
     const outside = imports.find(({ path }) => path.includes("*") && !files.has(join(sourceRoot, dirname(file), path)))

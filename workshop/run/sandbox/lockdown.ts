@@ -67,7 +67,7 @@ export function lockDown(folder: string): void {
   const silent = Object.fromEntries(Object.keys(console).map((name) => [name, noop]))
   restrict(projectProcess, silent, (path) => isWithin(folder, path))
 
-  // A stream's constructor would open any path.
+  // Hide the constructors of file streams, with which a project could open any path.
   for (const stream of [fs.ReadStream, fs.WriteStream]) Reflect.deleteProperty(stream.prototype, "constructor")
   confineSockets(folder)
   hideSuite()
@@ -101,7 +101,8 @@ export function emulateLockDown({ sourceRoot, stage }: RunSettings): void {
   const write = (text: string | Uint8Array): boolean => process.stdout.write(text)
   restrict(restrictedProcess({ ...process.env }, write), { ...console }, isAllowed)
 
-  // Node loads most of its own globals and modules on demand, which is too slow for every run.
+  // Freeze only the language's own globals and a few of Node's. Node loads its other globals and modules on demand, and
+  // loading all of them would be too slow for every run.
   const languageGlobals: readonly string[] = runInNewContext("Object.getOwnPropertyNames(globalThis)")
   const nodeGlobals = [
     "workshopModules",
@@ -148,7 +149,10 @@ function define(holder: object, name: string, value: unknown): void {
   Object.defineProperty(holder, name, { value, writable: false, enumerable: false, configurable: false })
 }
 
-/** Lets tests temporarily replace a clock. No verdict depends on clocks. */
+/**
+ * Keeps a function such as `Date.now` replaceable after its holder is frozen, because some tests replace it. A project
+ * gains nothing from that, since no test's result depends on these functions.
+ */
 function makeReplaceable(holder: object, name: string): void {
   let current: unknown = Object.freeze(Reflect.get(holder, name))
   const set = (next: unknown): void => {
@@ -180,7 +184,7 @@ function restrictedProcess(env: object, write: (text: string) => unknown): objec
   }
 }
 
-/** A socket's name may be a path, which the permission model does not check. */
+/** Restricts Unix sockets to `folder`. Their names are paths, but Node's permission model does not check them. */
 function confineSockets(folder: string): void {
   // Node does not export the native class behind Unix sockets, but our standard input is an instance of it.
   const pipe = Object.getPrototypeOf(Reflect.get(process.stdin, "_handle")) as object
@@ -201,7 +205,9 @@ function confineSockets(folder: string): void {
   }
 }
 
-/** A project's results must not depend on its caller, so stack traces show only the project's own frames. */
+/**
+ * Makes stack traces show only the project's own frames, so that a project cannot find out which test is calling it.
+ */
 function hideSuite(): void {
   const suite = import.meta.url
   Reflect.deleteProperty(util, "getCallSites")
@@ -224,7 +230,7 @@ function formatFrame(site: NodeJS.CallSite): string {
   return `    at ${site.getFunctionName() ?? "<anonymous>"} (${location.join(":")})`
 }
 
-/** `RegExp.$1` and the like reveal the last match made by any code. */
+/** Disables `RegExp.$1` and the like, which would reveal the last match made by any code, including the suite's. */
 function hideLastMatch(): void {
   for (const key of Object.getOwnPropertyNames(RegExp).filter((name) => /^(\$|input|last|left|right)/.test(name))) {
     const refuse = (): never => {
@@ -234,7 +240,10 @@ function hideLastMatch(): void {
   }
 }
 
-/** A project could use a function's source text to tell which Raft implementation it was given. */
+/**
+ * Makes `toString` hide the source text of every function. A project could otherwise use that text to tell which Raft
+ * implementation it was given.
+ */
 function hideSourceTexts(): void {
   Function.prototype.toString = () => "function () { [native code] }"
 }

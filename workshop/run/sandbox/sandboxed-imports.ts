@@ -16,7 +16,7 @@ const nameOf = (path: string): string => path.replace(/^node:/, "")
 export const isAvailable = (path: string): boolean =>
   Object.hasOwn(replacedModules, nameOf(path)) || allowedModules.has(nameOf(path))
 
-/** An editor's automatic import may choose either path. */
+/** Whether an import is of zod. An editor's automatic import may choose either of its two paths. */
 export const isZod = (path: string): boolean => path === "zod" || path === "zod/v4"
 
 /**
@@ -40,7 +40,7 @@ export function sandboxedImports(sourceRoot: string, { name }: Stage, zod: () =>
         if (isZod(path)) return { path: await zod() }
         if (/.[?#]/.test(path)) return refuse(args, "a path must not contain ? or #")
 
-        // The submission's own package.json could point to any file.
+        // Resolve `#…` imports with our package.json, because the submission's own could point to any file.
         const from = path.startsWith("#") ? sourceRoot : resolveDir
         const found = await builder.resolve(path, { kind, importer, resolveDir: from, pluginData: sandboxedImports })
 

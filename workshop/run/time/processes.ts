@@ -32,7 +32,10 @@ export async function processesFrom(pid: number): Promise<readonly ProcessInfo[]
   return listed && parsePs(listed.stdout, pid)
 }
 
-/** Only the CPU time is known, so waiting for a core counts as sleeping. Limits on sleeping are ten times as long. */
+/**
+ * Describes a process on Windows. Only its CPU time is known there, so waiting for a core counts as sleeping. That is
+ * tolerable, because the watchdog allows ten times as long for sleeping as for computing.
+ */
 function fromWindows(pid: number): readonly ProcessInfo[] | undefined {
   const cpu = publishedCpuTime(pid)
   return cpu === undefined
@@ -40,9 +43,10 @@ function fromWindows(pid: number): readonly ProcessInfo[] | undefined {
     : [{ name: "node", cpu, precision: publishingInterval, memory: 0, isAsleep: true }]
 }
 
-/** Sleeping, idle, or already exited. */
+/** Whether a state letter of `ps` or `/proc` means sleeping (S), idle (I), or already exited (Z, X). */
 const isAsleep = (state: string): boolean => /^[SIZX]/.test(state)
 
+/** Linux reports CPU times in clock ticks, of which there are 100 per second. */
 const millisecondsPerTick = 10
 
 /** Parses a `stat` file: see proc_pid_stat(5). The CPU time includes that of children that have exited. */

@@ -1,10 +1,10 @@
 /**
  * Measures time in a way that other processes cannot affect. At any moment, a process is computing, sleeping, or held
- * back because the machine is busy. Only the first two are its own doing: see ADR 3.
+ * back because the machine is busy. Only computing and sleeping count against its time limits: see ADR 3.
  */
 import { processesFrom, samplingInterval, type ProcessInfo } from "./processes.ts"
 
-/** In milliseconds. */
+/** How a process has spent its time, in milliseconds. */
 export interface Times {
   readonly computed: number
   /** The time spent computing or sleeping. */
@@ -53,7 +53,8 @@ export class Stopwatch {
   /**
    * Returns the totals so far. Each sample stands for `samplingInterval`, so time in which our own process did not run
    * is not counted.
-   * @param isWaitingForUs  if so, sleeping is not the process's own doing
+   * @param isWaitingForUs  whether the process is waiting for a reply from us. Its sleeping is then not counted as used
+   *   time
    */
   async sample(isWaitingForUs = false): Promise<Sample> {
     const all = (await processesFrom(this.#pid))?.filter(this.#includes)

@@ -11,8 +11,9 @@ export class NotGraded extends Error {
 }
 
 /**
- * What is wrong with a process. `too slow` means that one call has used up its time: the process can go on if it is
- * interrupted.
+ * What is wrong with a process. `too slow`: one call has used up its time, and the process can go on if the call is
+ * interrupted. `blocked`: the process no longer responds, and must be killed. `starved`: the machine is too busy to run
+ * the process.
  */
 export type Alarm = "too slow" | "blocked" | "starved"
 
@@ -26,11 +27,11 @@ interface Listener {
 /** A process that has sent a heartbeat within this many milliseconds is not blocked. */
 const maxSilence = 400
 
-/** When a silent process counts as blocked, in multiples of the time limit. */
+/** How long a process may go without a heartbeat before it counts as blocked, in multiples of the time limit. */
 const blockedAfter = {
   computing: 1.2,
   computingOrSleeping: 10,
-  /** In a call whose limit the process enforces itself. */
+  /** The same during a call whose time limit the process enforces itself. */
   inTimedCall: 100,
 }
 

@@ -1,3 +1,4 @@
+/** The attacks that `sandbox.e2e.test.ts` tries on the grader's sandbox. */
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"
 

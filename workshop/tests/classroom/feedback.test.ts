@@ -1,3 +1,4 @@
+/** Tests the feedback that `grade` writes for a student, on made-up test results. */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { formatFeedback, formatOverview } from "../../classroom/grade/feedback.ts"

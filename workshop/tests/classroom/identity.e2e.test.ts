@@ -1,4 +1,6 @@
-/** A student is identified by the id that the export has, and a result never moves to another person. */
+/**
+ * Tests how `grade` recognizes students across submissions, lists and runs. A result must never move to another person.
+ */
 import { execFileSync } from "node:child_process"
 import { chmodSync, existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -1,3 +1,4 @@
+/** A helper for `kit.e2e.test.ts`. */
 import { existsSync, readFileSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, join } from "node:path"

@@ -1,4 +1,7 @@
-/** Tests the kit: the repository that `workshop kit` makes for students, with the suites and solutions sealed. */
+/**
+ * Tests the kit: the repository that `workshop kit` makes for students, with the suites and solutions sealed (minified
+ * and compressed).
+ */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
@@ -71,7 +74,10 @@ function newStudent(): Repository {
   return new Repository(path)
 }
 
-/** A command compiles sealed code in `.workshop`, and must remove it when it ends. */
+/**
+ * Checks that no readable solution is left in a student's folder. A command compiles the sealed code into `.workshop`,
+ * and must remove it when it ends.
+ */
 function expectNoSolutionOnDisk(student: Repository): void {
   const scripts = filesIn(".workshop", student.path).filter((path) => /\.[cm]?[jt]s$/.test(path))
   expect(scripts, "a command has run").toContain(".workshop/command/main.mjs")
@@ -129,7 +135,8 @@ describe("a kit", () => {
       expect(found, path).toEqual([])
     }
 
-    // A suite's tables are strings, which a minifier leaves as they are.
+    // Only passages from solutions count here. The suites' tables of test cases are strings, which a minifier leaves as
+    // they are.
     const fromSolutions = findCopies(unsealed).filter(({ source }) => source.startsWith("solutions/"))
     expect(fromSolutions).toEqual([])
   })

@@ -1,6 +1,6 @@
 /**
- * Deadlines, extensions, and which submission's time counts. `private.e2e.test.ts` runs the Gradescope script with
- * them.
+ * Tests deadlines, extensions, and which submission's time counts. `private.e2e.test.ts` runs the Gradescope script
+ * with them.
  */
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -14,7 +14,10 @@ const due = { 4: "2026-12-03T18:00:00Z", 5: "2026-12-10T18:00:00Z" }
 const schemeWith = (...extensions: readonly object[]) =>
   readScheme(makeFolder({ "grading.json": JSON.stringify({ due, extensions }) }))
 
-/** Al works with the first Bo. */
+/**
+ * A list of submissions, with the columns name, folder, time, id and email. Al and the first Bo have the same folder,
+ * so they are partners.
+ */
 const list = "Al\t.\t\t1\nBo\t.\t\t2\tbo@x\nBo\t..\t\t3\n"
 const students = () => findSubmissions(join(makeFolder({ "list.tsv": list }), "list.tsv"))
 

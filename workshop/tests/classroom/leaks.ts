@@ -21,7 +21,10 @@ function linesOf(text: string): readonly string[] {
   return lines.filter((line) => line !== "")
 }
 
-/** In characters. Two programs often share a line by chance, but rarely this much. */
+/**
+ * The least length of a passage that counts as copied, in characters. Two programs often share a line by chance, but
+ * rarely this much.
+ */
 const passageLength = 120
 
 /** For each line, returns the passage that begins there: as few whole lines as reach `passageLength`. */
@@ -124,12 +127,12 @@ export function findCopies(published: Published): readonly Copy[] {
   return [...copies.values()].filter((copy) => !isAllowed(copy))
 }
 
-/** In characters. */
+/** The least length of a line in `secretLines`, in characters. */
 const longLine = 30
 
 /**
- * The long lines that only the solutions and the suites have. They show a short quotation in a document, but nothing in
- * `workshop/` or `projects/`, whose lines are not counted as secret.
+ * The long lines that only the solutions and the suites have. Searching for them finds a short quotation in a document.
+ * It finds nothing in `workshop/` or `projects/`, because a line that occurs there does not count as secret.
  */
 export function secretLines(): ReadonlySet<string> {
   const linesIn = (folder: string) => sourcesIn(folder).flatMap((path) => linesOf(read(path)))
@@ -147,7 +150,10 @@ export function findLines(published: Published, wanted: ReadonlySet<string>): re
   })
 }
 
-/** One word in lower case, so that it survives a minifier and the site's search index. */
+/**
+ * The marker that every private file contains. It is one word in lower case, so that it survives a minifier and the
+ * site's search index.
+ */
 const privateWord = "onlyfortheinstructor"
 
 /** Gives an instructor's repository a private folder, a class's files, and work of their own. */

@@ -1,6 +1,6 @@
 /**
- * A score depends only on the submission. What the grader cannot grade is reported as "not graded", but no fault of a
- * submission ever leads to that.
+ * Tests that a score depends only on the submission. If the grader or the machine is at fault, the project is reported
+ * as "not graded". A fault of the submission must always lead to a score instead.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -1,4 +1,4 @@
-/** An instructor's private tests run, and students learn neither their data nor the seeds. */
+/** Tests that an instructor's private tests run, and students learn neither their data nor the seeds. */
 import { execFileSync } from "node:child_process"
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -76,7 +76,10 @@ test("the reason why a project was not graded is kept from the student if it may
 
 const scheme = { seeds: 271828, due: { 4: "2026-12-03T18:00:00Z" }, extensions: [{ student: "bo@x", days: 4 }] }
 
-/** The tests are in a helper, behind a link, and below a package.json that lets a bundler drop them. */
+/**
+ * Creates a private folder whose tests are hard to find: they are in a helper file, behind a symbolic link, and below a
+ * package.json that lets a bundler drop them.
+ */
 function makePrivate(): string {
   const folder = makeFolder({
     "package.json": '{ "sideEffects": false }',

@@ -90,7 +90,8 @@ describe("attacks", () => {
     expect(failedIds(tests)).toContain("4a.1") // some attacks also make the other test fail
   })
 
-  // As a test of its own, this would show nothing when it runs first or alone.
+  // Check that the attacks have not affected later submissions. This is not a test of its own, because that would show
+  // nothing if it ran first or alone.
   afterAll(async () => {
     const tests = await grade(submissionOf(solution))
     expect(failedIds(tests), "the next submission is graded correctly").toEqual([])

@@ -1,4 +1,4 @@
-/** Grades week after week, as docs/teach/semester.md says. */
+/** Tests grading a class week after week, as docs/teach/semester.md says. */
 import { cpSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"

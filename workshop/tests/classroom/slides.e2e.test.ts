@@ -1,3 +1,4 @@
+/** Tests in a browser that everything on each slide fits on the screen. */
 import type { Browser, Frame } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
 import { deckNames, slideFiles } from "../../classroom/slides/build.ts"

@@ -1,4 +1,7 @@
-/** The website that `kit --site` builds, in the repository of an instructor who has much to keep to themselves. */
+/**
+ * Tests that the website that `kit --site` builds has no solutions, no suites, and none of the instructor's private
+ * files.
+ */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -33,7 +36,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-/** Highlighting puts each word of a listing in an element of its own. */
+/** Returns a page's text without its tags. Syntax highlighting puts each word of a listing in an element of its own. */
 function withoutMarkup(html: string): string {
   const withoutTags = html.replace(/<\/?(pre|p|li)\b[^>]*>/g, "\n").replace(/<[^>]*>/g, "")
   return withoutTags.replace(/&#?\w+;/g, (entity) => unescapeAll(entity))

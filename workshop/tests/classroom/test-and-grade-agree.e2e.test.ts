@@ -1,4 +1,8 @@
-/** Tests that what passes `workshop test` on a student's machine also passes `workshop grade`. */
+/**
+ * Tests that `workshop test` and `workshop grade` agree on what a project may import and do. Both must accept the same
+ * code, and refuse the same code at the same line. Otherwise, a project that passes on a student's machine could fail
+ * in grading.
+ */
 import { rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"

@@ -1,3 +1,4 @@
+/** Tests the CLI's help, and the options with which several commands choose a Raft. */
 import { expect, test } from "vitest"
 import { createProgram } from "../../commands/main.ts"
 import { changedRafts } from "../../raft/loader/changed-rafts.ts"

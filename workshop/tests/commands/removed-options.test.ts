@@ -1,3 +1,4 @@
+/** Tests that an option or a value from release 5 gets an error that names its replacement. */
 import { Command } from "commander"
 import { expect, test } from "vitest"
 import { createProgram } from "../../commands/main.ts"

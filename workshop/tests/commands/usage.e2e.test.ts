@@ -1,3 +1,4 @@
+/** Tests that the CLI answers wrong arguments with a short message, and not with a stack trace. */
 import { expect, test } from "vitest"
 import { runInProcess } from "../helpers/run-here.ts"
 

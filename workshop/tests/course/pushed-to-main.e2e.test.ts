@@ -1,4 +1,7 @@
-/** A student pushes their work to the class's `main` by mistake. The course here has only a few small files. */
+/**
+ * Tests what `update` and `grade` do when a student pushes their work to the class's `main` by mistake. The course here
+ * has only a few small files.
+ */
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { brotliCompressSync } from "node:zlib"
@@ -43,7 +46,10 @@ function commit(repository: string, files: Texts): void {
   git(repository, ["commit", "--quiet", "--allow-empty", "--message", "work"])
 }
 
-/** `host` stands for the shared repository, so a commit in it is a push to `main`. */
+/**
+ * Creates a course's repository, and a function that clones it. `host` stands for the shared repository, so a commit in
+ * it is a push to `main`.
+ */
 function startClass() {
   const host = makeFolder()
   git(host, ["init", "--quiet", "--initial-branch", "main"])

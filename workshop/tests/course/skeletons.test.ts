@@ -1,6 +1,6 @@
 /**
- * An instructor's corrections in `projects/` are told apart from their own work there. `update.e2e.test.ts` follows
- * them into a kit.
+ * Tests that an instructor's corrections in `projects/` are told apart from their own work there. `update.e2e.test.ts`
+ * follows them into a kit.
  */
 import { readFileSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"

@@ -1,3 +1,4 @@
+/** Tests how a spec's rules and hints are parsed, and how its tests are divided into required and optional ones. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"

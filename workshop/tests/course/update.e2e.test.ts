@@ -1,6 +1,6 @@
 /**
- * Follows the commands in docs/teach/kit.md to the letter, for an instructor and for students with different kinds of
- * repository.
+ * Tests making and updating a kit. It follows the commands in docs/teach/kit.md to the letter, for an instructor and
+ * for students with different kinds of repository.
  */
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -23,7 +23,8 @@ afterAll(() => rmSync(tempFolder, { recursive: true, force: true }))
 /** The kit as it was made. No test changes it. */
 const newKit = join(tempFolder, "new-kit.git")
 
-// Only the test of a whole course changes these three.
+// The shared repository, the instructor's kit, and the instructor's full repository. Only the first test changes these
+// three.
 const address = join(tempFolder, "host.git")
 const course = join(tempFolder, "raft-course")
 const instructor = new SharedClone()

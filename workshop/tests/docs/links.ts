@@ -1,3 +1,4 @@
+/** Checks the links and pictures in the documents. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"

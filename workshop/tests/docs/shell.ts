@@ -1,6 +1,6 @@
 /**
- * Commands in documents must mean the same in bash, zsh and PowerShell 5, so they use only what these three have in
- * common.
+ * Finds the commands in a document, and checks that they are portable. They must mean the same in bash, zsh and
+ * PowerShell 5, so they use only what these three have in common.
  */
 import type { Document, Located } from "../../book/markdown.ts"
 
@@ -10,8 +10,8 @@ const programs = ["npx", "npm", "node", "git", "cd", "java", "docker", "python",
 const bareWord = /^[\w./:=+…-][\w./:=+@~^…-]*$/
 
 /**
- * Quotes may not contain `$` (except in `${PWD}`), a backtick, a backslash or `!`, nor double quotes, which PowerShell
- * 5 drops.
+ * Matches a quoted word that means the same in all three shells. It may not contain `$` (except in `${PWD}`), a
+ * backtick, a backslash or `!`, nor double quotes, which PowerShell 5 drops.
  */
 const quotedWord = /^(?:"(?:\$\{PWD\})?[^"$`\\!]+"|'[^'"]+')$/
 

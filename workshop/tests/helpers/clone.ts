@@ -13,7 +13,7 @@ import { root } from "../../lib/root.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
 import type { Effort } from "../../run/effort.ts"
 
-/** Even on a busy machine, only a hung process takes this long. */
+/** How long a test waits for a command's output. Even on a busy machine, only a process that hangs takes this long. */
 export const hangTimeoutMs = 600_000
 
 /** A repository in which a test runs commands. It has its own projects and saved results. */
@@ -135,7 +135,10 @@ function removeAllExcept(folder: string, kept: readonly string[]): void {
  * What one test changes in it, the next one sees. Use a `Clone`, unless the copy is prepared once for all tests.
  */
 export class SharedClone extends Repository {
-  /** @param name  by default, a little of everything that causes trouble in a path */
+  /**
+   * Copies the repository into a temporary folder.
+   * @param name  the start of the folder's name. The default has characters that often cause trouble in paths
+   */
   constructor(name = "C# (raft) 100%") {
     const path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`))
     cpSync(root, path, { recursive: true, preserveTimestamps: true, filter: isCopied })
@@ -182,10 +185,10 @@ export class LightClone extends Clone {
     return await capture(() => run(args, lightEffort))
   }
 
-  /** Loads the clone's own bundle of the command, since `root` is fixed when a module loads. */
+  /** Loads the clone's own bundle of the CLI, since `root` is fixed when a module loads. */
   async #load(): Promise<typeof main> {
     await this.inSubprocess("--version") // brings the bundle up to date
-    process.setMaxListeners(process.getMaxListeners() + 1) // each copy of the command cleans up on exit
+    process.setMaxListeners(process.getMaxListeners() + 1) // each copy of the CLI cleans up on exit
     vi.stubEnv("WORKSHOP_ROOT", this.path)
 
     try {

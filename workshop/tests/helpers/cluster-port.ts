@@ -1,3 +1,4 @@
+/** A helper for tests that start `workshop cluster`. */
 import { freePort, isFree } from "../../lib/ports.ts"
 
 /** `cluster` gives each server a port for clients, and one for Raft that is this much lower. */

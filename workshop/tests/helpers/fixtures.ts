@@ -14,7 +14,7 @@ export const graderOptions: GraderOptions = {
   trust: false,
 }
 
-/** Creates a judge for the current test. */
+/** Creates a grader that is closed when the current test ends. */
 export function makeGrader(options: Partial<GraderOptions> = {}): SubmissionGrader {
   const grader = new SubmissionGrader({ ...graderOptions, ...options })
   onTestFinished(() => grader.close())

@@ -1,3 +1,4 @@
+/** The Vitest reporter for the workshop's own tests. */
 import { DefaultReporter, type TestModule, type TestSpecification } from "vitest/node"
 import { count, icon } from "../../lib/text/style.ts"
 

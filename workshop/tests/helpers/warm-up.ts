@@ -13,13 +13,16 @@ export async function setup(): Promise<void> {
   bypassPythonWrapper()
   if (!process.env.HOME) process.env.GOCACHE ??= makeTempFolder("go") // Go needs a cache or a home folder
 
-  // Bundle the command, which any run of it does, and the suites. Every `Clone` copies these bundles, and would
-  // otherwise build them for itself.
+  // Bundle the CLI, by running it once, and the suites. Every `Clone` copies these bundles, and would otherwise build
+  // them for itself.
   execFileSync(process.execPath, ["workshop/bin/workshop.js", "--version"], { cwd: root })
   for (const stage of stages) await bundleSuite(stage)
 }
 
-/** `kit` and `update` make commits, which git refuses on a machine without a user's name. */
+/**
+ * Gives git a user's name and email. `kit` and `update` make commits, which git refuses on a machine without a user's
+ * name.
+ */
 function setGitIdentity(): void {
   for (const role of ["AUTHOR", "COMMITTER"]) {
     process.env[`GIT_${role}_NAME`] = "A test"
@@ -27,7 +30,10 @@ function setGitIdentity(): void {
   }
 }
 
-/** The wrapper of a version manager such as pyenv takes longer to start than Python itself. */
+/**
+ * Puts the real Python first on the path. The wrapper of a version manager such as pyenv takes longer to start than
+ * Python itself.
+ */
 function bypassPythonWrapper(): void {
   const { status, stdout } = spawnSync("python3", ["-c", "import sys; print(sys.executable)"], { encoding: "utf8" })
   if (status !== 0) return

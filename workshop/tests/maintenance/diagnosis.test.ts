@@ -1,4 +1,7 @@
-/** The benchmark of diagnosis must not count a location as right that would not help a student. */
+/**
+ * Tests `leadsTo`, with which a benchmark judges the line that a failure points to. A line that would not help a
+ * student must not count as right.
+ */
 import { expect, test } from "vitest"
 import { leadsTo } from "../../maintenance/bench/diagnosis/functions.ts"
 import { lineNumberOf } from "../helpers/text.ts"

@@ -1,3 +1,7 @@
+/**
+ * Tests that the pictures in `docs/` are up to date and in use. Actions such as `t1 A12` are in the short notation that
+ * `workshop/raft/scenes/notation.ts` explains.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

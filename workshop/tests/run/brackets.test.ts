@@ -1,3 +1,4 @@
+/** Tests that an unmatched bracket is reported at the line where the mistake is. */
 import { expect, test } from "vitest"
 import { findUnmatched } from "../../run/compile/brackets.ts"
 

@@ -75,15 +75,18 @@ async function expectResults(files: Texts, expected: Readonly<Record<string, str
 const importStub = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
 
 /**
- * The required functions are written. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is
- * untouched.
+ * A half-finished project 1. The required functions are written. `encode` handles only simple strings, `RespDecoder` is
+ * finished, and `connect` is untouched.
  */
 const halfOf1 = edited(solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts"), "resp.ts", importStub, [
   /export function encode.*\n/,
   '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
 ])
 
-/** Flow is done, and the first of the snapshot chapter's handlers refuses every compaction. */
+/**
+ * A half-finished project 11. The chapter on flow control is done. In the chapter on snapshots, only the `compact`
+ * handler is written, and it ignores every request.
+ */
 const halfOf11 = edited(solved(11, "flow.ts"), "snapshots.ts", [/compact: .*/, "compact: () => undefined,"])
 
 describe("the way in which code is written", () => {
@@ -183,7 +186,7 @@ describe("code that a student has begun is not replaced", () => {
 
   test.each([
     { where: "in the same file", name: "handleAll", imported: "", kind: "not-written" },
-    // They call each other forever.
+    // The student's `handle` and the reference's `handleAll` call each other until the stack overflows.
     {
       where: "through an import",
       name: "all",

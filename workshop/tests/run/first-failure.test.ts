@@ -1,4 +1,4 @@
-/** Which failure a student is shown, and which line it points to. */
+/** Tests which failure a student is shown, and which line it points to. */
 import { describe, expect, test } from "vitest"
 import { parseStage } from "../../course/stages.ts"
 import { subjectFromFiles } from "../../run/code-source.ts"
@@ -43,7 +43,10 @@ describe("the failure that is shown", () => {
 describe("the location", () => {
   const file = "projects/07-leader-election/index.ts"
 
-  /** No function has the skeleton's name, except the handlers, which are named for their events. */
+  /**
+   * A student's project 7 in which no function has the skeleton's name, except the handlers, which are named for their
+   * events.
+   */
   const renamed = `export const election = {
   name: "voting",
   guards: {

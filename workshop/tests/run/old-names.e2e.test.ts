@@ -1,4 +1,6 @@
-/** Work that was written for release 5 gets an error that names the new word. It never runs with a field missing. */
+/**
+ * Tests that code written for release 5 gets an error that gives the new name, instead of running with a field missing.
+ */
 import { expect, test } from "vitest"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { skeletonOf } from "../../course/skeletons.ts"

@@ -1,3 +1,4 @@
+/** Tests reading `.workshop/memory.json`, in which a student's progress is saved. */
 import { expect, test } from "vitest"
 import { LightClone } from "../helpers/clone.ts"
 

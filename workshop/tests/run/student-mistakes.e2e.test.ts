@@ -116,8 +116,8 @@ function smallestSolutionOf(stage: Stage) {
   return editsIn(() => folder("projects", stage), edits)
 }
 
-// `verify` checks that the required tests need no optional export. This covers the optional rules of exports that they
-// do need.
+// `verify` checks that the required tests need no optional export. But a required export can have optional rules too.
+// The planted bugs here break only such rules, so the required tests must still pass.
 test.each([
   ["10", /^10[bd]/, ["journal-open-no-fsync", "journal-name-not-fsynced", "trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],

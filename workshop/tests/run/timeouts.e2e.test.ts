@@ -1,4 +1,4 @@
-/** What an infinite loop or a missing reply does to the other tests of a run. */
+/** Tests what an infinite loop or a missing reply does to the other tests of a run. */
 import { afterAll, expect, test } from "vitest"
 import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"

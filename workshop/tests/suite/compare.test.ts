@@ -1,3 +1,4 @@
+/** Tests the assertions `same` and `matches`, and how their messages show a difference. */
 import { describe, expect, test } from "vitest"
 import { matches, same } from "../../suite/assert.ts"
 import { exactly } from "../../suite/compare.ts"
@@ -67,6 +68,7 @@ const entries = Array.from({ length: 90 }, (_, i) => ({ term: 1, command: `x=${i
 const text = "abcdefghij".repeat(200)
 const indexes = Object.fromEntries(entries.map((_, i) => [`n${i}`, 1]))
 
+/** The room for a value in one line of a report: 80 columns, less 12 for the label. */
 const firstLineLength = 68
 
 test.each([

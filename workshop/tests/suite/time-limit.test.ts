@@ -1,3 +1,4 @@
+/** Tests that `runWithin` still works if its module is loaded twice in one process. */
 import { expect, test } from "vitest"
 
 test("a module that VitePress loads twice runs the right code within its time limit", async () => {

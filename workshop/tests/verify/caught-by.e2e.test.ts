@@ -1,4 +1,7 @@
-/** A suite's `caught-by.json` decides which test `verify` tries first, and never whether a bug counts as caught. */
+/**
+ * Tests that a suite's `caught-by.json` decides which test `verify` tries first, and never whether a bug counts as
+ * caught.
+ */
 import { expect, test } from "vitest"
 import { SharedClone } from "../helpers/clone.ts"
 

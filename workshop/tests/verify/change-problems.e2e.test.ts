@@ -1,4 +1,4 @@
-/** `verify` rejects a planted bug or variant that cannot be used, and says what is wrong with it. */
+/** Tests that `verify` rejects a planted bug or variant that cannot be used, and says what is wrong with it. */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { problemsIn } from "../../verify/change-problems.ts"

@@ -1,3 +1,4 @@
+/** Tests how `verify` judges a suite, on made-up test results. */
 import { describe, expect, test } from "vitest"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { withCatchers } from "../../verify/catchers.ts"

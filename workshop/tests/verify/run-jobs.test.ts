@@ -1,3 +1,4 @@
+/** Tests that `verify` does not count a planted bug as caught when a busy machine has caused the timeout. */
 import { expect, test } from "vitest"
 import { referenceSource } from "../../run/code-source.ts"
 import { runPlantedBug } from "../../verify/run-jobs.ts"
@@ -10,7 +11,7 @@ test.each([
   const bug = { ...referenceSource, edits: {} }
   const test = { id: "1a.1", title: "", group: "", rules: [1], ...defaultTestOptions }
 
-  // Under the usual time limits, the bug is late. On a busy machine, the reference solution is late too.
+  // Under the usual time limits, the bug times out. On a busy machine, the reference solution times out too.
   const runSuite: Parameters<typeof runPlantedBug>[0] = (source, options) => {
     const hasUsualLimits = options?.config?.timeLimits === undefined
     const timesOut = hasUsualLimits && (isBusy || source === bug)

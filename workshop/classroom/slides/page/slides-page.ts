@@ -1,3 +1,6 @@
+/**
+ * The script of a slide deck in the browser. It starts reveal.js, and adds figures, embedded scenes and copy buttons.
+ */
 import Reveal, { type RevealPlugin } from "reveal.js"
 import Markdown from "reveal.js/plugin/markdown"
 import Notes from "reveal.js/plugin/notes"
@@ -42,7 +45,9 @@ function showScene(slide: HTMLElement): void {
   }
 }
 
-/** A command can continue on the next line after a backslash, or within quotes. */
+/**
+ * Matches a shell command after its `$` prompt. It can continue on the next line after a backslash, or within quotes.
+ */
 const command = /^\$ ((?:\\\n|'[^']*'|.)*)/gm
 
 /** Adds a copy button to each command in the speaker view, which receives the notes as HTML. */

@@ -26,16 +26,19 @@ type DiagnosedBug = BugCase & Diagnosis
 
 const otherStages = stages.filter(({ kind }) => kind !== "raft")
 
-/** How many bugs of each project are tried. */
+/**
+ * How many bugs of each project are tried: `daily` for projects 4 to 7 in the short benchmark, and `weekly` for the
+ * other projects in the long one.
+ */
 const sampleSizes = { daily: 12, weekly: 20 }
 
-/** A sample of projects 4 to 7. */
+/** The short benchmark, on a sample of the planted bugs in projects 4 to 7. */
 export async function measureDiagnosis(): Promise<void> {
   const bugCases = raftStages.flatMap((stage) => bugCasesOf(stage).slice(0, sampleSizes.daily))
   await measure("a sample of projects 4 to 7", bugCases)
 }
 
-/** All of projects 4 to 7, and a sample of the others. */
+/** The long benchmark, on all planted bugs in projects 4 to 7 and a sample of those in the other projects. */
 export async function measureAllDiagnosis(): Promise<void> {
   await measure("projects 4 to 7", raftStages.flatMap(bugCasesOf))
 
@@ -47,8 +50,8 @@ export async function measureAllDiagnosis(): Promise<void> {
 const hashOf = ({ id }: Bug): number => createHash("sha256").update(id).digest().readUInt32BE()
 
 /**
- * Half of the bugs are never listed, so that nobody tunes the failure report to them. Their figures are the ones to
- * report.
+ * Whether a bug is in the held-out half. The benchmark never prints which of these bugs it got wrong, so that nobody
+ * tunes the failure report to them. Quote the figures for this half when you report results.
  */
 export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
 

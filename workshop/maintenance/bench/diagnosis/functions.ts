@@ -1,6 +1,7 @@
 /**
- * Decides whether a line leads to a planted bug. `workshop test` finds its line without a parser, so this uses
- * TypeScript's: the two cannot share a mistake.
+ * Decides whether the line that `workshop test` points to would lead a student to a planted bug. `workshop test` finds
+ * that line with regular expressions. This file uses TypeScript's parser instead, so that the two cannot make the same
+ * mistake.
  */
 import ts from "typescript"
 

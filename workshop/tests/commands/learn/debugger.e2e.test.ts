@@ -1,3 +1,4 @@
+/** Tests `workshop test --inspect`, by attaching Node's own debugger. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { setTimeout as wait } from "node:timers/promises"

@@ -1,4 +1,7 @@
-/** Project 3's roll call and project 7's own server: they are offered, and they get in the way of nothing. */
+/**
+ * Tests the two exercises, project 3's roll call and project 7's own server. The commands must offer them at the right
+ * time, and an unfinished exercise must not affect other projects.
+ */
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -78,7 +81,7 @@ test("three real servers keep their log when the leader is killed, and when all 
   await commit(servers, "one")
   await start("n1").waitFor(/Is n1 running in another terminal\?/)
 
-  // Leaders can change at any moment on a busy machine, so this is one that has led.
+  // Leaders can change at any moment on a busy machine, so this takes any server that has been the leader.
   const leader = servers.find(({ history }) => history.includes("leader in term"))
   await leader?.end()
   const survivors = servers.filter((server) => server !== leader)

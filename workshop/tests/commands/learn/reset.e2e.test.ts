@@ -1,4 +1,6 @@
-/** `reset` and `start --language` replace a student's files. Whatever they replace can be brought back. */
+/**
+ * Tests `reset` and `start --language`. Both replace a student's files, and whatever they replace must be recoverable.
+ */
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

@@ -1,5 +1,6 @@
 /**
- * What a beginner is told about their first mistakes. Each test begins with the smallest correct solution to project 1.
+ * Tests what a beginner is told about their first mistakes. Each test begins with the smallest correct solution to
+ * project 1.
  */
 import { execFileSync } from "node:child_process"
 import { beforeEach, expect, test } from "vitest"

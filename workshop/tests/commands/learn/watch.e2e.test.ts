@@ -1,3 +1,4 @@
+/** Tests what `workshop test --watch` and the overview draw in a terminal of 80 columns and 24 lines. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { renameSync } from "node:fs"
@@ -46,7 +47,8 @@ function startInTerminal(...args: readonly string[]) {
   const screens = (): readonly string[] =>
     output.split(cursorHome).map((text) => stripVTControlCharacters(text).replaceAll("\r", "").trimEnd())
 
-  // A test that runs out of time would not say what it was waiting for.
+  // If the test fails, print the last screen and the errors. A timeout would otherwise not say what the test was
+  // waiting for.
   let errors = ""
   child.stderr.setEncoding("utf8").on("data", (text: string) => (errors += text))
   onTestFailed(() => console.error(`The last screen:\n${screens().at(-1) ?? ""}\n${errors}`))

@@ -1,3 +1,4 @@
+/** Tests the simulated lamps of `workshop light`. */
 import { describe, expect, test } from "vitest"
 import { isUnsafe, setLamp, switchedOff } from "../../../commands/see/light.ts"
 

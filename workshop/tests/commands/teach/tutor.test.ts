@@ -1,3 +1,4 @@
+/** Tests `workshop tutor`, which writes instructions for coding assistants. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, test, vi } from "vitest"

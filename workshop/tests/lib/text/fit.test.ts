@@ -1,3 +1,4 @@
+/** Tests how blocks of text are shortened to fit a screen. */
 import { stripVTControlCharacters } from "node:util"
 import { expect, test } from "vitest"
 import { block, fit, gap, middleTruncatedBlock, linesOf } from "../../../lib/text/fit.ts"
