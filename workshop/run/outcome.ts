@@ -162,8 +162,9 @@ export function brokenRules(
   if (failure?.kind === "type-mismatch") {
     // A wrong shape that fails the whole group is about no rule. If only some cases fail, it is about their rules.
     const others = tests.filter((other) => other.id !== test.id && groupOf(other) === groupOf(test))
-    if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "type-mismatch"))
+    if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "type-mismatch")) {
       return []
+    }
   }
 
   if (failure?.kind === "mutated" && !exerciseTestedBy(test)) {

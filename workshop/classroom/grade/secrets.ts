@@ -70,8 +70,9 @@ function withPublicFailure(outcome: TestOutcome, rerun: readonly TestOutcome[]):
 function describeKind(kind: FailureKind): string {
   if (kind === "load" || kind === "missing") return "Your files do not load, or an export is missing."
   if (kind === "threw" || kind === "crashed") return "Your code threw an error or crashed."
-  if (kind === "cpu-timeout" || kind === "deadlock" || kind === "wait-timeout")
+  if (kind === "cpu-timeout" || kind === "deadlock" || kind === "wait-timeout") {
     return "Your code did not finish in time."
+  }
   return kind === "mutated" ? "Your code changed an argument." : "Your code did not give the expected result."
 }
 

@@ -16,7 +16,7 @@ import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { checkExtensions } from "../../classroom/grade/lateness.ts"
 import { readScheme } from "../../classroom/grade/marks.ts"
 import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
-import { assignFolderNames } from "../../classroom/grade/student-folders.ts"
+import { assignFolderNames, type WithFolderName } from "../../classroom/grade/student-folders.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import type { ClassSubmissions, Submission } from "../../classroom/grade/read-submission.ts"
 import { allRecords, classRecords, isGraded, projectsIn, type StudentRecord } from "../../classroom/grade/record.ts"
@@ -164,8 +164,6 @@ async function gradeAll(
   const scheme = readScheme(options.private)
   const classList = options.students === undefined ? undefined : readClassList(options.students)
   const submissions = assignFolderNames(out, found.submissions)
-  const isInClass = ({ folderName }: StudentRecord): boolean =>
-    submissions.some((submission) => submission.folderName === folderName)
   const trusted = trustedAmong(submissions, options)
 
   warnAbout(found.skipped, "skipped because they contain no submission")
@@ -181,7 +179,7 @@ async function gradeAll(
 
     const all = classRecords(out) // includes the students who have handed in nothing this time
     const examOnly = writeReports(out, all, watch)
-    return { students: all.filter(isInClass), examOnly }
+    return { students: recordsOf(submissions, all), examOnly }
   }
 
   function onProgress(result: GradeProgress): void {
@@ -222,6 +220,11 @@ async function gradeAll(
 
   printFooter(results, Date.now() - started, options)
   return students
+}
+
+/** Selects the records of the students who have one of these submissions. */
+function recordsOf(submissions: readonly WithFolderName[], all: readonly StudentRecord[]): readonly StudentRecord[] {
+  return all.filter(({ folderName }) => submissions.some((submission) => submission.folderName === folderName))
 }
 
 function printFooter(results: readonly GradeProgress[], elapsedMs: number, { out, watch }: GradeOptions): void {

@@ -146,8 +146,9 @@ async function buildSite(out: string): Promise<void> {
 
 function printRelease(folder: string, asked: readonly Stage[], added: readonly Stage[]): void {
   const alreadyReleased = asked.filter((stage) => !added.includes(stage))
-  if (alreadyReleased.length > 0)
+  if (alreadyReleased.length > 0) {
     print(`The reference solution to ${formatProjects(alreadyReleased)} was already there.`)
+  }
   if (added.length === 0) return
 
   print(green(`The reference solution to ${formatProjects(added)} is now in ${folder}/solutions.`))

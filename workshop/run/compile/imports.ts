@@ -211,7 +211,8 @@ export class Imports {
     const from = { path, sideEffects: exported.length > replaced.length }
 
     const kept: Reexport[] = [{ specifier: "*", from }]
-    if (exported.includes("default") && !isDefaultReplaced) kept.push({ specifier: "{ default }", from }) // `*` omits it
+    // `export *` does not include the default export.
+    if (exported.includes("default") && !isDefaultReplaced) kept.push({ specifier: "{ default }", from })
     return this.#addFacade(relative(sourceRoot, path), [...kept, ...replaced])
   }
 
