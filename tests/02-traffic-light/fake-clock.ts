@@ -61,7 +61,7 @@ export class FakeClock implements Clock {
  * would otherwise wait half a minute for the lights to change.
  */
 function failWithoutTimer(): never {
-  return fail("broken", "the controller never calls `options.clock.every`", {
+  return fail("wrong-result", "the controller never calls `options.clock.every`", {
     scenario: "the controller has started, and the test is about to move the clock that it was given",
     expected: "a call of `options.clock.every`, for the ticks",
     got: "none. A test cannot move a real timer, such as one from `setInterval`",

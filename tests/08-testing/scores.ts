@@ -32,7 +32,7 @@ const mutants = raftMutants()
 export const correctVariants: readonly (MutantRaft & { readonly why: string })[] = mutants.flatMap(
   ({ stage, variants }) =>
     variants.map((variant) => {
-      const { id, what, why } = variant
+      const { id, description: what, why } = variant
       return { stage: stage.n, id, what, why, raft: loadOnce(() => loadMutantRaft(stage, variant)) }
     }),
 )
@@ -149,7 +149,7 @@ export const { inCatalogue, notInCatalogue } = splitByCatalogue()
 export const instructorBugs: readonly MutantRaft[] = privateBugs().map(({ stage, bug }) => planted(stage, bug))
 
 function planted(stage: Stage, bug: Bug): MutantRaft {
-  const { id, what } = bug
+  const { id, description: what } = bug
   return { stage: stage.n, id, what, raft: loadOnce(() => loadMutantRaft(stage, bug)) }
 }
 
@@ -224,7 +224,10 @@ function allTests(): typeof project.tests {
   const { tests } = project
   const [issue] = shape.safeParse(tests).error?.issues ?? []
   if (!issue) return tests
-  return fail("shape", `\`tests\` has the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`)
+  return fail(
+    "type-mismatch",
+    `\`tests\` has the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`,
+  )
 }
 
 // ---- How many of the bugs outside the catalogue are caught. ----

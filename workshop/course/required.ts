@@ -32,7 +32,10 @@ export function categoryOf(spec: Pick<Spec, "rules" | "hasChapters">, test: Pick
   return spec.hasChapters ? `${groupOf(test)} ${kind}` : kind
 }
 
-/** The required tests, and then the others, which may use up time or leave work behind that fails later. */
+/**
+ * Sorts the required tests before the optional ones. Optional code may use up the time, or leave timers behind that
+ * fail a later test.
+ */
 export function requiredFirst<T extends Pick<TestResult, "rules">>(
   spec: Pick<Spec, "rules">,
   tests: readonly T[],
@@ -41,7 +44,7 @@ export function requiredFirst<T extends Pick<TestResult, "rules">>(
 }
 
 /** Whether a test needs no code of the student's. It passes from the start, so it must not be worth a point. */
-export function isOfGivenCode(
+export function testsOnlyProvidedCode(
   spec: Pick<Spec, "rules">,
   test: Pick<TestResult, "rules"> & { readonly points: number },
 ): boolean {
@@ -50,20 +53,22 @@ export function isOfGivenCode(
 }
 
 /**
- * A test is required if all of its rules are. If students choose one chapter, only the tests of the chapter with the
- * highest pass rate are required.
+ * Divides tests into required and optional ones. A test is required if all of its rules are. If students choose one
+ * chapter, only the tests of the chapter with the highest pass rate are required.
  */
 export function splitRequired<T extends TestResult>(
   spec: Pick<Spec, "rules" | "hasChapters">,
   tests: readonly T[],
 ): RequiredAndOptional<T> {
-  const candidates = tests.filter((test) => !isOptional(spec, test))
-  const chapter = spec.hasChapters ? chapterWithBestPassRate(candidates) : undefined
-  const required = new Set(chapter === undefined ? candidates : candidates.filter((test) => groupOf(test) === chapter))
+  const nonOptional = tests.filter((test) => !isOptional(spec, test))
+  const chapter = spec.hasChapters ? chapterWithBestPassRate(nonOptional) : undefined
+  const required = new Set(
+    chapter === undefined ? nonOptional : nonOptional.filter((test) => groupOf(test) === chapter),
+  )
   return { required: [...required], optional: tests.filter((test) => !required.has(test)) }
 }
 
-/** `11c` for test 11c.4. */
+/** Returns a test's group, such as `11c` for test 11c.4. */
 export const groupOf = ({ id }: Pick<TestResult, "id">): string => id.slice(0, id.indexOf("."))
 
 function chapterWithBestPassRate(tests: readonly TestResult[]): string | undefined {
@@ -82,7 +87,9 @@ export const pointsOf = (tests: readonly { readonly points: number }[]): number 
 export const isComplete = (tests: readonly TestResult[]): boolean =>
   tests.length > 0 && tests.every(({ passed }) => passed)
 
-/** `required done · optional 14 of 60`, or `12 of 40 tests` if nothing is optional. */
+/**
+ * Formats a student's progress, as in `required done · optional 14 of 60`, or `12 of 40 tests` if nothing is optional.
+ */
 export function formatProgress({ required, optional }: RequiredAndOptional<TestResult>): string {
   const share = (tests: readonly TestResult[]): string => `${countPassed(tests)} of ${tests.length}`
   if (optional.length === 0) return isComplete(required) ? "done" : `${share(required)} tests`

@@ -84,26 +84,29 @@ export function nextToFix(outcome: SuiteOutcome): TestOutcome | undefined {
 }
 
 /**
- * Of these tests, the failure that best explains a mistake. Code that is right so far also fails the tests of later
- * steps of the page, so the failure is taken from the first lesson step that has one.
+ * Of these tests, the failure that best explains a mistake. It comes from the earliest lesson step that has a failure,
+ * because the tests of later steps fail anyway until the student gets there.
  */
 function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutcome[]): TestOutcome | undefined {
   const decided = tests.filter(({ failure }) => failure && !isUndecided(failure))
   const withSteps = decided.map((test) => withLessonStep(outcome, test))
 
-  const firstStep = Math.min(...withSteps.map(({ step }) => step))
-  const inFirstStep = withSteps.filter(({ step }) => step === firstStep)
-  const candidates = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ test }) => test)
+  const firstStep = Math.min(...withSteps.map(({ lessonStep }) => lessonStep))
+  const inFirstStep = withSteps.filter(({ lessonStep }) => lessonStep === firstStep)
+  const ordered = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ test }) => test)
 
-  const [first] = candidates
+  const [first] = ordered
   if (!first || !isWrong(first)) return first
-  return clearestOf(outcome, candidates.filter(isWrong))
+  return clearestOf(outcome, ordered.filter(isWrong))
 }
 
-/** A failed test and the step that its failure is about. `rules` has the cited and the broken ones. */
+/**
+ * A failed test, and the lesson step that its failure belongs to. `rules` has both the rules that the test cites and
+ * those that it found broken.
+ */
 interface FailureInLessonStep extends OrderedTest {
   readonly test: TestOutcome
-  readonly step: number
+  readonly lessonStep: number
 }
 
 function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLessonStep {
@@ -111,19 +114,24 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
   const { id, timeFactor, failure } = test
   const ordered = { id, timeFactor, rules: [...test.rules, ...brokenRules(outcome, test)] }
 
-  // A test that has seen for itself which rules are broken is about their step, however late it comes.
+  // If the failure names the broken rules, it belongs to the lesson step of those rules, even if the test itself
+  // belongs to a later step.
   const seen = spec.rules.filter(({ number }) => failure?.rules?.includes(number))
-  const step = seen.length > 0 ? Math.max(...seen.map((rule) => rule.step)) : lessonStepOf(spec, ordered)
+  const lessonStep = seen.length > 0 ? Math.max(...seen.map((rule) => rule.lessonStep)) : lessonStepOf(spec, ordered)
 
-  return { ...ordered, test, step }
+  return { ...ordered, test, lessonStep }
 }
 
 /** A student can follow a scenario of this many lines, and read this many rules. */
 const easyToRead = { lines: 12, rules: 2 }
 
-/** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
+/**
+ * Returns the failure that is easiest to understand. In this order, it prefers a wrong value to a timeout, a short
+ * scenario to a long one, few rules to many, and a single event to several.
+ */
 function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
-  const hasValue = ({ failure }: TestOutcome): boolean => failure?.kind !== "late" && failure?.kind !== "stuck"
+  const hasValue = ({ failure }: TestOutcome): boolean =>
+    failure?.kind !== "wait-timeout" && failure?.kind !== "deadlock"
   const isShort = ({ failure }: TestOutcome): boolean =>
     (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
   const hasOneEvent = ({ failure }: TestOutcome): boolean => (failure?.callTrace?.events.length ?? 0) <= 1
@@ -140,9 +148,9 @@ function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): Test
 }
 
 /**
- * The rules that a failure is about. Usually they are the test's. Some mistakes fail whichever test runs first, and
- * break none of its rules. And a test that compares every step with all the rules says which
- * were broken.
+ * Returns the rules that a failure is about. Usually these are the rules that the test cites, with two exceptions. A
+ * mistake such as a missing export fails any test, and has nothing to do with that test's rules. And a test that checks
+ * every step against all the rules names the broken ones in its failure.
  */
 export function brokenRules(
   { stage, tests }: Pick<SuiteOutcome, "stage" | "tests">,
@@ -151,10 +159,12 @@ export function brokenRules(
   const { rules, failure } = test
   if (failure?.kind === "missing") return []
 
-  if (failure?.kind === "shape") {
+  if (failure?.kind === "type-mismatch") {
     // A wrong shape that fails the whole group is about no rule. If only some cases fail, it is about their rules.
     const others = tests.filter((other) => other.id !== test.id && groupOf(other) === groupOf(test))
-    if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
+    if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "type-mismatch")) {
+      return []
+    }
   }
 
   if (failure?.kind === "mutated" && !exerciseTestedBy(test)) {
@@ -168,7 +178,10 @@ export function brokenRules(
 /** What a student is told to do after a run. */
 export type NextAction =
   | { readonly kind: "fix"; readonly test: TestOutcome }
-  /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
+  /**
+   * Only some groups were run, and the failure of `test` belongs to a later lesson step than the test `first`, which
+   * the student should make pass before it.
+   */
   | { readonly kind: "later"; readonly test: TestOutcome; readonly first: TestInfo }
   /** The required tests pass, and only optional ones that can wait are failing. */
   | { readonly kind: "optional"; readonly test: TestOutcome }

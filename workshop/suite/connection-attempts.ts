@@ -1,3 +1,4 @@
+/** Lets a test count how often the project tries to open a TCP connection. */
 import { Socket } from "node:net"
 import { inspect } from "node:util"
 
@@ -14,7 +15,7 @@ Reflect.set(Socket.prototype, "connect", function (this: Socket, ...args: readon
 })
 
 /** Counts the project's attempts to connect to a port on this machine. */
-export function countConnections(after: (undo: () => unknown) => void, port: number): { readonly count: number } {
+export function countConnections(after: (cleanup: () => unknown) => void, port: number): { readonly count: number } {
   const attempts = { count: 0 }
   const listener = (address: string) => {
     if (new RegExp(`\\b${port}\\b`).test(address)) attempts.count++

@@ -1,4 +1,5 @@
-import { countLateWait, timeouts } from "./time-limit.ts"
+/** Lets a test wait for the student's asynchronous code, and ends the wait if it takes too long or can never end. */
+import { countWaitTimeout, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { TestFailure } from "./failure.ts"
 import { setBackgroundInterval, isIdle } from "./idle.ts"
@@ -6,10 +7,10 @@ import { markCutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { usedTime } from "./watchdog.ts"
 
-/** Waits for `promise`. On a timeout, the failure message includes `what`. */
-export async function awaiting<T>(what: Call | string, promise: Promise<T>): Promise<T> {
+/** Waits for `promise`. On a timeout, the failure message includes `description`. */
+export async function awaiting<T>(description: Call | string, promise: Promise<T>): Promise<T> {
   const { awaited } = running
-  const entry = { what }
+  const entry = { description }
   awaited.add(entry)
   try {
     return await promise
@@ -18,37 +19,38 @@ export async function awaiting<T>(what: Call | string, promise: Promise<T>): Pro
   }
 }
 
-/** Waits until `condition` holds. On a timeout, the failure message includes `what`. */
-export async function until(what: string, condition: () => boolean): Promise<void> {
+/** Waits until `condition` holds. On a timeout, the failure message includes `description`. */
+export async function until(description: string, condition: () => boolean): Promise<void> {
   const wait = async (): Promise<void> => {
-    while (!condition()) await pause((resume) => setBackgroundInterval(1, resume), clearInterval)
+    while (!condition()) await cancellableWait((resume) => setBackgroundInterval(1, resume), clearInterval)
   }
-  await awaiting(what, wait())
+  await awaiting(description, wait())
 }
 
-/** The functions that cancel the timers of the pauses in progress. */
-const pauses = new Set<() => void>()
+/** For each `cancellableWait` in progress, the function that cancels its timer. */
+const pendingWaits = new Set<() => void>()
 
 /**
- * Resolves when `begin` calls its argument. Once the test has ended, it never resolves, so that loops in the test
- * stop.
+ * Waits for a timer. `begin` starts the timer, and `end` cancels it. If the test ends first, the promise never
+ * resolves, which stops any loop that the test has left running.
  */
-async function pause<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
-  let undo: () => void = () => undefined
+async function cancellableWait<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
+  let cancel: () => void = () => undefined
   await new Promise<void>((resolve) => {
     const begun = begin(resolve)
-    undo = () => {
+    cancel = () => {
       end(begun)
     }
-    pauses.add(undo)
+    pendingWaits.add(cancel)
   })
-  pauses.delete(undo)
-  undo()
+  pendingWaits.delete(cancel)
+  cancel()
 }
 
-export function endPauses(): void {
-  for (const end of pauses) end()
-  pauses.clear()
+/** Cancels the timers behind `until`, `turn` and `turns`. Called when a test ends. */
+export function cancelPendingWaits(): void {
+  for (const end of pendingWaits) end()
+  pendingWaits.clear()
 }
 
 /** Waits for several turns of the event loop, so that everything in flight on this machine arrives. */
@@ -56,15 +58,17 @@ export async function turns(): Promise<void> {
   for (let n = 0; n < 20; n++) await turn()
 }
 
+/** Waits for one turn of the event loop. */
 export async function turn(): Promise<void> {
-  await pause(setImmediate, clearImmediate)
+  await cancellableWait(setImmediate, clearImmediate)
 }
 
 /** How often a deadline is checked, in milliseconds. */
 const tick = 10
 
 /**
- * How long to wait without pending I/O: at least 200 ms, since Linux may delay acknowledgements for that long (tcp(7),
+ * How long the process may be idle before the test counts as deadlocked, in milliseconds. It is a twentieth of the
+ * limit for waiting, but at least 200 ms, since Linux may delay TCP acknowledgements for that long (tcp(7),
  * TCP_QUICKACK).
  */
 const maxSilenceFor = (waiting: number): number => Math.max(200, waiting / 20)
@@ -72,12 +76,12 @@ const maxSilenceFor = (waiting: number): number => Math.max(200, waiting / 20)
 /** Once a wait has timed out, later ones get at most this many milliseconds. */
 const shortenedWait = 1000
 
-/** For a `withDeadline` that nothing else can end. */
+/** A promise that never settles. Pass it to `withDeadline` if nothing can abort the wait. */
 export const neverAborted = (): Promise<never> => new Promise(() => undefined)
 
 /**
- * Waits for `promise` until a deadline. Time is counted in event loop turns, so the deadline is later on a busy
- * machine.
+ * Waits for `promise` until a deadline. Time is counted in ticks of a timer, and not by the clock, so the deadline
+ * comes later on a busy machine.
  * @param aborted  ends the wait early by rejecting
  */
 export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<never>, timeFactor = 1): Promise<T> {
@@ -95,17 +99,17 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
     let silent = 0
     const start = usedTime() ?? 0
     // During grading, the time that the parent has measured must have reached the limit too.
-    const isLate = (): boolean => waited >= limit && (usedTime() ?? Infinity) - start >= limit
+    const isPastDeadline = (): boolean => waited >= limit && (usedTime() ?? Infinity) - start >= limit
 
     timer = setBackgroundInterval(tick, () => {
       waited += tick
       silent = isIdle() ? silent + tick : 0
 
       if (silent >= silence) {
-        reject(new TestFailure(stuckFailure()))
-      } else if (isLate()) {
-        countLateWait()
-        const failure: Failure = { kind: "late", summary: `waited ${limit / 1000} s for ${describeAwaited()}` }
+        reject(new TestFailure(deadlockFailure()))
+      } else if (isPastDeadline()) {
+        countWaitTimeout()
+        const failure: Failure = { kind: "wait-timeout", summary: `waited ${limit / 1000} s for ${describeAwaited()}` }
         const wasShortened = limit < timeFactor * waiting
         reject(new TestFailure(wasShortened ? markCutShort(failure) : failure))
       }
@@ -124,11 +128,11 @@ function describeAwaited(): string {
   return typeof awaited === "string" ? awaited : `the Promise that \`${awaited.name}\` returned`
 }
 
-function stuckFailure(): Failure {
-  const what = describeAwaited()
+function deadlockFailure(): Failure {
+  const description = describeAwaited()
   const isCall = typeof lastAwaited() === "object"
   const summary = isCall
-    ? `${what} never settles: nothing is left that would resolve or reject it`
-    : `your code has stopped doing anything, but the test is still waiting for ${what}`
-  return { kind: "stuck", summary }
+    ? `${description} never settles: nothing is left that would resolve or reject it`
+    : `your code has stopped doing anything, but the test is still waiting for ${description}`
+  return { kind: "deadlock", summary }
 }

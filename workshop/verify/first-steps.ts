@@ -1,6 +1,6 @@
 /**
- * Checks that each "First step" in a spec turns green the tests that it names, and that the failure it announces comes
- * next. `tests/first-steps.diff` has the code.
+ * Checks the "First step" section of each spec. Such a section says which tests pass ("turn green") after the step, and
+ * which test fails next. `tests/first-steps.diff` has the code that the section asks for.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -27,10 +27,10 @@ export interface FirstStep {
   /** The page of the spec that describes it. */
   readonly page: string
   /** The ids of the tests that the page says turn green. */
-  readonly green: readonly string[]
-  /** The id of the test that it names after that. */
+  readonly mustPass: readonly string[]
+  /** The id of the test that the page announces as the next failure. */
   readonly next: string | undefined
-  /** The group that its command selects, if any. */
+  /** The group of tests that the command on the page runs, if it does not run the whole suite. */
   readonly group: string | undefined
   /** Changes to the skeleton. `undefined` if nobody has written them down. */
   readonly edits: Edits | undefined
@@ -41,19 +41,19 @@ export function firstStepsOf(stage: Stage): readonly FirstStep[] {
   const pages = readSpec(stage).pages.filter(({ firstStep }) => firstStep !== "")
 
   return pages.map((page) => {
-    const green = greenIn(page.firstStep)
+    const mustPass = testsThatMustPassIn(page.firstStep)
     const next = testAfterGreen.exec(page.firstStep)?.[1]
     const group = /(?:--test|workshop test) (\d+[a-z])\b/.exec(page.firstStep)?.[1]
 
     // A change in the diff is named after the tests that it turns green, with commas between them.
-    const step = steps.find(({ id }) => id.split(",")[0] === green[0])
+    const step = steps.find(({ id }) => id.split(",")[0] === mustPass[0])
     const edits = step && editsIn(() => folder("projects", stage), step.edit)
-    return { page: page.path, green, next, group, edits }
+    return { page: page.path, mustPass, next, group, edits }
   })
 }
 
 /** The tests that a text names before it says "green", as in "Tests 6a.1 to 6a.7 turn green". */
-function greenIn(text: string): readonly string[] {
+function testsThatMustPassIn(text: string): readonly string[] {
   const beforeGreen = text.slice(0, text.search(/ turns? green/))
 
   const ids = new Set<string>()
@@ -65,33 +65,36 @@ function greenIn(text: string): readonly string[] {
 
 /** The tests that must turn green, and then the others in the order in which their failures are shown. */
 export function testsOfFirstStep(stage: Stage, step: FirstStep, all: readonly TestInfo[]): readonly TestInfo[] {
-  const { green, group } = step
+  const { mustPass, group } = step
   const selected =
     group === undefined
       ? testsOfRequiredWork({ stage, chapter: undefined }, all)
       : all.filter((test) => groupOf(test) === group)
 
-  const rest = inPageOrder(readSpec(stage), selected).filter(({ id }) => !green.includes(id))
-  return [...all.filter(({ id }) => green.includes(id)), ...rest]
+  const rest = inPageOrder(readSpec(stage), selected).filter(({ id }) => !mustPass.includes(id))
+  return [...all.filter(({ id }) => mustPass.includes(id)), ...rest]
 }
 
-/** @param tests  the results up to the first failure that is not one of the green tests */
+/**
+ * Returns a line for each way in which the results contradict the page.
+ * @param tests  the results, up to the first failure of a test that is not in `mustPass`
+ */
 export function firstStepProblems(
-  { page, green, next, edits }: FirstStep,
+  { page, mustPass, next, edits }: FirstStep,
   tests: readonly TestOutcome[],
 ): readonly string[] {
   const where = `${page}: the first step`
-  if (green.length === 0) return [`${where} does not say which tests turn green`]
-  if (!edits) return [`${where} has no code in ${path}: add a change named ${green.join(",")}`]
+  if (mustPass.length === 0) return [`${where} does not say which tests turn green`]
+  if (!edits) return [`${where} has no code in ${path}: add a change named ${mustPass.join(",")}`]
 
-  const unknown = green.filter((named) => !tests.some(({ id }) => id === named))
-  const red = tests.filter(({ id, failure }) => failure && green.includes(id))
+  const unknown = mustPass.filter((named) => !tests.some(({ id }) => id === named))
+  const failing = tests.filter(({ id, failure }) => failure && mustPass.includes(id))
   const problems = [
     ...unknown.map((id) => `${where} names ${id}, which is not in the suite`),
-    ...red.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
+    ...failing.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
   ]
 
-  const shown = tests.find(({ id, failure }) => failure && !green.includes(id))
+  const shown = tests.find(({ id, failure }) => failure && !mustPass.includes(id))
   if (!shown || shown.id !== next) {
     const actual = shown ? `${shown.id} (${shown.title})` : "none"
     problems.push(`${where} announces ${next ?? "no test"} as the next failure, but it is ${actual}`)

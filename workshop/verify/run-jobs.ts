@@ -12,7 +12,7 @@ import { testsOfFirstStep } from "./first-steps.ts"
 import { makeSkeletonRoot, sourceOf, type BugJob, type Job } from "./jobs.ts"
 import { testsUpTo, isOfLessonStep } from "./lesson-steps.ts"
 import { inParallel } from "../lib/concurrency.ts"
-import { isOfGivenCode } from "../course/required.ts"
+import { testsOnlyProvidedCode } from "../course/required.ts"
 import { isInExercise } from "../run/load-mutants.ts"
 import { readSpec } from "../course/spec.ts"
 
@@ -52,12 +52,16 @@ export async function runJobs(after: After, jobs: readonly Job[], full: boolean,
   const isCpuBound = (job: Job): boolean => !isIoBound(job)
   const longestFirst = jobs.toSorted((a, b) => b.stage.n - a.stage.n) // so that no core is idle at the end
 
-  // Not both at once: a long test that has to share a processor is interrupted, and its process must be replaced.
+  // The CPU-bound and the I/O-bound jobs do not run at the same time. A long test that has to share a core would be
+  // interrupted by its time limit, and its process would have to be replaced.
   await runQueue(longestFirst.filter(isCpuBound), cores)
   await runQueue(longestFirst.filter(isIoBound), 2 * cores)
 }
 
-/** The limits are generous, since correct code always returns, even if a variant is slow or the machine is busy. */
+/**
+ * The time limits for correct code. They can be generous, since correct code always returns, even if a variant is slow
+ * or the machine is busy.
+ */
 const generousLimits: TimeLimits = { computing: 10_000, waiting: 20_000 }
 
 /**
@@ -70,18 +74,18 @@ export async function runPlantedBug(
   { config }: ProjectOptions,
 ): Promise<readonly TestOutcome[]> {
   const tests = await run(bug)
-  const late = tests.filter(({ failure }) => failure?.kind === "late").map(({ id }) => id)
-  if (late.length === 0) return tests
+  const timedOutIds = tests.filter(({ failure }) => failure?.kind === "wait-timeout").map(({ id }) => id)
+  if (timedOutIds.length === 0) return tests
 
-  const control = await run(referenceSource, { select: (all) => all.filter(({ id }) => late.includes(id)) })
+  const control = await run(referenceSource, { select: (all) => all.filter(({ id }) => timedOutIds.includes(id)) })
   if (control.every(({ failure }) => !failure)) return tests
   return await run(bug, { config: { ...config, timeLimits: generousLimits } })
 }
 
 /**
- * The tests to try on a planted bug, in order. The bug gets all safety tests, unless it is in an exercise, which they
- * do not load. Of the others, one failure is enough, so the test that caught it before comes first, and then the
- * fastest.
+ * The tests to try on a planted bug, in order. All safety tests run, unless the bug is in an exercise, which they do
+ * not load. Of the other tests, one failure is enough. So the test that caught the bug before comes first, followed by
+ * the rest, fastest first.
  */
 function testsForBug(
   { stage, bug, caughtBy }: Job & BugJob,
@@ -107,25 +111,29 @@ function optionsFor(job: Job, full: boolean, costs: Map<string, number>): Projec
         timeLimits: { ...defaultConfig.timeLimits, waiting: 1000 },
       },
       select: (all) => testsForBug(job, all, costs),
-      isEnough: ({ id, failure }) => !isSafetyId(id) && failure !== undefined && conclusiveKinds.has(failure.kind),
+      shouldStop: ({ id, failure }) => !isSafetyId(id) && failure !== undefined && conclusiveKinds.has(failure.kind),
     }
   }
 
   const longTimeoutOptions = { config: { timeLimits: generousLimits }, retries: "all" } as const
   if (job.kind === "skeleton") {
-    return { ...longTimeoutOptions, select: (all) => all.filter((test) => !isOfGivenCode(readSpec(job.stage), test)) }
+    return {
+      ...longTimeoutOptions,
+      select: (all) => all.filter((test) => !testsOnlyProvidedCode(readSpec(job.stage), test)),
+    }
   }
   if (job.kind === "first step") {
-    const isEnough = ({ id, failure }: TestOutcome): boolean => failure !== undefined && !job.green.includes(id)
-    return { ...longTimeoutOptions, select: (all) => testsOfFirstStep(job.stage, job, all), isEnough }
+    const shouldStop = ({ id, failure }: TestOutcome): boolean => failure !== undefined && !job.mustPass.includes(id)
+    return { ...longTimeoutOptions, select: (all) => testsOfFirstStep(job.stage, job, all), shouldStop }
   }
 
-  // These run the reference's code again. The question is only what it needs, so a few seeds are enough.
+  // The remaining special jobs run parts of the reference solution again. They only check which code the tests need, so
+  // a few seeds are enough.
   const briefOptions = { ...longTimeoutOptions, config: { ...longTimeoutOptions.config, thoroughness: full ? 1 : 0.1 } }
   if (job.kind === "required") return { ...briefOptions, select: (all) => testsOnRoute(job, all) }
   if (job.kind === "step") {
-    const isEnough = (test: TestOutcome): boolean => test.failure !== undefined && isOfLessonStep(job, test)
-    return { ...briefOptions, select: (all) => testsUpTo(job, all), isEnough }
+    const shouldStop = (test: TestOutcome): boolean => test.failure !== undefined && isOfLessonStep(job, test)
+    return { ...briefOptions, select: (all) => testsUpTo(job, all), shouldStop }
   }
   if (job.kind === "variants" && job.isEarlier) {
     return { ...briefOptions, select: (all) => testsOnEarlier(job.variants, full, all) }

@@ -1,4 +1,4 @@
-/** A class's exam scores, and the files that show them. */
+/** Grades a class's exam papers, and formats the files that show the scores. */
 import type { Files } from "../../lib/files.ts"
 import { gradeQuestion } from "../../exam/grading.ts"
 import { pointsField, totalPoints, type Graded, type ExamQuestion } from "../../exam/questions.ts"
@@ -10,37 +10,44 @@ import { html, type Markup } from "../../web/markup.ts"
 import { formatCsv } from "../csv.ts"
 import { roundToHundredths } from "../grade/marks.ts"
 import { formatPerson, type Person } from "../grade/person.ts"
-import { takeName } from "../grade/places.ts"
+import { takeName } from "../grade/student-folders.ts"
 import type { Exam } from "./exam.ts"
-import type { Sitting } from "./sittings.ts"
+import type { AnsweredPaper } from "./match-answers.ts"
 
 export interface GradedQuestion extends Graded {
   readonly question: ExamQuestion
   readonly number: number
 }
 
-export interface ExamResult extends Sitting {
+export interface ExamResult extends AnsweredPaper {
   readonly person: Person
   readonly graded: readonly GradedQuestion[]
 }
 
-export function gradeSitting(person: Person, sitting: Sitting, rafts: ExamRafts): ExamResult {
-  const graded = sitting.paper.questions.map((question, i) => ({
-    ...gradeQuestion(question, i + 1, sitting.answers, rafts),
+/**
+ * Grades each of a student's answers.
+ * @param rafts  the Raft implementations on which the moves in an answer are replayed
+ */
+export function gradeAnsweredPaper(person: Person, answeredPaper: AnsweredPaper, rafts: ExamRafts): ExamResult {
+  const graded = answeredPaper.paper.questions.map((question, i) => ({
+    ...gradeQuestion(question, i + 1, answeredPaper.answers, rafts),
     question,
     number: i + 1,
   }))
-  return { ...sitting, person, graded }
+  return { ...answeredPaper, person, graded }
 }
 
-/** There is no total while a question has no points, since the sum of the others would count it as 0. */
+/**
+ * Returns a student's total points, or an empty string if they handed in no answers. While any question is still
+ * ungraded, the result is "not graded", because a sum would count that question as 0.
+ */
 export function examTotalOf(result: ExamResult | undefined): number | "not graded" | "" {
   if (!result) return ""
   if (result.graded.some(({ points }) => points === null)) return "not graded"
   return roundToHundredths(result.graded.reduce((sum, { points }) => sum + (points ?? 0), 0))
 }
 
-/** What the instructor should review, with a line for each answer. */
+/** Returns a line for each answer that the instructor should look at, with the reason. */
 export const describeReviewNotes = ({ graded }: ExamResult): readonly string[] =>
   graded
     .filter(({ reviewNotes }) => reviewNotes.length > 0)
@@ -48,7 +55,7 @@ export const describeReviewNotes = ({ graded }: ExamResult): readonly string[] =
 
 export const feedbackFolder = "feedback"
 
-/** `scores.csv` and `review.html` for the instructor, and a page for each student. */
+/** The files with the results: `scores.csv` and `review.html` for the instructor, and a page for each student. */
 export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: ExamRafts): Files {
   const files: Files = new Map([
     ["scores.csv", formatScores(exam, results)],
@@ -69,12 +76,14 @@ function formatScores({ papers }: Exam, results: readonly ExamResult[]): string 
   const questionColumns = questions.map((_, i) => `question ${i + 1}`)
   const head = ["student", "id", "email", "paper", ...questionColumns, "total", "of", "look at"]
 
-  const rows = papers.map((student) => {
-    const result = results.find(({ person }) => person === student)
+  // The papers also serve as the class list: each has the name, id and email of the student that it was made for.
+  const rows = papers.map((ownPaper) => {
+    const { student: name, id, email } = ownPaper
+    const result = results.find(({ person }) => person === ownPaper)
     const points = result?.graded.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
-    const who = [student.student, student.id ?? "", student.email ?? "", result?.paper.code ?? ""]
+    const identityCells = [name, id ?? "", email ?? "", result?.paper.code ?? ""]
     const reviewNotes = result ? describeReviewNotes(result).join(" ") : ""
-    return [...who, ...points, examTotalOf(result), totalPoints(questions), reviewNotes]
+    return [...identityCells, ...points, examTotalOf(result), totalPoints(questions), reviewNotes]
   })
 
   return formatCsv([head, ...rows])

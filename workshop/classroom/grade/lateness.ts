@@ -1,10 +1,13 @@
-/** Which deadline counts for a student, and which of their submissions counts for the time. */
+/**
+ * Works out a student's deadline, including extensions, and which of their submissions decides whether a project was
+ * late.
+ */
 import { UsageError } from "../../lib/usage-error.ts"
 import { count, formatSome } from "../../lib/text/style.ts"
 import type { Extension, Scheme } from "./marks.ts"
 import { findPeople, formatPerson } from "./person.ts"
-import { authorsOf, type Class, type Submission } from "./read-submission.ts"
-import type { TestRecord, StageRecord, Version } from "./record.ts"
+import { authorsOf, type ClassSubmissions, type Submission } from "./read-submission.ts"
+import type { TestRecord, StageRecord, SubmittedVersion } from "./record.ts"
 
 const msPerMinute = 60_000
 const minutesPerDay = 24 * 60
@@ -19,7 +22,10 @@ export function extensionsOf(submission: Submission, all: readonly Submission[],
   return scheme.extensions.filter(({ student }) => findPeople(all, student).some((person) => authors.includes(person)))
 }
 
-/** Returns the scheme with a student's own deadlines. The latest one counts. */
+/**
+ * Returns the scheme with a student's own deadlines. If several extensions apply to a project, the latest deadline
+ * counts.
+ */
 export function withExtensions(scheme: Scheme, extensions: readonly Extension[]): Scheme {
   const deadlines = Object.entries(scheme.due).map(([n, usual = ""]) => {
     const applicable = extensions.filter(({ projects }) => projects?.includes(Number(n)) ?? true)
@@ -34,7 +40,10 @@ export function withExtensions(scheme: Scheme, extensions: readonly Extension[])
  * Returns a warning for each extension that may not do what was meant.
  * @throws UsageError if one could be for two students
  */
-export function checkExtensions({ submissions, isPartOfClass = false }: Class, scheme: Scheme): readonly string[] {
+export function checkExtensions(
+  { submissions, isPartOfClass = false }: ClassSubmissions,
+  scheme: Scheme,
+): readonly string[] {
   return scheme.extensions.flatMap(({ student }) => {
     const found = findPeople(submissions, student)
     const what = `grading.json: the extension for "${student}"`
@@ -50,15 +59,16 @@ export function checkExtensions({ submissions, isPartOfClass = false }: Class, s
   })
 }
 
-export function toVersion(submitted: number | null, digest: string, tests: readonly TestRecord[]): Version {
+export function toVersion(submitted: number | null, digest: string, tests: readonly TestRecord[]): SubmittedVersion {
   return { submitted, digest, failed: tests.filter(({ passed }) => !passed).map(({ id }) => id) }
 }
 
 /**
- * A student submits all projects each time, also those that were due last week. So a project keeps the time of an
- * earlier version, unless the student has since made it pass a test that failed then.
+ * Returns the version whose submission time decides the late penalty. Each submission contains all projects, including
+ * those that were due in earlier weeks. So a project keeps the time of an earlier version, unless the student has since
+ * made it pass a test that failed in that version.
  */
-export function versionThatCounts(now: Version, earlier: readonly Version[]): Version {
+export function versionThatCounts(now: SubmittedVersion, earlier: readonly SubmittedVersion[]): SubmittedVersion {
   let earliest = now
 
   for (const { submitted, digest, failed } of earlier) {

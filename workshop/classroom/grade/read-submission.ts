@@ -1,3 +1,7 @@
+/**
+ * Reads the source files of one submission from a folder or an archive, within limits and without trusting its
+ * contents.
+ */
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import type { Stage } from "../../course/stages.ts"
@@ -14,7 +18,7 @@ import {
   type PathMapping,
 } from "./project-folders.ts"
 import type { Person } from "./person.ts"
-import type { Version } from "./record.ts"
+import type { SubmittedVersion } from "./record.ts"
 
 /** One student's work. A pair has two of these, with the same folder. */
 export interface Submission extends Person {
@@ -25,7 +29,7 @@ export interface Submission extends Person {
   /** In milliseconds since 1970, or `null` if unknown. */
   readonly submitted: number | null
   /** The earlier versions of the projects that the platform knows. */
-  readonly versions?: readonly (Version & { readonly stage: number })[]
+  readonly versions?: readonly (SubmittedVersion & { readonly stage: number })[]
   /** The commit that `folder` was made from. By default, it is read from the submission's `.git`. */
   readonly commit?: string
 }
@@ -46,23 +50,23 @@ export const withoutPartners = (all: readonly Submission[]): readonly Submission
   all.filter((submission) => authorsOf(submission, all)[0] === submission)
 
 /** A class's submissions, and the names of any other files in the folder. */
-export interface Class {
+export interface ClassSubmissions {
   readonly submissions: readonly Submission[]
   readonly skipped: readonly string[]
-  /** What else the instructor should know about them. */
+  /** Warnings about the submissions, for the instructor. */
   readonly warnings?: readonly string[]
   /** The projects whose solutions the students can read, if that is known. */
   readonly released?: readonly number[]
-  /** Whether the class has other students too, as in an autograder. */
+  /** Whether these are only some of the class's submissions. An autograder, for example, sees one at a time. */
   readonly isPartOfClass?: boolean
-  /** Why the branches of a clone may be out of date. */
+  /** Git's message if fetching failed. The branches of the clone may then be out of date. */
   readonly fetchError?: string | undefined
 }
 
 /** A submission's files, keyed by paths that start with `projects/`. */
 export type ProjectFiles = ReadonlyMap<string, Buffer>
 
-/** A submission's accepted files. They are read only once, so later changes on disk have no effect. */
+/** The files of a submission that are graded. They are read only once, so later changes on disk have no effect. */
 export interface SubmittedFiles {
   readonly files: ProjectFiles
   readonly digest: string
@@ -75,7 +79,10 @@ const maxEntries = 50_000
 const maxRemarks = 20
 const maxGitFileBytes = 1_000
 
-/** These errors say nothing about the submission, so its files must not be treated as missing. */
+/**
+ * The error codes that indicate a fault of the grading machine. They say nothing about the submission, so its files
+ * must not be treated as missing.
+ */
 const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
 
 /**
@@ -129,7 +136,7 @@ function readSources(all: readonly SubmittedFile[], mappings: readonly PathMappi
     }
 
     try {
-      files.set(to, withoutMaps(read()))
+      files.set(to, withoutSourceMapLinks(read()))
       totalBytes += size
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
@@ -148,10 +155,11 @@ function shortenRemarks(remarks: readonly string[], folder: string): readonly st
 }
 
 /**
- * A project is graded with its own `given/`, as in `workshop test`. That may lack a correction that the suite expects.
+ * Returns a remark if a submission's provided files (`given/`) differ from the course's. A project is graded with the
+ * submission's own copies, as in `workshop test`, and those may lack a correction that the suite expects.
  */
 function describeChangedGivenFiles(files: ProjectFiles): readonly string[] {
-  const textOf = (bytes: Buffer): string => String(withoutMaps(bytes)).replaceAll("\r\n", "\n")
+  const textOf = (bytes: Buffer): string => String(withoutSourceMapLinks(bytes)).replaceAll("\r\n", "\n")
 
   const other = [...files].filter(([path, bytes]) => {
     const courseFile = join(root, path)
@@ -169,7 +177,10 @@ function describeChangedGivenFiles(files: ProjectFiles): readonly string[] {
 /** What browsers and file managers add to a name that is taken: `index (1).ts`, `index 2.ts`, `index - Copy.ts`. */
 const copySuffix = /( ?\(\d+\)| \d+|( -)? copy( \d+)?)(?=\.\w+$)/i
 
-/** A student who uploads a correction may not notice that it has landed beside the old file. */
+/**
+ * Returns a remark for each file such as `index (1).ts`. A student who uploads a correction may not notice that it was
+ * saved beside the old file, and did not replace it.
+ */
 function describeCopies(files: ProjectFiles): readonly string[] {
   return [...files.keys()].flatMap((path) => {
     const original = path.replace(copySuffix, "")
@@ -179,7 +190,7 @@ function describeCopies(files: ProjectFiles): readonly string[] {
 }
 
 /** Changes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */
-const withoutMaps = (bytes: Buffer): Buffer =>
+const withoutSourceMapLinks = (bytes: Buffer): Buffer =>
   Buffer.from(bytes.toString("latin1").replaceAll("sourceMappingURL", "source_map"), "latin1")
 
 /** All files in a folder and in its archives, sorted by name. */

@@ -1,7 +1,7 @@
 /**
  * Keeps the instructor's tests and seeds from students. A submission sees the arguments of every test, and can repeat
- * them in the failure of any other. So no text from a run with secrets is for students: theirs comes from a second run
- * without any. See ADR 10.
+ * them in the failure of any other. So students never get a message from a run that had private tests or seeds. Their
+ * messages come from a second run, with only the public ones. See ADR 10.
  */
 import type { Stage } from "../../course/stages.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
@@ -16,22 +16,22 @@ import {
   type StageResult,
   type StudentRecord,
 } from "./record.ts"
-import type { SubmissionJudge } from "./submission-judge.ts"
+import type { SubmissionGrader } from "./submission-grader.ts"
 
 /**
  * Records the results of a run with secrets.
- * @param publicJudge  a judge that has only the public tests and seeds
+ * @param publicGrader  a grader that has only the public tests and seeds
  */
 export async function withPublicMessages(
   outcomes: readonly TestOutcome[],
-  publicJudge: SubmissionJudge,
+  publicGrader: SubmissionGrader,
   stage: Stage,
   files: ProjectFiles,
 ): Promise<TestRecord[]> {
-  const publicIds = new Set((await publicJudge.testsOf(stage)).map(({ id }) => id))
+  const publicIds = new Set((await publicGrader.testsOf(stage)).map(({ id }) => id))
   const failed = new Set(outcomes.filter(({ id, failure }) => failure && publicIds.has(id)).map(({ id }) => id))
   const selectFailed = (all: readonly TestInfo[]) => all.filter(({ id }) => failed.has(id))
-  const rerun = failed.size === 0 ? [] : await publicJudge.judge(stage, files, selectFailed)
+  const rerun = failed.size === 0 ? [] : await publicGrader.grade(stage, files, selectFailed)
   const messages = new Map(rerun.map((test) => [test.id, toTestRecord(test).message]))
 
   // A project that does not load fails every test in the same way.
@@ -70,7 +70,9 @@ function withPublicFailure(outcome: TestOutcome, rerun: readonly TestOutcome[]):
 function describeKind(kind: FailureKind): string {
   if (kind === "load" || kind === "missing") return "Your files do not load, or an export is missing."
   if (kind === "threw" || kind === "crashed") return "Your code threw an error or crashed."
-  if (kind === "hung" || kind === "stuck" || kind === "late") return "Your code did not finish in time."
+  if (kind === "cpu-timeout" || kind === "deadlock" || kind === "wait-timeout") {
+    return "Your code did not finish in time."
+  }
   return kind === "mutated" ? "Your code changed an argument." : "Your code did not give the expected result."
 }
 
@@ -81,7 +83,8 @@ export const forStudent = (record: StudentRecord): StudentRecord => ({
 })
 
 function withoutSecrets(result: StageResult): StageResult {
-  // The reason can name the instructor's files, and a student can do nothing about it.
+  // Hide why a project was not graded, unless it only needs `--trust`. The reason can name the instructor's files, and
+  // a student can do nothing about it.
   if (!isGraded(result)) {
     return result.needsTrust ? result : { ...result, notGraded: "grading failed; your instructor can see why" }
   }

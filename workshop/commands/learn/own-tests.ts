@@ -1,3 +1,7 @@
+/**
+ * The command `workshop test 8 --bug ID`, which runs the tests that a student has written in project 8 on a planted
+ * bug.
+ */
 import type { Test, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { chooseTools } from "../../raft/choose/choose.ts"
 import { fallbacksFor, loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
@@ -29,7 +33,7 @@ export async function tryTests(stageText: string | undefined, id: string, on: Wh
 
   const correct = deepFreeze(await loadRaft(referenceSource))
   const buggy = deepFreeze(await loadMutantRaft(stage, bug))
-  print(`${bold("Your tests")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
+  print(`${bold("Your tests")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.description}\n`)
 
   let caught = 0
   for (const test of testing.tests) {

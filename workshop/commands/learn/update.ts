@@ -1,3 +1,7 @@
+/**
+ * The command `workshop update`, which fetches the course's repository and reports what was updated. `course/update/`
+ * does the updating.
+ */
 import { existsSync } from "node:fs"
 import { resolve } from "node:path"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
@@ -9,17 +13,18 @@ import { print } from "../../lib/text/output.ts"
 import { count, cyan, formatList, icon, yellow } from "../../lib/text/style.ts"
 import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/update/update.ts"
 
-/** Where git remembers an address that was typed. */
+/** The key in git's configuration that stores the course's URL, once the student has typed it. */
 const addressSetting = "workshop.course"
 
 /** `workshop update`: brings released solutions and corrections from the course's `main` into the current branch. */
-export function update(typed: string | undefined): void {
+export function update(typedAddress: string | undefined): void {
   requireReadyToCommit(root)
 
-  const known = typed === undefined ? (tryGit(root, ["config", addressSetting]) ?? kit?.address) : absolute(typed)
-  const address = addressToFetch(known)
+  const knownAddress =
+    typedAddress === undefined ? (tryGit(root, ["config", addressSetting]) ?? kit?.address) : absolute(typedAddress)
+  const address = addressToFetch(knownAddress)
   const course = fetchMain(address)
-  if (typed !== undefined) git(root, ["config", "--", addressSetting, absolute(typed)])
+  if (typedAddress !== undefined) git(root, ["config", "--", addressSetting, absolute(typedAddress)])
 
   const { changes, kept, keptWork, modifiedOnMain } = takeUpdate(root, course)
   if (changes.size > 0) {
@@ -28,7 +33,7 @@ export function update(typed: string | undefined): void {
 
   const isNothingNew = changes.size + kept.length + keptWork.length === 0
   if (isNothingNew) print(`Nothing new in ${address}.`)
-  if (isNothingNew && known === undefined) {
+  if (isNothingNew && knownAddress === undefined) {
     print(`If that is your own copy, give the course's address once: ${cyan("npx workshop update ADDRESS")}`)
   }
 
@@ -76,8 +81,8 @@ export function printKept(kept: readonly string[], course: string): void {
 const absolute = (address: string): string => (existsSync(address) ? resolve(address) : address)
 
 /**
- * Prefers `origin` if it is the course, since the student may log in to it in another way, such as SSH instead of
- * HTTPS.
+ * Returns the URL to fetch from. If `origin` is the same repository as `course`, the URL of `origin` is used, since the
+ * student may log in to it in another way, such as SSH instead of HTTPS.
  */
 function addressToFetch(course: string | undefined): string {
   const origin = tryGit(root, ["remote", "get-url", "origin"])
@@ -94,7 +99,10 @@ function addressToFetch(course: string | undefined): string {
 const hostAndPath = (address: string): string =>
   address.replace(/^(\w+:\/\/)?([^/]*@)?|(\.git)?\/?$/g, "").replace(":", "/")
 
-/** @returns the commit that was fetched */
+/**
+ * Fetches the course's `main` branch, and checks that it is the right repository.
+ * @returns the commit that was fetched
+ */
 function fetchMain(address: string): string {
   print(`Fetching ${address} …`)
   try {

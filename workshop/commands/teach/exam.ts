@@ -1,3 +1,4 @@
+/** The commands `workshop exam make` and `workshop exam mark`. `classroom/exam/` does their work. */
 import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
@@ -9,12 +10,12 @@ import { formatKey, formatPapers, pageCount } from "../../classroom/exam/printed
 import {
   describeReviewNotes,
   feedbackFolder,
-  gradeSitting,
+  gradeAnsweredPaper,
   resultFiles,
   examTotalOf,
   type ExamResult,
 } from "../../classroom/exam/results.ts"
-import { toSittings, type Sittings } from "../../classroom/exam/sittings.ts"
+import { matchAnswersToStudents, type MatchedAnswers } from "../../classroom/exam/match-answers.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"
 import { addExamMarks, requireGradesFolder, type ExamMarks } from "../../classroom/grade/grades-csv.ts"
 import { formatPerson, personOf } from "../../classroom/grade/person.ts"
@@ -29,7 +30,7 @@ import { pointsField, totalPoints } from "../../exam/questions.ts"
 import { loadExamRafts, type ExamRafts } from "../../exam/rafts.ts"
 import { namesOf, warn, warnAbout, warnAboutEditedGrades, warnAboutExamOnly } from "./grade-warnings.ts"
 
-/** A shorter seed could be guessed. */
+/** A seed with fewer characters gets a warning, since students could guess it and generate the papers. */
 const minSeedLength = 12
 const maxListedRefusals = 5
 const maxListedReviewNotes = 10
@@ -111,7 +112,7 @@ export async function mark(
   }
 
   const entries = readEntries(sources, exam)
-  const { byStudent, refused, notes } = toSittings(entries, exam)
+  const { byStudent, refused, notes } = matchAnswersToStudents(entries, exam)
   if (byStudent.size === 0) {
     const problem = `${formatList(sources)}: found no answers to this exam, so nothing was changed`
     throw new UsageError([problem, ...refused.slice(0, maxListedRefusals)].join("\n  "))
@@ -148,14 +149,18 @@ export async function mark(
   return waiting.length === 0 && refused.length === 0
 }
 
-function gradePapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: ExamRafts): readonly ExamResult[] {
+function gradePapers(
+  { papers }: Exam,
+  byStudent: MatchedAnswers["byStudent"],
+  rafts: ExamRafts,
+): readonly ExamResult[] {
   const line = progressLine()
   const results: ExamResult[] = []
 
   for (const [i, student] of papers.entries()) {
     line.show(() => `${i + 1}/${papers.length} papers`)
-    const sitting = byStudent.get(student)
-    if (sitting) results.push(gradeSitting(student, sitting, rafts))
+    const answeredPaper = byStudent.get(student)
+    if (answeredPaper) results.push(gradeAnsweredPaper(student, answeredPaper, rafts))
   }
 
   line.clear()
@@ -191,7 +196,10 @@ function describeMissing(waiting: readonly ExamResult[]): string {
   return formatList([...new Set(numbers)].map((number) => `"${pointsField(number)}"`))
 }
 
-/** A column whose heading was not recognized would cost everybody its points. */
+/**
+ * Returns the fields that no student has answered. The heading of such a column was probably not recognized, which
+ * would cost everybody its points.
+ */
 function unusedFields(entries: readonly AnswerEntry[], { papers }: Exam): readonly string[] {
   const isUsed = (field: string): boolean => entries.some(({ answers }) => field in answers)
   return neededFields(papers[0].questions).filter((field) => !field.endsWith("points") && !isUsed(field))

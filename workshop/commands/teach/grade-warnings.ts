@@ -6,7 +6,12 @@ import { editedCopiesIn } from "../../classroom/grade/edited-grades.ts"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsTests, type PrivateFolder } from "../../classroom/grade/private.ts"
-import { authorsOf, withoutPartners, type Class, type Submission } from "../../classroom/grade/read-submission.ts"
+import {
+  authorsOf,
+  withoutPartners,
+  type ClassSubmissions,
+  type Submission,
+} from "../../classroom/grade/read-submission.ts"
 import {
   commonFailureOf,
   isGraded,
@@ -28,8 +33,8 @@ export const namesOf = (all: readonly Person[]): readonly string[] => all.map(fo
 
 export const warn = (text: string): void => print(yellow(`! ${text}`))
 
-export function warnAbout(names: readonly string[], what: string): void {
-  if (names.length > 0) print(`${icon.todo} ${what}: ${formatSome(names)}`)
+export function warnAbout(names: readonly string[], message: string): void {
+  if (names.length > 0) print(`${icon.todo} ${message}: ${formatSome(names)}`)
 }
 
 export function warnAboutFiles(students: readonly StudentRecord[]): void {
@@ -49,7 +54,7 @@ export function warnAboutOthers(
   before: readonly StudentRecord[],
   path: string,
 ): void {
-  const others = before.filter(({ place }) => !students.some((student) => student.place === place))
+  const others = before.filter(({ folderName }) => !students.some((student) => student.folderName === folderName))
   warnAbout(
     namesOf(others),
     `not in ${path}, so they keep their earlier scores (to remove a student and their scores, move their folder out of records/)`,
@@ -59,12 +64,15 @@ export function warnAboutOthers(
   warnAbout(namesOf(namesakes), "earlier results have the same name but not this id, so they are kept apart")
 
   const byName = students.filter((now) =>
-    before.some((then) => then.place === now.place && then.id !== now.id && [then, now].some(hasMoodleId)),
+    before.some((then) => then.folderName === now.folderName && then.id !== now.id && [then, now].some(hasMoodleId)),
   )
   warnAbout(namesOf(byName), "Moodle has other ids in each assignment, so these were recognized by their names")
 }
 
-/** Names everyone, since a student whose work has another name is in both lists, and would get a wrong 0. */
+/**
+ * Warns about students on the class list who have handed in nothing, and about submissions from nobody on the list.
+ * Both lists are printed in full: a student whose submission has another name is in both, and would wrongly get 0.
+ */
 export function warnAboutAbsent(students: readonly StudentRecord[], classList: readonly Person[]): void {
   if (classList.length === 0) return
 
@@ -86,7 +94,7 @@ export function warnAboutExamOnly(people: readonly Person[]): void {
   )
 }
 
-export function warnIfStale({ fetchError }: Class): void {
+export function warnIfStale({ fetchError }: ClassSubmissions): void {
   if (fetchError !== undefined) {
     warn(`git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`)
   }
@@ -108,7 +116,7 @@ function describeMatching(
   const descriptions: string[] = []
 
   for (const student of students) {
-    const earlier = before.find(({ place }) => place === student.place)?.stages.filter(isGraded) ?? []
+    const earlier = before.find(({ folderName }) => folderName === student.folderName)?.stages.filter(isGraded) ?? []
     const earlierOf = (record: StageRecord) => earlier.find(({ stage }) => stage === record.stage)
     const found = student.stages.filter(isGraded).filter((record) => matches(record, earlierOf(record)))
     if (found.length === 0) continue
@@ -123,7 +131,8 @@ function describeMatching(
 const formatEarlierScore = (earlier?: StageRecord): string => ` (had ${earlier?.mark ?? 0})`
 
 /**
- * A new result replaces the old one, even if the student has only reset or overwritten their work by mistake.
+ * Warns about projects that earn fewer points than in the last run. A new result replaces the old one, even if the
+ * student has only reset or overwritten their work by mistake.
  * @param before  the records as they were before this run
  */
 export function warnAboutLostPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
@@ -133,7 +142,8 @@ export function warnAboutLostPoints(students: readonly StudentRecord[], before: 
 }
 
 /**
- * The instructor may have included a project by mistake, after its deadline.
+ * Lists the projects that earn more points than in the last run. The instructor may have included a project by mistake,
+ * after its deadline.
  * @param before  the records as they were before this run
  */
 export function warnAboutGainedPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
@@ -143,7 +153,7 @@ export function warnAboutGainedPoints(students: readonly StudentRecord[], before
 }
 
 /** @param graded  the projects of this run */
-export function warnAboutReleased({ released = [] }: Class, graded: readonly Stage[]): void {
+export function warnAboutReleased({ released = [] }: ClassSubmissions, graded: readonly Stage[]): void {
   const readable = graded.filter(({ n }) => released.includes(n))
   if (readable.length === 0) return
 
@@ -177,7 +187,7 @@ export function warnAboutEditedGrades(out: string): void {
   warn(`grades.csv is written anew in each run, so it lacks your changes. They are kept in ${formatList(copies)}`)
 }
 
-/** Two lines of a list may have the same path by mistake. */
+/** Lists the students who share a submission. Two lines of a list may have the same path by mistake. */
 export function warnAboutPartners(submissions: readonly Submission[]): void {
   const groups = withoutPartners(submissions).map((submission) => authorsOf(submission, submissions))
   const teams = groups.filter((authors) => authors.length > 1)
@@ -282,7 +292,10 @@ export function printNotGraded(students: readonly StudentRecord[]): void {
   )
 }
 
-/** A student chooses the name of their branch, and a shell would run a `$(…)` in it even between double quotes. */
+/**
+ * Quotes a word for a command that the instructor may paste into a shell. A student chooses the name of their branch,
+ * and a shell would run a `$(…)` in it even between double quotes.
+ */
 export function quoteForShell(word: string): string {
   return /^[\w.-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }

@@ -1,3 +1,7 @@
+/**
+ * The command `workshop grade`: reads its options, shows the progress, and prints the totals and warnings.
+ * `classroom/grade/` does the grading.
+ */
 import { rmSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
@@ -12,9 +16,9 @@ import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { checkExtensions } from "../../classroom/grade/lateness.ts"
 import { readScheme } from "../../classroom/grade/marks.ts"
 import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
-import { assignPlaces } from "../../classroom/grade/places.ts"
+import { assignFolderNames, type WithFolderName } from "../../classroom/grade/student-folders.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
-import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
+import type { ClassSubmissions, Submission } from "../../classroom/grade/read-submission.ts"
 import { allRecords, classRecords, isGraded, projectsIn, type StudentRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
@@ -67,7 +71,7 @@ interface GradeOptions {
   readonly students?: string
   readonly seconds: number
   readonly memory: number
-  /** Everybody, or these students. */
+  /** The students whose code runs outside the sandbox. `true` means everybody. */
   readonly trust?: true | readonly string[]
   readonly watch?: boolean
   readonly classroom50?: string
@@ -90,7 +94,7 @@ export async function grade(path: string, options: GradeOptions): Promise<boolea
 }
 
 /** Grades the class again whenever a branch has a new commit. */
-async function watchBranches(path: string, options: GradeOptions, initial: Class): Promise<never> {
+async function watchBranches(path: string, options: GradeOptions, initial: ClassSubmissions): Promise<never> {
   let found = initial
   let graded = ""
 
@@ -112,8 +116,8 @@ async function watchBranches(path: string, options: GradeOptions, initial: Class
 const isAllGraded = (students: readonly StudentRecord[]): boolean =>
   students.every(({ stages }) => stages.every(isGraded))
 
-/** Returns `undefined` after an error, since `--watch` should keep running. */
-function refetch(path: string): Class | undefined {
+/** Finds the submissions again. Prints any error and returns `undefined`, since `--watch` should keep running. */
+function refetch(path: string): ClassSubmissions | undefined {
   try {
     return findSubmissions(path)
   } catch (error) {
@@ -122,8 +126,16 @@ function refetch(path: string): Class | undefined {
   }
 }
 
-/** Writes `file` only if there is a score. Classroom 50 shows a failed run as an error, not as 0 points. */
-async function gradeForClassroom50(path: string, options: GradeOptions, found: Class, file: string): Promise<boolean> {
+/**
+ * Grades one submission for the platform Classroom 50, and writes `file` only if there is a score. Classroom 50 shows a
+ * failed run as an error, not as 0 points.
+ */
+async function gradeForClassroom50(
+  path: string,
+  options: GradeOptions,
+  found: ClassSubmissions,
+  file: string,
+): Promise<boolean> {
   const identity = readIdentity(process.env)
   if (found.submissions.length !== 1) {
     throw new UsageError(`--classroom50: expected one submission, but ${path} has ${found.submissions.length}`)
@@ -139,7 +151,11 @@ async function gradeForClassroom50(path: string, options: GradeOptions, found: C
   return true
 }
 
-async function gradeAll(path: string, options: GradeOptions, found: Class): Promise<readonly StudentRecord[]> {
+async function gradeAll(
+  path: string,
+  options: GradeOptions,
+  found: ClassSubmissions,
+): Promise<readonly StudentRecord[]> {
   const { on, out, jobs = availableParallelism(), seconds, memory, watch = false } = options
   const stages = parseStages(options.projects)
   requireOutFolder(out, path)
@@ -147,8 +163,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
   const classList = options.students === undefined ? undefined : readClassList(options.students)
-  const submissions = assignPlaces(out, found.submissions)
-  const isInClass = ({ place }: StudentRecord): boolean => submissions.some((submission) => submission.place === place)
+  const submissions = assignFolderNames(out, found.submissions)
   const trusted = trustedAmong(submissions, options)
 
   warnAbout(found.skipped, "skipped because they contain no submission")
@@ -162,9 +177,9 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   function updateReports() {
     if (classList) saveClassList(out, classList)
 
-    const all = classRecords(out) // whoever misses a week stays in the reports
+    const all = classRecords(out) // includes the students who have handed in nothing this time
     const examOnly = writeReports(out, all, watch)
-    return { students: all.filter(isInClass), examOnly }
+    return { students: recordsOf(submissions, all), examOnly }
   }
 
   function onProgress(result: GradeProgress): void {
@@ -207,6 +222,11 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   return students
 }
 
+/** Selects the records of the students who have one of these submissions. */
+function recordsOf(submissions: readonly WithFolderName[], all: readonly StudentRecord[]): readonly StudentRecord[] {
+  return all.filter(({ folderName }) => submissions.some((submission) => submission.folderName === folderName))
+}
+
 function printFooter(results: readonly GradeProgress[], elapsedMs: number, { out, watch }: GradeOptions): void {
   const unchanged = results.filter(({ isUnchanged }) => isUnchanged).length
   const note = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
@@ -214,7 +234,10 @@ function printFooter(results: readonly GradeProgress[], elapsedMs: number, { out
   print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
 }
 
-/** Trust is for the code, so it includes a student's partners. */
+/**
+ * Returns the submissions that `--trust` names. A named student's partners are included, because they have submitted
+ * the same code.
+ */
 function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions): readonly Submission[] {
   if (trust === true) return all
 

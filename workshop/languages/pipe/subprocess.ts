@@ -29,7 +29,7 @@ export type ThreadRequest = { readonly program: number } & (
   | { readonly type: "stop"; readonly grace: number }
 )
 
-export interface Answers {
+export interface ThreadResponses {
   /** The file descriptors of the program's input and output, or `null` if the thread has to pass the text on. */
   readonly start: readonly [number, number] | null
   readonly read: string | null
@@ -44,7 +44,7 @@ export interface Shared {
   readonly timedProgram: Int32Array
   /** That program's time limit, in milliseconds. */
   readonly timeLimit: Int32Array
-  /** How often the clock has been set. */
+  /** How often a time limit has been set. When this changes, the thread starts measuring anew. */
   readonly clockResets: Int32Array
 }
 
@@ -52,7 +52,10 @@ export interface Shared {
 export interface Subprocess {
   /** Writes `text`, and waits for any output. Returns `null` once the program has ended. */
   exchange(text: string): string | null
-  /** Has the program killed unless this is called again within `seconds` of processor time. `null` stops the clock. */
+  /**
+   * Sets a time limit: the program is killed unless this is called again within `seconds` of processor time. `null`
+   * removes the limit.
+   */
   allow(seconds: number | null): void
   /**
    * Ends the program's input, and waits until it has exited. After `grace` ms, it is killed with all that it started.
@@ -142,21 +145,22 @@ export class SubprocessLauncher {
   }
 
   /** Sends a request to the thread, and blocks until it is answered. */
-  #request<R extends ThreadRequest>(request: R): Answers[R["type"]] {
+  #request<R extends ThreadRequest>(request: R): ThreadResponses[R["type"]] {
     const number = ++this.#requests
     this.#port.postMessage([number, request])
 
     for (;;) {
       const answered = Atomics.load(this.#shared.answered, 0)
-      const message = receiveMessageOnPort(this.#port)?.message as [number, Answers[R["type"]] | Error] | undefined
+      const message = receiveMessageOnPort(this.#port)?.message as
+        [number, ThreadResponses[R["type"]] | Error] | undefined
       if (!message) {
         Atomics.wait(this.#shared.answered, 0, answered)
         continue
       }
 
-      const [requestNumber, answer] = message
-      if (answer instanceof Error) throw answer
-      if (requestNumber === number) return answer // other answers are for callers that were interrupted
+      const [requestNumber, response] = message
+      if (response instanceof Error) throw response
+      if (requestNumber === number) return response // other answers are for callers that were interrupted
     }
   }
 }

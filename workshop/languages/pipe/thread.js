@@ -7,7 +7,7 @@ import { clearTimeout, setInterval, setTimeout } from "node:timers"
 import { fileURLToPath, URL } from "node:url"
 import { workerData } from "node:worker_threads"
 
-/** @import { Answers, Command, Ending, ThreadRequest, Shared, Stderr } from "./subprocess.ts" */
+/** @import { ThreadResponses, Command, Ending, ThreadRequest, Shared, Stderr } from "./subprocess.ts" */
 
 /** @type {Shared & { port: import("node:worker_threads").MessagePort }} */
 const { port, answered, timedProgram, timeLimit, clockResets } = workerData
@@ -60,7 +60,7 @@ class Program {
   /**
    * Hands the input and output over to the main thread. Node has no documented way to do this, so `null` is a possible
    * answer.
-   * @returns {Answers["start"]}
+   * @returns {ThreadResponses["start"]}
    */
   handOver() {
     const [input, output] = [this.input, this.output].map((stream) => Reflect.get(stream, "_handle"))
@@ -75,7 +75,7 @@ class Program {
 
   /**
    * @param {string} write
-   * @returns {Promise<Answers["read"]>}
+   * @returns {Promise<ThreadResponses["read"]>}
    */
   async read(write) {
     if (write !== "") this.input.write(write)
@@ -137,8 +137,8 @@ async function handle(request) {
 }
 
 port.on("message", async (/** @type {[number, ThreadRequest]} */ [number, request]) => {
-  const answer = await handle(request).catch((error) => new Error(String(error)))
-  port.postMessage([number, answer])
+  const response = await handle(request).catch((error) => new Error(String(error)))
+  port.postMessage([number, response])
   Atomics.store(answered, 0, number)
   Atomics.notify(answered, 0)
 })
@@ -147,10 +147,10 @@ port.on("message", async (/** @type {[number, ThreadRequest]} */ [number, reques
 const tick = 200
 
 /**
- * How many milliseconds of processor time a program can have had during one tick. Systems have no common way to ask for
- * another process's time, but they share a processor evenly: so this thread computes for a moment, and sees what share
- * it gets. On a busy machine, a time limit therefore lasts longer. Only a call that has already taken a whole tick is
- * measured.
+ * Estimates how many milliseconds of processor time a program can have had during one tick. Operating systems have no
+ * common way to report another process's time, but they share a processor evenly. So this thread computes for a moment,
+ * and assumes that the program gets the same share as it did. On a busy machine, a time limit therefore lasts longer.
+ * This runs only during a call that has already taken a whole tick.
  */
 function availableTime() {
   const began = performance.now()

@@ -1,3 +1,4 @@
+/** Measures and prints the figures of the benchmarks. */
 import { print } from "../../lib/text/output.ts"
 
 /** Returns the median. If the number of values is even, returns the larger of the two middle values. */
@@ -10,9 +11,9 @@ export function median(values: readonly number[]): number {
 const formatNumber = (n: number): string => n.toLocaleString("en-US", { maximumSignificantDigits: 3 })
 
 /** Prints the median and range of the given measurements. */
-export function printMeasurements(what: string, unit: string, values: readonly number[]): void {
+export function printMeasurements(label: string, unit: string, values: readonly number[]): void {
   const range = `${formatNumber(Math.min(...values))} to ${formatNumber(Math.max(...values))}`
-  print(`${what}: ${formatNumber(median(values))} ${unit} (${range})`)
+  print(`${label}: ${formatNumber(median(values))} ${unit} (${range})`)
 }
 
 /** Measures the CPU time used by `work`, in seconds. */

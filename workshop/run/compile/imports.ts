@@ -19,7 +19,7 @@ import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./declared-exports.ts"
-import { candidatesFor, StudentFiles, type StudentExport } from "./student-files.ts"
+import { possibleFilesFor, StudentFiles, type StudentExport } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
 /** A file in a project's folder. */
@@ -35,14 +35,14 @@ export function projectFileAt(
   kind: "projects" | "solutions",
 ): ProjectFile | undefined {
   const folderOf = (stage: Stage): string => join(sourceRoot, folder(kind, stage))
-  const stage = stages.find((candidate) => path.startsWith(folderOf(candidate) + sep))
+  const stage = stages.find((each) => path.startsWith(folderOf(each) + sep))
   return stage && { stage, file: relative(folderOf(stage), path).replaceAll(sep, "/") }
 }
 
 /** One line of a facade. */
 interface Reexport {
   /** Such as `*` or `{ encode as default }`. */
-  readonly what: string
+  readonly specifier: string
   readonly from: OnResolveResult
 }
 
@@ -65,7 +65,8 @@ export class Imports {
   readonly plugin: Plugin = {
     name: "imports",
     setup: (builder) => {
-      // A facade imports "0", "1" and so on: the position of the line whose `from` says where that leads.
+      // In a facade's text, the import paths are only "0", "1" and so on. Each is an index into the facade's list of
+      // `Reexport`s, whose `from` says where the import really leads.
       builder.onResolve({ filter: /.*/, namespace: "facade" }, ({ path, importer }) => {
         return this.#facades.get(importer)?.[Number(path)]?.from
       })
@@ -78,7 +79,7 @@ export class Imports {
       }
 
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {
-        const lines = this.#facades.get(path)?.map(({ what }, i) => `export ${what} from "${i}"`)
+        const lines = this.#facades.get(path)?.map(({ specifier }, i) => `export ${specifier} from "${i}"`)
         return { contents: lines?.join("\n") ?? "" }
       })
       builder.onLoad({ filter: /.*/, namespace: "skeleton" }, ({ path }) => {
@@ -110,9 +111,12 @@ export class Imports {
     return all.toSorted((a, b) => a.project - b.project || a.name.localeCompare(b.name, "en"))
   }
 
-  /** `#NN-name`, wherever it is imported: a `package.json` of the student's own has no effect. */
+  /**
+   * Resolves an import of `#NN-name`. The result is the same in every file, so a `package.json` of the student's own
+   * has no effect.
+   */
   async #resolveProject({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
-    const exercise = exercises.find((candidate) => moduleNameOf(candidate) === path)
+    const exercise = exercises.find((each) => moduleNameOf(each) === path)
     if (exercise) return this.#resolveExercise(exercise)
 
     const stage = stages.find(({ name }) => path === `#${name}`)
@@ -125,7 +129,8 @@ export class Imports {
       return (await this.#facadeFor(index)) ?? { path: index }
     }
 
-    // A project in another language has no `replication`, for example, but a later one in TypeScript needs it.
+    // The reference solution supplies exports that are missing and that the importer needs. For example, a project 5 in
+    // Python does not export `replication`, but a later project in TypeScript imports it.
     const missing = (await this.#replaced(stage)).filter(({ state }) => state === "missing")
     const wanted = missing.length === 0 ? [] : await this.#namesImported(importer, path)
     const added = missing
@@ -134,7 +139,7 @@ export class Imports {
 
     const studentModule = (await this.#facadeFor(index)) ?? { path: index }
     if (added.length === 0) return studentModule
-    return this.#addFacade(`${path} with ${wanted.join()}`, [{ what: "*", from: studentModule }, ...added])
+    return this.#addFacade(`${path} with ${wanted.join()}`, [{ specifier: "*", from: studentModule }, ...added])
   }
 
   #resolveExercise({ stage, file }: Exercise): OnResolveResult {
@@ -145,7 +150,10 @@ export class Imports {
     return this.#files.text(path) === "" ? { path, namespace: "skeleton" } : { path }
   }
 
-  /** @returns `undefined` if the bundler can resolve the import itself */
+  /**
+   * Resolves an import by a relative path.
+   * @returns `undefined` if the bundler can resolve the import itself
+   */
   async #resolveRelative({ path, importer }: OnResolveArgs): Promise<OnResolveResult | undefined> {
     const target = join(dirname(importer), path)
     const solution = projectFileAt(target, root, "solutions")
@@ -160,7 +168,8 @@ export class Imports {
     }
 
     if (!this.#files.has(importer)) return undefined
-    // Editors offer this import, since the reference solutions export the same names.
+    // A student's file must not import the reference solution. That can happen by accident: editors suggest such an
+    // import, since the reference solutions export the same names.
     if (solution ?? projectFileAt(target, this.#source.sourceRoot, "solutions")) {
       return refuse(`cannot import "${path}": it is outside projects/, in the reference solution`)
     }
@@ -171,7 +180,7 @@ export class Imports {
     const facade = await this.#facadeFor(found)
     if (facade) return facade
 
-    const isSpelledAsOnDisk = candidatesFor(target).includes(found)
+    const isSpelledAsOnDisk = possibleFilesFor(target).includes(found)
     return isSpelledAsOnDisk ? undefined : { path: found }
   }
 
@@ -201,8 +210,9 @@ export class Imports {
     // If everything is replaced, the file does not run at all, so an error at its top level cannot reach other tests.
     const from = { path, sideEffects: exported.length > replaced.length }
 
-    const kept: Reexport[] = [{ what: "*", from }]
-    if (exported.includes("default") && !isDefaultReplaced) kept.push({ what: "{ default }", from }) // `*` omits it
+    const kept: Reexport[] = [{ specifier: "*", from }]
+    // `export *` does not include the default export.
+    if (exported.includes("default") && !isDefaultReplaced) kept.push({ specifier: "{ default }", from })
     return this.#addFacade(relative(sourceRoot, path), [...kept, ...replaced])
   }
 
@@ -222,14 +232,14 @@ export class Imports {
     const lines = studentExports.map(async (studentExport): Promise<Reexport> => {
       if (studentExport.state !== "missing") {
         const { path, name } = studentExport.at
-        return { what: formatSpecifier(name, studentExport.name), from: (await this.#facadeFor(path)) ?? { path } }
+        return { specifier: formatSpecifier(name, studentExport.name), from: (await this.#facadeFor(path)) ?? { path } }
       }
       if (studentExport.stubs.length === 0 || mayFallBack(this.#source, stage, studentExport)) {
         return this.#reexportReference(stage, studentExport, studentExport.name)
       }
       // The code under test never falls back to the reference, even if the student has deleted it.
       return {
-        what: `{ ${studentExport.name} }`,
+        specifier: `{ ${studentExport.name} }`,
         from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" },
       }
     })
@@ -249,7 +259,7 @@ export class Imports {
   #reexportReference(stage: Stage, studentExport: StudentExport, as: string): Reexport {
     if (!this.#source.referenceProjects.includes(stage.n)) this.#taken.set(studentExport, stage)
     return {
-      what: formatSpecifier(studentExport.name, as),
+      specifier: formatSpecifier(studentExport.name, as),
       from: resolveToReference({ stage, file: studentExport.file }),
     }
   }
@@ -262,7 +272,10 @@ export class Imports {
 
 const formatSpecifier = (name: string, as: string): string => `{ ${JSON.stringify(name)} as ${JSON.stringify(as)} }`
 
-/** In a kit, this file may not exist on disk: `read-files.ts` provides its text. */
+/**
+ * The path of a file of the reference solution. In a kit, the file may not exist on disk: `read-files.ts` then provides
+ * its text.
+ */
 const referencePath = ({ stage, file }: ProjectFile): string => join(root, folder("solutions", stage), file)
 
 const resolveToReference = (file: ProjectFile): OnResolveResult => ({ path: referencePath(file), sideEffects: false })

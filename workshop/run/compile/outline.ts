@@ -9,7 +9,10 @@ export interface Outline {
   readonly exports: ReadonlyMap<string, string>
   /** The paths in `export * from "path"`. */
   readonly stars: readonly string[]
-  /** By local name. `all.member` and `import("path")` count as local names. */
+  /**
+   * The imports, by local name. Two kinds of expression count as local names too: `all.member` after `import * as all`,
+   * and `import("path")`.
+   */
   readonly imports: ReadonlyMap<string, Import>
   /** The paths in `import "path"`. */
   readonly bare: ReadonlySet<string>
@@ -33,7 +36,7 @@ export interface Declaration {
 
 /** The arguments of a call to `notImplemented` in a skeleton. */
 export interface Stub {
-  readonly what: string | undefined
+  readonly label: string | undefined
   /** Such as `5, rules 1 to 4 and 7`. */
   readonly where: string
 }
@@ -137,7 +140,10 @@ function declaredBy(node: AnyNode): readonly string[] {
   return isDeclaration && "id" in node && node.id ? [...scan(node.id, new Map()).uses] : []
 }
 
-/** Finds what a piece of code mentions. What it takes from a whole module is added to `imports`. */
+/**
+ * Finds the names and stubs in a piece of code. If the code uses a member of a namespace import, or calls `import()`,
+ * that is added to `imports`.
+ */
 function scan(top: AnyNode, imports: Map<string, Import>): Declaration {
   const found: Declaration = { uses: new Set(), stubs: [], size: 0 }
 
@@ -163,8 +169,8 @@ function scan(top: AnyNode, imports: Map<string, Import>): Declaration {
       useImport(`import(${nameOf(node.source)})`, { path: nameOf(node.source), name: "*" })
     }
     if (node.type === "CallExpression" && nameOf(node.callee) === "notImplemented") {
-      const [what, where = ""] = node.arguments.map((arg) => (arg.type === "Literal" ? nameOf(arg) : undefined))
-      found.stubs.push({ what, where })
+      const [label, where = ""] = node.arguments.map((arg) => (arg.type === "Literal" ? nameOf(arg) : undefined))
+      found.stubs.push({ label, where })
     }
 
     childrenOf(node).forEach(visit)

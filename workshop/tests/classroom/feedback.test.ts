@@ -1,3 +1,4 @@
+/** Tests the feedback that `grade` writes for a student, on made-up test results. */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { formatFeedback, formatOverview } from "../../classroom/grade/feedback.ts"
@@ -7,7 +8,7 @@ import { toTestRecords, type StageResult, type StudentRecord } from "../../class
 import { forStudent } from "../../classroom/grade/secrets.ts"
 import { parseStage, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { usualOptions, type Failure } from "../../suite/protocol.ts"
+import { defaultTestOptions, type Failure } from "../../suite/protocol.ts"
 import { formatLocation, type Location } from "../../lib/location.ts"
 
 interface FailedTest {
@@ -21,7 +22,7 @@ function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
   const title = "a long title ".repeat(20)
 
   const outcomes = failed.map(({ id, rule, failure }) => ({
-    ...usualOptions,
+    ...defaultTestOptions,
     id,
     title,
     group: "",
@@ -33,9 +34,9 @@ function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
   return { stage: n, key: "", commit: null, checks: tests, ...markOf(stage, tests, null, readScheme()) }
 }
 
-const ada = { student: "ada", id: null, email: null, place: "ada", commit: null, submitted: null, remarks: [] }
+const ada = { student: "ada", id: null, email: null, folderName: "ada", commit: null, submitted: null, remarks: [] }
 const studentWith = (...stages: StageResult[]): StudentRecord => ({ ...ada, stages })
-const wrong = (summary: string): Failure => ({ kind: "broken", summary })
+const wrong = (summary: string): Failure => ({ kind: "wrong-result", summary })
 const threw = (summary: string, location: Location): Failure => ({
   kind: "threw",
   summary,

@@ -21,7 +21,10 @@ function linesOf(text: string): readonly string[] {
   return lines.filter((line) => line !== "")
 }
 
-/** In characters. Two programs often share a line by chance, but rarely this much. */
+/**
+ * The least length of a passage that counts as copied, in characters. Two programs often share a line by chance, but
+ * rarely this much.
+ */
 const passageLength = 120
 
 /** For each line, returns the passage that begins there: as few whole lines as reach `passageLength`. */
@@ -79,7 +82,7 @@ interface Copy {
  * Code that students are given, although a solution or a suite has it too. Each entry has the file's name, which its
  * pages on the site contain as well, and the number of passages that we have read and accepted.
  */
-const accepted = [
+const allowedCopies = [
   // Project 11's provided code does in a few places what a project asks for.
   { name: "codec.ts", source: "solutions/03-planning/codec.ts", size: 7 },
   { name: "replies.ts", source: "solutions/10-the-system/replica.ts", size: 1 },
@@ -100,8 +103,8 @@ const accepted = [
   { name: "random.ts", source: "solutions/09-simulation/random.ts", size: 1 },
 ]
 
-function isAccepted(copy: Copy): boolean {
-  const entry = accepted.find(({ name, source }) => copy.path.includes(name) && copy.source === source)
+function isAllowed(copy: Copy): boolean {
+  const entry = allowedCopies.find(({ name, source }) => copy.path.includes(name) && copy.source === source)
   return entry !== undefined && copy.size <= entry.size
 }
 
@@ -121,15 +124,15 @@ export function findCopies(published: Published): readonly Copy[] {
     }
   }
 
-  return [...copies.values()].filter((copy) => !isAccepted(copy))
+  return [...copies.values()].filter((copy) => !isAllowed(copy))
 }
 
-/** In characters. */
+/** The least length of a line in `secretLines`, in characters. */
 const longLine = 30
 
 /**
- * The long lines that only the solutions and the suites have. They show a short quotation in a document, but nothing in
- * `workshop/` or `projects/`, whose lines are not counted as secret.
+ * The long lines that only the solutions and the suites have. Searching for them finds a short quotation in a document.
+ * It finds nothing in `workshop/` or `projects/`, because a line that occurs there does not count as secret.
  */
 export function secretLines(): ReadonlySet<string> {
   const linesIn = (folder: string) => sourcesIn(folder).flatMap((path) => linesOf(read(path)))
@@ -147,7 +150,10 @@ export function findLines(published: Published, wanted: ReadonlySet<string>): re
   })
 }
 
-/** One word in lower case, so that it survives a minifier and the site's search index. */
+/**
+ * The marker that every private file contains. It is one word in lower case, so that it survives a minifier and the
+ * site's search index.
+ */
 const privateWord = "onlyfortheinstructor"
 
 /** Gives an instructor's repository a private folder, a class's files, and work of their own. */

@@ -1,12 +1,12 @@
 /**
- * Follows the commands in docs/teach/kit.md to the letter, for an instructor and for students with different kinds of
- * repository.
+ * Tests making and updating a kit. It follows the commands in docs/teach/kit.md to the letter, for an instructor and
+ * for students with different kinds of repository.
  */
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { release } from "../../classroom/kit/make.ts"
+import { releaseSolutions } from "../../classroom/kit/make.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
 import { parseStages } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
@@ -23,7 +23,8 @@ afterAll(() => rmSync(tempFolder, { recursive: true, force: true }))
 /** The kit as it was made. No test changes it. */
 const newKit = join(tempFolder, "new-kit.git")
 
-// Only the test of a whole course changes these three.
+// The shared repository, the instructor's kit, and the instructor's full repository. Only the first test changes these
+// three.
 const address = join(tempFolder, "host.git")
 const course = join(tempFolder, "raft-course")
 const instructor = new SharedClone()
@@ -316,7 +317,7 @@ test.skipIf(process.platform === "win32")("grade says that the class already has
   const host = join(tempFolder, "released.git")
   git(tempFolder, ["clone", "--quiet", "--bare", newKit, host])
   const kit = cloneOf(host, "released")
-  release(kit.path, readKit(kit.path) ?? expect.fail("not a kit"), parseStages("4"))
+  releaseSolutions(kit.path, readKit(kit.path) ?? expect.fail("not a kit"), parseStages("4"))
   commitAll(kit.path)
   git(kit.path, ["push", "--quiet", "origin", "main", "main:ann"])
 
@@ -338,7 +339,7 @@ test.each(["--with-reference 1", "--update"])("kit %s does not write to a studen
 test("a released solution is compared in the student's language", async () => {
   const student = cloneOf(newKit, "in Python")
   await student.expectSuccess("start 4 --language python", "the_log.py")
-  release(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
+  releaseSolutions(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
 
   await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
   await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")

@@ -3,7 +3,7 @@
  * calls of `notImplemented`. These tests check that this never earns or costs the student a test.
  */
 import { afterAll, describe, expect, test } from "vitest"
-import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
+import { SubmissionGrader } from "../../classroom/grade/submission-grader.ts"
 import { sourcesIn } from "../../lib/files.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
@@ -15,16 +15,16 @@ import { StudentFiles } from "../../run/compile/student-files.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { skeletonIn } from "../../run/language.ts"
-import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
+import { graderOptions, onlyTests } from "../helpers/fixtures.ts"
 import { styles, combineStyles, type Texts } from "./styles.ts"
 import { lineNumberOf } from "../helpers/text.ts"
 
 const runner = new SuiteRunner({ reuse: true })
-const judge = new SubmissionJudge(judgeOptions)
+const grader = new SubmissionGrader(graderOptions)
 
 afterAll(() => {
   runner.close()
-  judge.close()
+  grader.close()
 })
 
 /** Takes a project's number, or the id of one of its tests. */
@@ -75,15 +75,18 @@ async function expectResults(files: Texts, expected: Readonly<Record<string, str
 const importStub = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
 
 /**
- * The required functions are written. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is
- * untouched.
+ * A half-finished project 1. The required functions are written. `encode` handles only simple strings, `RespDecoder` is
+ * finished, and `connect` is untouched.
  */
 const halfOf1 = edited(solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts"), "resp.ts", importStub, [
   /export function encode.*\n/,
   '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
 ])
 
-/** Flow is done, and the first of the snapshot chapter's handlers refuses every compaction. */
+/**
+ * A half-finished project 11. The chapter on flow control is done. In the chapter on snapshots, only the `compact`
+ * handler is written, and it ignores every request.
+ */
 const halfOf11 = edited(solved(11, "flow.ts"), "snapshots.ts", [/compact: .*/, "compact: () => undefined,"])
 
 describe("the way in which code is written", () => {
@@ -133,7 +136,7 @@ describe("the way in which code is written", () => {
       files: halfOf11,
       expected: {
         "11b.1": "not-written",
-        "11c.1": "broken",
+        "11c.1": "wrong-result",
         "11c.5": "passes",
         "11c.8": "not-written",
         "11g.1": "passes",
@@ -148,7 +151,7 @@ describe("the way in which code is written", () => {
       await expectResults(rewritten, expected)
 
       const submission = new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)]))
-      const graded = await judge.judge(stageOf(ids[0] ?? ""), submission, onlyTests(...ids))
+      const graded = await grader.grade(stageOf(ids[0] ?? ""), submission, onlyTests(...ids))
       expect(kindsOf(graded)).toEqual(expected)
     }
   })
@@ -183,7 +186,7 @@ describe("code that a student has begun is not replaced", () => {
 
   test.each([
     { where: "in the same file", name: "handleAll", imported: "", kind: "not-written" },
-    // They call each other forever.
+    // The student's `handle` and the reference's `handleAll` call each other until the stack overflows.
     {
       where: "through an import",
       name: "all",
@@ -217,7 +220,7 @@ describe("code that a student has begun is not replaced", () => {
     const line = lineNumberOf(files[path] ?? "", '"mine"')
 
     const source = codeSourceFor(subjectOf(files), stageOf("11"), "mine")
-    const [test] = await runner.test(stageOf("11"), source, { select: onlyTests("11e.39"), maps: true })
+    const [test] = await runner.test(stageOf("11"), source, { select: onlyTests("11e.39"), sourceMaps: true })
 
     expect(test?.failure?.at).toBe(`${path}:${line}`)
   })
@@ -241,7 +244,7 @@ describe("optional work does not make required tests fail", () => {
   test("an optional part that looks finished fails no required test", async () => {
     const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
     await expectResults(edited(solved(1), "resp.ts", wrong), {
-      "1a.1": "broken",
+      "1a.1": "wrong-result",
       "1d.1": "passes",
     })
   })

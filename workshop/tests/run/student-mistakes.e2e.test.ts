@@ -37,22 +37,22 @@ async function runTests(
 ): Promise<readonly TestOutcome[]> {
   const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
   return await suiteRunner.test(stage, codeSourceOf(stage, { edit }), {
-    maps: true,
+    sourceMaps: true,
     retries: "all",
     select: onlyTests(...ids),
     config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the infinite loops
   })
 }
 
-test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
+test.concurrent.each(mistakes)("$id: $description", async ({ id, description, edit }) => {
   const [test] = await runTests([id], edit)
   const { summary, scenario, at } = test?.failure ?? {}
   const report = [summary, scenario, at].join("\n")
 
-  for (const part of what.split("…")) expect(report).toContain(part)
+  for (const part of description.split("…")) expect(report).toContain(part)
 
   // The report for a failed call includes either the call itself or the events leading up to it.
-  if (what.startsWith("`")) expect(scenario).toEqual(expect.any(String))
+  if (description.startsWith("`")) expect(scenario).toEqual(expect.any(String))
 })
 
 const lastIndexBody = "  return base.index + entries.length\n"
@@ -103,7 +103,7 @@ test.each(["log-max-32-bit", "log-position-32-bit"])("%s is also found with an i
     config: { seedShift: 4711 },
   })
 
-  expect(tests.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
+  expect(tests.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(wrong-result|threw)$/)])
 })
 
 /** Few random examples, and generous time limits. */
@@ -116,8 +116,8 @@ function smallestSolutionOf(stage: Stage) {
   return editsIn(() => folder("projects", stage), edits)
 }
 
-// `verify` checks that the required tests need no optional export. This covers the optional rules of exports that they
-// do need.
+// `verify` checks that the required tests need no optional export. But a required export can have optional rules too.
+// The planted bugs here break only such rules, so the required tests must still pass.
 test.each([
   ["10", /^10[bd]/, ["journal-open-no-fsync", "journal-name-not-fsynced", "trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],

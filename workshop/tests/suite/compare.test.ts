@@ -1,3 +1,4 @@
+/** Tests the assertions `same` and `matches`, and how their messages show a difference. */
 import { describe, expect, test } from "vitest"
 import { matches, same } from "../../suite/assert.ts"
 import { exactly } from "../../suite/compare.ts"
@@ -39,7 +40,7 @@ describe.each([same, matches])("both comparisons", (assert) => {
     { got: { matchIndex: { n2: 1, constructor: 1 } }, expected: { matchIndex: { n2: 1 } } },
     { got: { command: { a: 1, b: 2 } }, expected: { command: { a: 1 } } },
   ])("reject $got for $expected", ({ got, expected }) => {
-    expect(verdict(assert, got, expected)).toBe("broken")
+    expect(verdict(assert, got, expected)).toBe("wrong-result")
   })
 })
 
@@ -47,10 +48,10 @@ test("only `matches` allows additional fields", () => {
   const got = [{ a: { x: 1, y: 2 } }]
   const expected = [{ a: { x: 1 } }]
 
-  expect(verdict(same, got, expected)).toBe("broken")
-  expect(verdict(same, { x: 1 }, {})).toBe("broken")
+  expect(verdict(same, got, expected)).toBe("wrong-result")
+  expect(verdict(same, { x: 1 }, {})).toBe("wrong-result")
   expect(verdict(matches, got, expected)).toBe("passes")
-  expect(verdict(matches, got, [{ a: exactly({ x: 1 }) }])).toBe("broken")
+  expect(verdict(matches, got, [{ a: exactly({ x: 1 }) }])).toBe("wrong-result")
 })
 
 test("an empty pattern is a bug in the suite, at any depth", () => {
@@ -67,6 +68,7 @@ const entries = Array.from({ length: 90 }, (_, i) => ({ term: 1, command: `x=${i
 const text = "abcdefghij".repeat(200)
 const indexes = Object.fromEntries(entries.map((_, i) => [`n${i}`, 1]))
 
+/** The room for a value in one line of a report: 80 columns, less 12 for the label. */
 const firstLineLength = 68
 
 test.each([

@@ -1,3 +1,7 @@
+/**
+ * Runs one project's suite on one submission, for `grade`, and makes sure that no failure is the fault of the grading
+ * machine.
+ */
 import { requiredFirst } from "../../course/required.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { hasCode } from "../../lib/files.ts"
@@ -25,7 +29,7 @@ import type { PrivateFolder } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
 
-export interface JudgeOptions {
+export interface GraderOptions {
   readonly on: Whose
   /** The time that each project in a submission may use. */
   readonly seconds: number
@@ -40,7 +44,10 @@ export interface JudgeOptions {
   readonly trust: boolean
 }
 
-/** A submission in Python or Go needs `--trust`, since the sandbox cannot run an interpreter or a compiler. */
+/**
+ * Thrown for a submission that cannot run in the sandbox. A submission in Python or Go needs `--trust`, since the
+ * sandbox cannot run an interpreter or a compiler.
+ */
 export class NeedsTrust extends NotGraded {
   constructor(language: string) {
     super(`it uses ${language}, which the instructor grades separately`)
@@ -48,14 +55,25 @@ export class NeedsTrust extends NotGraded {
 }
 
 const suiteWasChanged: Failure = {
-  kind: "broken",
+  kind: "wrong-result",
   summary: "result invalid: a test designed to fail has passed, so this project has tampered with the suite",
 }
 
 /** The failures that a fault in the machine, the sandbox or the suite could also cause. */
-const doubtfulKinds: readonly FailureKind[] = ["threw", "load", "hung", "stuck", "late", "crashed", "harness"]
+const doubtfulKinds: readonly FailureKind[] = [
+  "threw",
+  "load",
+  "cpu-timeout",
+  "deadlock",
+  "wait-timeout",
+  "crashed",
+  "harness",
+]
 
-/** A submission can have a file where we need a folder, or the reverse, or a name that this file system refuses. */
+/**
+ * The error codes for a submission whose files cannot be written to disk. It can have a file where we need a folder, or
+ * the reverse, or a name that this file system refuses.
+ */
 const badPathCodes = [
   "EEXIST",
   "EISDIR",
@@ -73,13 +91,16 @@ interface Run {
 }
 
 /** Runs suites on submissions like `workshop test`, but in a sandbox: see ADR 10, and ADR 3 for the limits. */
-export class SubmissionJudge {
-  readonly #options: JudgeOptions
+export class SubmissionGrader {
+  readonly #options: GraderOptions
   readonly #runner: SuiteRunner
-  /** The tests that the reference solution has passed on this machine, with its language. */
+  /**
+   * The tests that the reference solution has passed on this machine, each as the test's id and the solution's
+   * language.
+   */
   readonly #passedByReference = new Set<string>()
 
-  constructor(options: JudgeOptions) {
+  constructor(options: GraderOptions) {
     this.#options = options
     const { tests, folder, hasBugs } = options.private
     this.#runner = new SuiteRunner({ more: tests, env: { WORKSHOP_PRIVATE: hasBugs ? folder : "" } })
@@ -109,7 +130,7 @@ export class SubmissionJudge {
    * @throws if there is no result that a score could be based on. Whatever the submission does wrong is a failed test
    *   instead
    */
-  async judge(
+  async grade(
     stage: Stage,
     files: ProjectFiles,
     select: RunOptions["select"] = (all) => all,
@@ -127,8 +148,9 @@ export class SubmissionJudge {
   }
 
   /**
-   * A failure counts against a student only if the reference solution passes that test, on this machine and in the same
-   * sandbox.
+   * Runs the reference solution on the tests whose failures the machine could have caused, and throws `NotGraded` if it
+   * fails too. Such a failure counts against a student only if the reference solution passes that test, on this machine
+   * and in the same sandbox.
    */
   async #requireReferenceToPass(stage: Stage, { tests, language }: Run): Promise<void> {
     const keyOf = ({ id }: TestInfo): string => `${id} ${language ?? ""}`
@@ -202,7 +224,7 @@ export class SubmissionJudge {
         config: { untrusted, thoroughness: thoroughnessFor(stage, subject.sourceRoot), ...config },
         select: () => [...requiredFirst(readSpec(stage), all), mustFail],
         shuffle: config?.seedShift ?? 0, // so that a submission cannot return prepared answers in the right order
-        maps: true,
+        sourceMaps: true,
         retries: "all",
         seconds,
         ...sandbox,
@@ -212,7 +234,7 @@ export class SubmissionJudge {
       const isForged = byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure
       if (isForged) return all.map((test) => ({ ...test, failure: suiteWasChanged }))
 
-      const notRun: Failure = { kind: "hung", summary: `not run: the project had used up its ${seconds} s` }
+      const notRun: Failure = { kind: "cpu-timeout", summary: `not run: the project had used up its ${seconds} s` }
       return all.map((test) => byId.get(test.id) ?? { ...test, failure: notRun })
     })
   }

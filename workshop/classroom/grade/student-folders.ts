@@ -1,24 +1,30 @@
-/** Gives each student a folder for their results (a "place"), and finds it again in later runs. */
+/**
+ * Gives each student a folder for their results, and finds it again in later runs. This needs a way to recognize the
+ * same student in two lists, which is also used for class lists and exams.
+ */
 import { compareIds, foldCase, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
-import { allRecords, placesIn } from "./record.ts"
+import { allRecords, studentFolderNamesIn } from "./record.ts"
 
-export interface Placed {
+export interface WithFolderName {
   /** The name of the student's folders in `records/` and `students/`, below the output folder. */
-  readonly place: string
+  readonly folderName: string
 }
 
 /**
  * Gives each student the folder with their earlier results in `out`, or else one that nobody has used. A student also
  * keeps an id or an email address that only the earlier results have.
  */
-export function assignPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
+export function assignFolderNames<T extends Person>(
+  out: string,
+  people: readonly T[],
+): readonly (T & WithFolderName)[] {
   const earlier = matchRecords(people, allRecords(out))
-  const taken = new Set(placesIn(out).map(foldCase))
+  const taken = new Set(studentFolderNamesIn(out).map(foldCase))
 
   return people.map((person) => {
     const known = earlier.get(person)
-    if (!known) return { ...person, place: takeName(person, taken) }
-    return { ...person, id: person.id ?? known.id, email: person.email ?? known.email, place: known.place }
+    if (!known) return { ...person, folderName: takeName(person, taken) }
+    return { ...person, id: person.id ?? known.id, email: person.email ?? known.email, folderName: known.folderName }
   })
 }
 
@@ -45,7 +51,10 @@ const matchers: readonly ((person: Person, record: Person) => boolean)[] = [
   (a, b) => [a, b].some(hasMoodleId) && matchesByNameOnly({ ...a, id: null }, b),
 ]
 
-/** A record belongs to a student only if it could be nobody else's, and no other record could be theirs. */
+/**
+ * Matches people to records, trying each of the `ways` in turn. A match must be unique in both directions: the record
+ * fits no other person, and no other record fits the person.
+ */
 export function matchRecords<T extends Person>(
   people: readonly Person[],
   records: readonly T[],
@@ -59,10 +68,10 @@ export function matchRecords<T extends Person>(
     const free = records.filter((record) => !used.has(record))
 
     for (const person of unmatched) {
-      const [record, ...others] = free.filter((candidate) => fits(person, candidate))
+      const [record, ...others] = free.filter((each) => fits(person, each))
       if (!record || others.length > 0) continue
 
-      const claimants = unmatched.filter((candidate) => fits(candidate, record))
+      const claimants = unmatched.filter((each) => fits(each, record))
       if (claimants.length === 1) matched.set(person, record)
     }
   }
@@ -71,8 +80,9 @@ export function matchRecords<T extends Person>(
 }
 
 /**
- * Finds each person's entry in a class list. If the two have no id in common, their ids are of different kinds, such as
- * a university's and Moodle's, and are ignored. So is the case of a name, since Ann's branch may be `ann`.
+ * Finds each person's entry in a class list. If no id occurs in both `people` and `list`, the ids are taken to be of
+ * different kinds, such as a university's and Moodle's, and are ignored. Names are compared without regard to case,
+ * since Ann's branch may be called `ann`.
  */
 export function matchLists<T extends Person>(people: readonly Person[], list: readonly T[]): ReadonlyMap<Person, T> {
   const haveSameKind = people.some(({ id }) => id !== null && list.some((entry) => entry.id === id))

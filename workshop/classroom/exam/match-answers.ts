@@ -1,5 +1,6 @@
 /**
- * Works out whose answers are whose. Points must never go to the wrong student, so a doubtful row is reported instead.
+ * Matches each row or file of typed-in answers to a student and to an exam paper. Points must never go to the wrong
+ * student, so an entry that is ambiguous is reported and not graded.
  */
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { ExamAnswers } from "../../exam/questions.ts"
@@ -11,7 +12,7 @@ import type { Exam, ExamPaper } from "./exam.ts"
  * A student's answers, and the exam paper that they are for. That is the student's own, unless the papers were
  * handed out wrongly.
  */
-export interface Sitting {
+export interface AnsweredPaper {
   readonly paper: ExamPaper
   readonly answers: ExamAnswers
 }
@@ -19,21 +20,21 @@ export interface Sitting {
 /** An exam has no separate list of students. Each is represented by the paper that bears their name and id. */
 type Student = ExamPaper
 
-export interface Sittings {
-  /** Students without answers are missing. */
-  readonly byStudent: ReadonlyMap<Student, Sitting>
+export interface MatchedAnswers {
+  /** Each student's answers. A student who has none is not in the map. */
+  readonly byStudent: ReadonlyMap<Student, AnsweredPaper>
   /** Answers that are not graded, and why. */
   readonly refused: readonly string[]
-  /** Decisions that the instructor should know of. */
+  /** Messages about decisions that the instructor should know of, such as that one entry replaced another. */
   readonly notes: readonly string[]
 }
 
 /**
- * Entries for one student add up, so the points for the explanation can be in a file of their own. A later answer
- * replaces an earlier one.
+ * Matches the entries to students. Several entries for one student are merged, so the points for the explanation can be
+ * in a file of their own. If two entries have the same field, the later one counts.
  */
-export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sittings {
-  const byStudent = new Map<Student, Sitting>()
+export function matchAnswersToStudents(entries: readonly AnswerEntry[], exam: Exam): MatchedAnswers {
+  const byStudent = new Map<Student, AnsweredPaper>()
   const refused: string[] = []
   const notes: string[] = []
 
@@ -71,23 +72,26 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
 const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly string[] =>
   Object.keys(later).filter((field) => field in earlier && earlier[field] !== later[field])
 
-/** Whose answers an entry has. `paper` is the exam paper whose code the entry gives, if it gives one. */
+/**
+ * The student that an entry belongs to, or the reason why that is unclear. `paper` is the exam paper whose code the
+ * entry gives, if it gives one.
+ */
 type Identified =
   | { readonly student: Student; readonly paper: ExamPaper | undefined; readonly note?: string }
   | { readonly problem: string }
 
-function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
-  const paper = papers.find((candidate) => candidate.code === code)
+function identify({ code, identifiers }: AnswerEntry, { papers }: Exam): Identified {
+  const paper = papers.find((each) => each.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
 
   // Ignore a name, id or email that matches nobody: the exam may have been made without emails, for example.
-  const matches = who.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
+  const matches = identifiers.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
   const fitsEveryMatch = (student: Student) => matches.every((found) => found.includes(student))
   const students = matches.length > 0 ? papers.filter(fitsEveryMatch) : []
   const [only, ...others] = students
-  const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
+  const quoted = formatList(identifiers.map((text) => `"${oneLine(text)}"`))
 
-  if (paper && (who.length === 0 || students.includes(paper))) return { student: paper, paper }
+  if (paper && (identifiers.length === 0 || students.includes(paper))) return { student: paper, paper }
   if (paper && matches.length === 0) {
     const note = `nobody is called ${quoted}, so this counts for ${formatPerson(paper)}, whose paper it is`
     return { student: paper, paper, note }
@@ -98,11 +102,11 @@ function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
     return { student: only, paper, note: `${formatPerson(only)} sat the paper of ${formatPerson(paper)}` }
   }
 
-  if (who.length === 0) return { problem: "no paper, name, id or email is given" }
+  if (identifiers.length === 0) return { problem: "no paper, name, id or email is given" }
   if (matches.length === 0) return { problem: `no student is called ${quoted}; give the paper's code` }
 
-  const candidates = [...new Set(matches.flat())].map(formatPerson)
-  return { problem: `${quoted} could be ${formatList(candidates)}; give only the id or the paper's code` }
+  const possibleStudents = [...new Set(matches.flat())].map(formatPerson)
+  return { problem: `${quoted} could be ${formatList(possibleStudents)}; give only the id or the paper's code` }
 }
 
 function findStudents(papers: readonly ExamPaper[], text: string): readonly Student[] {
@@ -113,7 +117,10 @@ function findStudents(papers: readonly ExamPaper[], text: string): readonly Stud
   return papers.filter(({ student: name, id }) => simplify(name) === wanted || (id !== null && simplify(id) === wanted))
 }
 
-/** Removes leading zeros, which a spreadsheet takes off an id, and accents, which a typist takes off a name. */
+/**
+ * Normalizes a name or an id for comparison. It removes leading zeros, which a spreadsheet drops from an id, and
+ * accents, which a typist may drop from a name.
+ */
 const simplify = (words: string): string =>
   foldCase(words)
     .normalize("NFD")
