@@ -52,7 +52,8 @@ export function stepWith(chapters: readonly Chapter[] = project.chapters, lease:
   const step = project.stepWith(chapters, lease)
 
   // A new leader may append a no-op entry, which would shift the indexes that tests expect. So the entry is taken out
-  // again, unless a chapter needs it: these two wait until an entry from the leader's term is committed.
+  // again, except with membership changes or reads. Those chapters need it, because they wait until an entry from the
+  // leader's own term is committed.
   const needsNoOpEntry = chapters.includes("membership") || chapters.includes("reads")
   return needsNoOpEntry ? step : withoutNoOpEntry(step)
 }

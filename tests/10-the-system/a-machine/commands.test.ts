@@ -1,4 +1,8 @@
-// The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`.
+/**
+ * Tests that the state machine passes commands without a session to project 1's store.
+ *
+ * The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`.
+ */
 import { group } from "#suite"
 import { rows } from "./rows.ts"
 

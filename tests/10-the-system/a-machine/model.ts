@@ -24,7 +24,7 @@ const longEcho = `ECHO ${"x".repeat(1_500)}`
 const writes = ["INCR n", "INCR n", "INCRBY n -1", "SET k 5", "SET k x", "INCR k", "DEL k n", "CAS k 5 6"]
 const lines = [...writes, "GET k", "GET n", "EXISTS k", "KEYS *", "PING", "SESSION OPEN", longEcho]
 
-/** Increments of a sequence number. With them, numbers gain digits and exceed 32 bits. */
+/** The amounts by which a session's sequence number can grow. The large ones add digits, and go beyond 32 bits. */
 const sequenceSteps = [1, 1, 1, 1, 2, 8, 90, 2 ** 31, 10 ** 12]
 
 const abbreviate = (line: string): string => (line === longEcho ? "ECHO with 1,500 bytes" : line)
@@ -33,13 +33,16 @@ const abbreviate = (line: string): string => (line === longEcho ? "ECHO with 1,5
 export class ComparedMachine {
   readonly #machine = new Machine()
   readonly #store = new StoreModel()
-  /** The least recently used session comes first. */
+  /** The sessions that the machine must have, by name. The least recently used session comes first. */
   readonly #sessions = new Map<string, ExpectedSession>()
   readonly #history: string[] = []
   #opened = 0
   /** The session that was evicted last, or a name that no session has. */
   #evicted = "0"
-  /** 1 if the machine's `used` does not count the entry that used the session, or else 0. The contract allows both. */
+  /**
+   * How much the machine's `used` is below the model's: 0 or 1. The contract lets `used` be the value of `applied`
+   * before or after the entry, so the first comparison finds out which the student has chosen.
+   */
   #lag: number | undefined
 
   /** Opens sessions until there is no room for another. */
@@ -47,7 +50,10 @@ export class ComparedMachine {
     while (this.#sessions.size < maxSessions) this.#open()
   }
 
-  /** Applies a random entry. It concerns one of the least recently used sessions, since those are evicted next. */
+  /**
+   * Applies a random entry. If the entry uses a session, that is the newest session or one of the least recently used,
+   * which are evicted next.
+   */
   applyAny(random: Random): void {
     const [oldest, second, third, fourth] = this.#sessions.keys()
     const newest = String(this.#opened)
@@ -56,6 +62,8 @@ export class ComparedMachine {
     const { sequence = 0, line: last = "", reply = null } = this.#sessions.get(name) ?? {}
     const line = random.pick(lines)
 
+    // "new", "same" and "lower" compare the sequence number with the session's last. "gone" uses a session that does
+    // not exist, and "other" is an entry that is not a request.
     const kind = random.pick(["open", "plain", "new", "new", "new", "same", "same", "lower", "gone", "other"])
     if (kind === "open") {
       this.#openAndCompare()
@@ -130,6 +138,7 @@ export class ComparedMachine {
     requireReply(this.#machine.apply(request), reply, this.#scenario("the reply"))
   }
 
+  /** Compares the machine's counters, and the session `name`, with the model's. */
   #compare(name: string): void {
     const { applied, opened, sessions } = this.#machine.state
     matches({ applied, opened }, { applied: this.#history.length, opened: this.#opened }, this.#scenario("the state"))

@@ -1,3 +1,4 @@
+/** Tests `toRequest`, which turns a client's command into a request for the state machine. */
 import { test, group, holds, matches, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import { command, once, open, plain, project } from "../project.ts"

@@ -1,3 +1,4 @@
+/** Connects project 1's rows for state machines to project 10's machine, which has sessions. */
 import { machineRows } from "../../01-kv-server/machine-rows.ts"
 import { Machine } from "../project.ts"
 import { parseRequest } from "../b-replica/rows.ts"

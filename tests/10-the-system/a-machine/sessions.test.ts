@@ -1,5 +1,9 @@
-// The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`,
-// and that of requests such as `1.2 INCR n` in `../b-replica/rows.ts`.
+/**
+ * Tests client sessions in the state machine, which make a command take effect once even if the client sends it again.
+ *
+ * The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`, and that of requests such as `1.2 INCR
+ * n` in `../b-replica/rows.ts`.
+ */
 import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -68,6 +72,7 @@ function brokenRequests(): readonly Json[] {
   ]
 }
 
+/** Fails if the machine's state, apart from the store, is large enough to contain a reply of 1,500 bytes. */
 function requireNotStored({ state }: Machine, scenario: string): void {
   const { length } = JSON.stringify({ ...state, store: null })
   holds(length < 1_200, scenario, "a state without the long reply", `${length} bytes of JSON, apart from the store`)

@@ -1,3 +1,4 @@
+/** A model of the replica, which predicts the outputs and the state after each input. The random tests use it. */
 import { exactly, holds, matches, same } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -61,7 +62,10 @@ export class ModelledReplica {
     return [errorReply(input.client, to ? `MOVED 0 ${to.host}:${to.port}` : "CLUSTERDOWN why")]
   }
 
-  /** Returns the replies that the newly applied entries decide (project 6, rules 13 and 15). */
+  /**
+   * Applies the newly committed entries to the model's machine, and returns the replies that are now due: a result for
+   * a client whose entry was applied, and TRYAGAIN if its entry can no longer be (project 6, rules 13 and 15).
+   */
   #apply(before: RaftNode, after: RaftNode): readonly DueReply[] {
     const due: DueReply[] = []
     const applied = after.log.entries.slice(before.lastApplied, after.lastApplied)
@@ -86,7 +90,10 @@ interface DueReply {
   readonly reply: RespValue
 }
 
-/** Replies are compared by `formatReply`, which ignores an error's explanation. The callers write "why" for it. */
+/**
+ * Builds an expected error reply. `formatReply` ignores the explanation after an error's first word, so the callers
+ * write the placeholder "why" for it.
+ */
 const errorReply = (client: string, value: string): DueReply => ({ client, reply: { type: "error", value } })
 
 export const repliesIn = (outputs: readonly Output<string>[]): readonly string[] =>
@@ -135,7 +142,7 @@ function requireStep(
 ): void {
   const event: RaftEvent = input.type === "request" ? { type: "propose", command: jsonOf(input.request) } : input
   const effects: Effect[] = outputs.filter((output) => output.type === "send" || output.type === "resetElectionTimer")
-  // A replica does not output Raft's answer to a proposal, so supply the one that the rules of Figure 2 look for.
+  // A replica does not output Raft's `accepted` or `refused` effect. Add it here, since `findBreach` expects one.
   if (event.type === "propose") {
     effects.push(
       before.role === "leader"

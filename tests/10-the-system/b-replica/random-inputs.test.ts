@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests the replica with random inputs: against the model in `model.ts`, and by comparing a batch of inputs with the
+ * same inputs one by one.
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, forSeeds, group, same } from "#suite"
 import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
@@ -59,8 +64,8 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     ]
     const pairs = kinds.flatMap((first) => kinds.filter((kind) => kind !== first).map((second) => [first, second]))
 
-    // A leader's log is truncated, and it is elected again. Its old clients wait for indexes inside the log, at its
-    // end, and beyond it.
+    // The pairs are tried after each stage of this history. In it, a leader's log is truncated, and the server is
+    // elected again. Its old clients then wait for indexes inside the log, at its end, and beyond it.
     const history = [
       "v: INCR n and x: GET n and y: open and z: INCR n",
       "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",
@@ -140,12 +145,15 @@ class RandomRun {
     return isBusy ? this.random.pick(this.#inFlight).to : this.random.pick(this.ids)
   }
 
-  /** @param eagerness  the additional probability of a request */
+  /**
+   * Chooses the next input for a replica.
+   * @param extraRequestChance  the probability of choosing a request before any other input is considered
+   */
   inputFor({ node, service }: Replica<string>, extraRequestChance = 0): Input<string> {
     const { random } = this
     if (random.chance(extraRequestChance)) return this.#request()
 
-    // Clients from two terms rarely wait at the same index, so make use of it when they do.
+    // If clients from two terms wait at the same index, sometimes let one of them give up. That state is rare.
     const sharingIndex = service.waiting.filter((one, _, all) =>
       all.some((other) => other !== one && other.index === one.index),
     )
@@ -169,6 +177,7 @@ class RandomRun {
     return { type: "giveUp", client: random.pick(["c1", ...service.waiting.map(({ proposal }) => proposal)]) }
   }
 
+  /** Puts the messages among `outputs` in flight, except for those that are lost. */
   execute(outputs: readonly Output<string>[]): void {
     for (const message of sent(outputs)) {
       const isPartitioned = message.from === this.#cutOff || message.to === this.#cutOff
@@ -225,7 +234,8 @@ function requireSameResults(
   const scenario = lines.join("\n")
   requireSave(before, together, scenario)
 
-  // A leader that proposes consecutive requests together sends their entries in other messages.
+  // `handleAll` may propose consecutive requests together, and so divide their entries differently among its messages.
+  // In that case, AppendEntries and nextIndex are not compared.
   const mayJoin = inputs.some(({ type }, i) => type === "request" && inputs[i + 1]?.type === "request")
   const aspects: Readonly<Record<string, (handled: Handled<string>) => unknown>> = {
     "the node": ({ replica: { node } }) => (mayJoin ? { ...node, nextIndex: undefined } : node),

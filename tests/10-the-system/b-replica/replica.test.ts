@@ -1,4 +1,9 @@
-// The notation of the rows and inputs is explained in `./rows.ts`.
+/**
+ * Tests the replica, which joins Raft and the state machine: it turns requests into entries, applied entries into
+ * replies, and changes of the persistent state into saves.
+ *
+ * The notation of the rows and inputs is explained in `./rows.ts`.
+ */
 import { test, exactly, group, matches, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -295,7 +300,8 @@ group("10b", "The replica", () => {
     const idleLeader = () => project.startReplica<number>(leader("n1"))
     const { outputs } = project.handleAll(addresses, idleLeader(), inputs.slice(0, 3))
     const one = { type: "request", client: 0, request: plain("INCR n") } as const
-    // Project 5 may keep new entries for the next heartbeat, so a single request shows what to expect.
+    // The student's project 5 may keep new entries for the next heartbeat. So expect the batch to send entries to the
+    // same servers as a single request does.
     const receivers = receiversOfEntries(project.handle(addresses, idleLeader(), one).outputs)
     same(
       receiversOfEntries(outputs),
@@ -342,7 +348,7 @@ group("10b", "The replica", () => {
 
     const request = { type: "request", client: "a", request: plain("INCR n") } as const
     const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
-    // Project 5 may keep a new entry for the next heartbeat.
+    // Check the messages only if nextIndex shows that the entry was sent. Project 5 may keep it for the next heartbeat.
     if (lead.replica.node.nextIndex["n2"] === 2) {
       same(receiversOfEntries(lead.outputs), ["n2", "n3"], "Raft sends a new entry at once: the servers that get it")
     }

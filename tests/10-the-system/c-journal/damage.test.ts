@@ -1,4 +1,7 @@
-/** The journal's format is the student's choice, so these tests change the lines that it has written. */
+/**
+ * Tests that a damaged journal is refused (rule 25), and that the journal's file name survives a crash (rule 48). The
+ * format is the student's choice, so the tests let the journal write its lines, and then corrupt them.
+ */
 import { test, TestFailure, group, holds, rethrow, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { server } from "../../raft/build.ts"
@@ -18,7 +21,10 @@ import {
   folderName,
 } from "./journals.ts"
 
-/** No name or command has a digit, so every number in a line is a term, an index or the like. */
+/**
+ * The voters that get votes, and the command, have no digits. So every number in a journal's line is a term, an index
+ * or the like, which the tests can replace.
+ */
 const voters = ["n1", "left", "right"]
 const command = "SET key value"
 
@@ -128,7 +134,10 @@ function* corruptedCopies(value: unknown): Generator<{ readonly value: unknown; 
   }
 }
 
-/** Whether the journal itself leaves out the field when it saves `node`. A format may omit what has not changed. */
+/**
+ * Whether the journal itself would leave out `field` when it saves `node`. If so, a line without that field is valid: a
+ * format may omit what has not changed.
+ */
 function omits(field: string, node: RaftNode): boolean {
   const count = (state: RaftNode): number => {
     const disk = diskWith(textAfter(fullSave - 1))
@@ -199,7 +208,8 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
   test("10c.22", [25], "a line whose entries do not fit onto the log is an error", () => {
     forEachLine((line, open) => {
       for (const { replacedBy } of numbersIn(line)) {
-        // Another number may give another valid line. If two numbers give the same node, one of them was out of range.
+        // Replacing a number may give another valid line, so a different node is no failure. But if two different
+        // numbers give the same node, the journal has accepted one that was out of range.
         const seen: { readonly node: RaftNode; readonly number: number }[] = []
         for (const other of [1, 2, 3, 4, 5, 6, 0, 99]) {
           const { node, scenario } = open(replacedBy(String(other)))

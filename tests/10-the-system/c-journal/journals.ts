@@ -35,12 +35,15 @@ export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
   isDeepStrictEqual(comparedFieldsOf(got), comparedFieldsOf(restarted(saved)))
 
 /**
- * The effects of a crash that only loses the end of a file, which is all that rules 22 to 25 cover. Zeros in the file
- * would need a checksum, and a lost file name is rule 48.
+ * A crash that only loses the end of a file, which is all that rules 22 to 25 cover. A journal would need checksums to
+ * survive zeros in the file, and only rule 48 asks it to survive a lost file name.
  */
 const onlyLosesEndOfFile: CrashEffects = { zeros: false, names: false }
 
-/** @param states  successive states of one server, starting with that of a new one */
+/**
+ * Returns the crash scenarios for the student's journal.
+ * @param states  successive states of one server, starting with that of a new one
+ */
 export function crashesOf(states: readonly RaftNode[], crashEffects = onlyLosesEndOfFile): Crashes<RaftNode> {
   const open = (disk: Disk): OpenStore<RaftNode> => {
     const journal = openIn(disk.open(), states[0]?.id, states[0]?.voters)
@@ -49,7 +52,7 @@ export function crashesOf(states: readonly RaftNode[], crashEffects = onlyLosesE
   return new Crashes({ open, isSame: isRestored, restarted, comparedFieldsOf, states, crashEffects })
 }
 
-/** Changes a node as `step` does: what is unchanged is the same object as before. */
+/** Returns a changed copy of a node. As with Raft's `step`, the fields that do not change keep their identity. */
 export type NodeChange = (node: RaftNode) => RaftNode
 
 export const newTerm =

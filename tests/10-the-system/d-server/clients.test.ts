@@ -1,3 +1,4 @@
+/** Tests whole servers as their clients see them. The servers run in this process, with real sockets and timers. */
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, test, group, holds, same, show, turns } from "#suite"
 import { leader } from "../../raft/build.ts"
@@ -172,8 +173,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     wire.send(request("SET", "k", "v"))
     let reply: string | undefined
     void wire.reply().then((text) => (reply = text))
-    // Many short waits, since a busy machine delays them as much as the server. They end before the default
-    // `timeoutMs`.
+    // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones, so
+    // that a busy machine stretches it as much as it delays the server.
     for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
     requirePrefix(
       reply ?? "no reply in 3 s",
@@ -277,7 +278,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         return currentTerm > firstLeadersTerm
       },
     )
-    // The default timeouts differ by at most 150 ms.
+    // Wait until the server with default timeouts leads, and then 160 ms more. Default timeouts differ by at most 150
+    // ms, so by then any server that wrongly uses them has started an election.
     const defaultTimeoutsPassed = usual.leader().then(() => wait(160))
     await Promise.all([replaced, defaultTimeoutsPassed])
 
@@ -332,8 +334,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.20", [47], "hundreds of writes that arrive together need far fewer saves", async ({ after }) => {
-    // If `handleAll` is not written, say so here. Inside a server, it would only look like a closed port.
+    // Call `handleAll` directly, so that the test fails with "not written" if the student has not written it. Inside a
+    // server, that error would only look like a closed port.
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
+    // The rules allow an engine to handle inputs one by one, and such an engine cannot save less often.
     if (!(await passesInputsTogether(after))) return
 
     const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 30_000 })

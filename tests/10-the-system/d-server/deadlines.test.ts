@@ -1,11 +1,15 @@
-// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+/**
+ * Tests that the engine gives up on a request when its `timeoutMs` has run out (rule 31).
+ *
+ * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, same, turns } from "#suite"
 import { WatchedEngine } from "./watched-engine.ts"
 
 /**
- * Some tests must act before a deadline passes. If a busy machine makes them late, they pass without having checked
- * anything. So they are repeated with twice the `timeoutMs` until they are in time, but run at most four times.
+ * Runs `attempt` up to four times, doubling `timeoutMs` each time, until it reports that it was in time. An attempt
+ * must act before a deadline passes. If a busy machine makes it late, it passes without having checked anything.
  *
  * @param attempt  throws if the engine is wrong, and otherwise returns whether it was in time
  */
@@ -51,8 +55,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         holds(hasWaitedInFull, watched.scenario, `a giveUp for ${name} after ${timeoutMs} ms`, got)
       }
 
-      // The attempt is in time if it would have noticed two mistakes: a deadline of half the `timeoutMs`, and a
-      // deadline that `slow-b` restarts.
+      // The attempt is in time if it would have noticed two mistakes. An engine that gives up after half of `timeoutMs`
+      // is noticed if the event loop runs between 0.6 and 0.9 times `timeoutMs`. An engine that restarts `slow-a`'s
+      // deadline when `slow-b` arrives gives up at 1.5 times, so `slow-a` must have been checked by 1.45 times.
       const start = performance.now()
       const hasEndedBy = (share: number) => () => performance.now() - start < timeoutMs * share
       const [wouldSeeEarly, wouldSeeLate] = await Promise.all([
@@ -81,7 +86,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       }
       const isInTime = performance.now() - start < timeoutMs - 2
 
-      // The deadlines pass before the event loop gets a turn.
+      // Block the event loop, so that a deadline of 1 ms passes before the engine can handle the requests.
       blockEventLoop(2)
       await wait(timeoutMs + 2)
       await watched.settle()

@@ -1,4 +1,9 @@
-// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+/**
+ * Tests `ServerEngine`, which queues a server's inputs, passes them to the replica, and executes the replica's outputs.
+ * `settle` makes most of the assertions.
+ *
+ * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, isEqual, matches, same } from "#suite"
 import { plain } from "../project.ts"
@@ -75,8 +80,8 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
   test("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
     const more: readonly FakeOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
     const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
-    // Each order lists positions in `events`. A leader may send entries before it saves them, so the save is not always
-    // first.
+    // Each order is a list of indexes into `events`, and says which outputs `handleAll` returns. The save is not always
+    // first, because a leader may send entries before it saves them.
     const orders = [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]
 
     for (const order of orders) {

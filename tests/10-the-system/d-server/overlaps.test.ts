@@ -1,4 +1,4 @@
-/** A pause, `close` or a failing save begins while the engine is in the middle of something else. */
+/** Tests that the engine copes with a pause, `close` or a failing save in the middle of its other work. */
 // The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, same, type After } from "#suite"
@@ -17,6 +17,7 @@ function onFirst(watched: WatchedEngine, atEvent: string, body: () => void): voi
   }
 }
 
+/** The engine has executed some outputs of a batch, and more remain. */
 const betweenOutputs: Situation = (after, interrupt) => {
   const watched = new WatchedEngine(after)
   watched.arrange = (outputs) => [...outputs, { type: "send", message: "last" }]
@@ -25,7 +26,7 @@ const betweenOutputs: Situation = (after, interrupt) => {
   return watched
 }
 
-/** There are more requests than an engine may handle at a time (rule 44). */
+/** The engine has handled one batch, and more requests wait: there are more than it may handle at a time (rule 44). */
 const betweenBatches: Situation = (after, interrupt) => {
   const watched = new WatchedEngine(after)
   onFirst(watched, "reply", () => queueMicrotask(() => interrupt(watched)))
@@ -33,6 +34,7 @@ const betweenBatches: Situation = (after, interrupt) => {
   return watched
 }
 
+/** The engine holds requests back, because `isBusy` returns true. */
 const whileBusy: Situation = async (after, interrupt) => {
   const watched = new WatchedEngine(after, { canBeBusy: true })
   watched.isBusy = true
@@ -46,6 +48,7 @@ const whileBusy: Situation = async (after, interrupt) => {
   return watched
 }
 
+/** The deadlines of two requests have passed during a pause, and their giveUps are still to be handled. */
 const beforeGivingUp: Situation = async (after, interrupt) => {
   const watched = new WatchedEngine(after, { timeoutMs: 1 })
   watched.pause()

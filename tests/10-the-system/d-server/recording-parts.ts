@@ -1,3 +1,7 @@
+/**
+ * Fake parts for `startWith`, which builds a server from a codec, a disk, an engine and so on. The fakes record their
+ * calls, and can be told to fail.
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import * as z from "zod"
 import { turn, type After } from "#suite"
@@ -11,9 +15,9 @@ interface Options {
   readonly calls?: string[]
   /** The part that fails, with the message `injected failure`. */
   readonly fails?: "open rejects" | "start rejects" | "start throws" | "commands throws" | "close throws"
-  /** Whether `start` waits a while for a message to be decoded. */
+  /** Whether `start` delays its result until a message has arrived from another server, for at most 150 ms. */
   readonly isSlow?: boolean
-  /** Whether the engine calls `onBroken` as soon as the caller of `start` has got it. */
+  /** Whether the engine calls `onBroken` immediately after the promise from `start` has resolved. */
   readonly breaksAtOnce?: boolean
 }
 

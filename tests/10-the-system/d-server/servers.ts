@@ -1,3 +1,4 @@
+/** Helpers for the tests that start a single real server. */
 import { holds, same, show, type After } from "#suite"
 import type { Cluster, Folder, RaftServer, ServerOptions } from "../../../projects/10-the-system/contract.ts"
 import { isFree } from "../../../workshop/lib/ports.ts"

@@ -1,3 +1,4 @@
+/** Tests that a server releases its ports, its journal and its lock when it fails to start, breaks, or is closed. */
 import { setTimeout as wait } from "node:timers/promises"
 import * as z from "zod"
 import { awaiting, test, group, holds, rejects, rethrow, same, show } from "#suite"
@@ -19,7 +20,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const options = { cluster, data: tempFolder(after), timing: { election: [5, 10] } as const }
     const failedStarts: { readonly scenario: string; readonly disk: Disk; readonly changes: number }[] = []
 
-    /** Requires an error with `words`, and that a server can start afterwards, once `free` has removed the cause. */
+    /**
+     * Requires that starting fails with an error that contains `words`. Then calls `free` to remove the cause, and
+     * requires that a server can start.
+     */
     const requireFailure = async (
       why: string,
       words: readonly string[],
@@ -28,7 +32,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       free?: () => Promise<void>,
     ) => {
       const scenario = `startServer, when ${why}`
-      // A real folder keeps a file open from its first change until `close`.
+      // Record how many changes the disk had seen when the folder was closed. A real folder keeps a file open from its
+      // first change until `close`, so a later change would leak that file.
       let closedAt = 0
       const close = (): void => {
         closedAt = disk.changes

@@ -1,3 +1,7 @@
+/**
+ * Tests what a server does with its journal when it starts, and the commands that it answers without going through
+ * Raft.
+ */
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { test, group, holds, matches, rejects, same, show } from "#suite"

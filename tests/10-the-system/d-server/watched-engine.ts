@@ -1,3 +1,15 @@
+/**
+ * `WatchedEngine`, a harness for the student's `ServerEngine`.
+ *
+ * A test gives each input a name. A request whose name begins with `slow`, such as `slow-a`, gets no reply until the
+ * engine gives up on it. What the engine does is recorded as text:
+ *
+ *     handle m                  it passes the input m to `handleAll`
+ *     save 0 to 1               it saves the state after the first call of `handleAll`
+ *     send m                    it sends the message that the input m caused
+ *     reply a OK                it replies to the request a; or `reply slow-a UNKNOWN`
+ *     restart electionTimeout   it restarts that timer
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import { holds, same, turn, type After } from "#suite"
 import type {
@@ -23,10 +35,11 @@ interface RaftInput {
 export type FakeOutput = Output<WaitingClient, FakeReplica["node"], string>
 
 /**
- * The engine under test, with fakes for everything around it. The fake replica saves each batch, sends a
- * message for each of Raft's inputs, and replies OK to each request, unless its name begins with `slow`. What the
- * engine must never do is noted as it happens, and reported by `verify`: throwing in a callback would only look like a
- * broken disk.
+ * The engine under test, with fakes for everything around it. The fake replica returns a save for each batch, a message
+ * for each of Raft's inputs, and the reply OK for each request whose name does not begin with `slow`.
+ *
+ * When the engine does something wrong, the fakes only note it, and `verify` reports it later. If a fake threw instead,
+ * the engine would catch the error and treat it as a broken disk.
  */
 export class WatchedEngine {
   /** What the test has done, for failure messages. */
@@ -40,12 +53,14 @@ export class WatchedEngine {
   readonly engine: RunningEngine<FakeReplica, RaftInput>
   /** Called with each addition to `executed`, and with `handle <name>` for each input. */
   onEvent: (event: string, input?: RaftInput | ClientInput) => void = () => undefined
-  /** Changes the outputs of a batch. */
+  /** A test can set this to change the outputs that the fake replica returns for a batch. */
   arrange: (outputs: readonly FakeOutput[]) => readonly FakeOutput[] = (outputs) => outputs
+  /** What the engine's option `isBusy` returns. */
   isBusy = false
 
   #state: "running" | "paused" | "closed" = "running"
   #areTimersOn = false
+  /** Whether the test is inside a call of one of the engine's methods. */
   #isInCall = false
   #calls = 0
   /** The first thing that the engine did wrong. */
@@ -60,10 +75,13 @@ export class WatchedEngine {
   #callbackDepth = 0
   /** The names of the requests that get no reply until the engine gives up on them. */
   readonly #slowRequests = new Map<WaitingClient, string>()
-  /** For each request, the reply that it should have by now, and those that it has. */
+  /**
+   * For each request by name: the reply that is `due` by now, the replies that it `got`, and how many `times` it was
+   * sent.
+   */
   readonly #replies = new Map<string, { due: string | null; readonly got: string[]; readonly times: number }>()
 
-  /** Only an engine that `canBeBusy` gets the option `isBusy`. */
+  /** Creates the engine. It is given the option `isBusy` only if `canBeBusy` is true. */
   constructor(after: After, { timeoutMs = 60_000, canBeBusy = false } = {}) {
     this.engine = new project.ServerEngine<FakeReplica, RaftInput, string>({
       replica: { node: { calls: 0 } },
@@ -102,7 +120,10 @@ export class WatchedEngine {
     this.#call(`put ${type} ${name}`, () => this.engine.put({ type, name }))
   }
 
-  /** @param times  how often the same request is made, with the same callback */
+  /**
+   * Sends the engine a request. `more` is passed on as the engine's argument of that name, and `times` repeats the
+   * request with the same callback.
+   */
   request(name: string, { more, times = 1 }: { readonly more?: object; readonly times?: number } = {}): void {
     const replies = { due: this.#state === "closed" ? "an error" : null, got: new Array<string>(), times }
     this.#replies.set(name, replies)
@@ -136,7 +157,7 @@ export class WatchedEngine {
     this.#call("close", () => this.engine.close())
   }
 
-  /** To be called in `onEvent`. The engine must close itself. */
+  /** Throws `error` into the engine, and expects the engine to close itself. Call this from `onEvent`. */
   breakWith(error: Error, action: string): never {
     this.actions.push(action)
     this.#expectClosed()
@@ -276,7 +297,8 @@ function nameOf(input: Exclude<RaftInput | ClientInput, { readonly type: "giveUp
 const maxEvents = 100_000
 
 /**
- * Lets the event loop run until the engines have stopped working, and then verifies them. It counts turns, not time.
+ * Lets the event loop run until the engines have stopped working, and then verifies them. It waits for turns of the
+ * event loop rather than for a fixed time, so a busy machine makes no difference.
  */
 export async function settle(all: readonly WatchedEngine[]): Promise<void> {
   const progress = (): number => all.reduce((sum, { handled, executed }) => sum + handled.length + executed.length, 0)

@@ -1,3 +1,7 @@
+/**
+ * The crash scenarios that the tests of the journal (project 10) and of the storage (project 11) share. "The store" is
+ * whichever of the two is under test. Saves are numbered from 1: save 3 writes `states[3]`.
+ */
 import { describeDifference, holds, rethrow, show } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"
 import { Disk, type Files, type CrashOutcome } from "./disk.ts"
@@ -65,7 +69,7 @@ export class Crashes<S extends TermAndVote> {
     this.#saveNewerTerm(disk, opened, `${scenario}; reopened`)
   }
 
-  /** The files after a process has saved the first `count` states and exited. */
+  /** Returns the files after a process has made all saves up to `saveNumber`, and has exited. */
   filesAfter(count: number): Files {
     const disk = this.disk()
     const opened = this.#store.open(disk)
@@ -122,7 +126,7 @@ export class Crashes<S extends TermAndVote> {
     }
   }
 
-  /** Each state is saved by a separate process, and another one only reads it. */
+  /** Each state is saved by a new process. After each save, another process opens the store without saving anything. */
   restartEachTime(): void {
     const disk = this.disk()
     for (const { before, after, count } of this.saves) {
@@ -227,8 +231,8 @@ export class Crashes<S extends TermAndVote> {
   }
 
   /**
-   * A process is killed, with the power still on. What the next one reads, and what it saves, must survive a power
-   * failure.
+   * A process is killed, with the power still on. The state that the next process reads, and the state that it then
+   * saves, must both survive a power failure.
    */
   killThenCrash(): void {
     const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
@@ -248,7 +252,7 @@ export class Crashes<S extends TermAndVote> {
   }
 
   /**
-   * Each change that a save makes fails once.
+   * Repeats each save so that its first change to the folder fails, then its second, and so on. No state may be lost.
    * @param onThrow  called after a save has thrown
    */
   failInSave(onThrow?: (opened: OpenStore<S>, save: Save<S>, scenario: string) => void): void {
@@ -276,7 +280,10 @@ export class Crashes<S extends TermAndVote> {
     }
   }
 
-  /** After a crash in one of the given saves, each call that opening makes fails once. */
+  /**
+   * After a crash in one of the given saves, opens the store so that its first call to the folder fails, then its
+   * second, and so on. No state may be lost.
+   */
   failInOpen(saveNumbers: readonly number[]): void {
     const faults = [
       { field: "failReadAt", call: "call of `list` or `read`" },
@@ -312,6 +319,7 @@ export class Crashes<S extends TermAndVote> {
     return opened
   }
 
+  /** Checks that an open store still works: saves a newer term, which must survive a power failure. */
   #saveNewerTerm(disk: Disk, opened: OpenStore<S>, scenario: string): void {
     const { saved } = opened
     const later = { ...saved, currentTerm: saved.currentTerm + 1, votedFor: null }
@@ -319,7 +327,11 @@ export class Crashes<S extends TermAndVote> {
     this.#reopen(this.disk(disk.durable), [later], `${scenario}; a newer term is saved; the power fails`)
   }
 
-  /** Restores one of `allowed`, the states from number `first` on, and saves the states up to number `first + 2`. */
+  /**
+   * Opens the store on `files`, and checks that it restores a state in `allowed`. Then continues the sequence of saves
+   * from that state, up to save `first + 2`, and checks each.
+   * @param first  the index of `allowed[0]` in the sequence of states
+   */
   #resumeSaving(files: Files, allowed: readonly S[], first: number, scenario: string): void {
     const disk = this.disk(files)
     const opened = this.#reopen(disk, allowed, scenario)

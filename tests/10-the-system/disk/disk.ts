@@ -1,3 +1,7 @@
+/**
+ * A simulated disk for crash tests. A "change" is any call that modifies the folder or fsyncs it, and changes are
+ * numbered from 0.
+ */
 import type { Folder } from "../../../projects/10-the-system/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
 
@@ -19,8 +23,8 @@ export interface CrashEffects {
 }
 
 /**
- * A file's successive contents since its last fsync, from the version on disk to the current one. Renames do not affect
- * it.
+ * A file, apart from its name. `states` has its successive contents since its last fsync: the first is safely on disk,
+ * and the last is what a process sees.
  */
 interface Inode {
   states: readonly Uint8Array[]
@@ -53,6 +57,7 @@ export class Disk {
 
   /** The power fails just before the change with this number. */
   crashAt = Number.POSITIVE_INFINITY
+  /** Whether the power has failed. */
   isDown = false
   /** The change with this number fails after writing half of its bytes, as on a full disk. Later changes succeed. */
   failAt = Number.POSITIVE_INFINITY
@@ -60,6 +65,7 @@ export class Disk {
   isFull = false
   /** The call to `list` or `read` with this number fails. */
   failReadAt = Number.POSITIVE_INFINITY
+  /** Whether a call has failed because of `failAt`, `isFull` or `failReadAt`. */
   hasFailed = false
 
   /** Every version of the folder's file names since the folder was last fsynced. */
@@ -162,13 +168,13 @@ export class Disk {
     return random.pick([worst, random.pick(all)])
   }
 
-  /** The worst outcome: all unsynced data is lost. */
+  /** The files after the worst crash, in which everything that was not fsynced is lost. */
   get durable(): Files {
     const [names = new Map<string, Inode>()] = this.#nameVersions
     return new Map([...names].map(([name, { states }]) => [name, states[0] ?? noBytes]))
   }
 
-  /** Another outcome: the changes to file names are on disk, but unsynced contents are lost. */
+  /** The files after a crash in which the changes to file names survive, but unsynced contents are lost. */
   get namesOnly(): Files {
     return new Map([...this.#currentNames].map(([name, { states }]) => [name, states[0] ?? noBytes]))
   }
@@ -191,7 +197,10 @@ export class Disk {
     throw systemError("EIO", "i/o error")
   }
 
-  /** @param makeHalf  what happens instead if this is the change that fails */
+  /**
+   * Makes a change by calling `make`, unless the power or this change is set to fail.
+   * @param makeHalf  does the part of the change that still happens if the change fails
+   */
   #change(make: () => void, makeHalf?: () => void): void {
     if (this.changes === this.crashAt) this.isDown = true
     this.#requirePower()
@@ -293,6 +302,7 @@ function* combinations(
   }
 }
 
+/** Yields every content that one file can have after a crash. */
 function* crashStates(
   { states }: Inode,
   crashEffects: CrashEffects,

@@ -43,7 +43,10 @@ export function runUntilPowerFails(disk: Disk, body: () => void): string {
   return disk.isDown ? `before change ${disk.changes + 1} to the folder` : "after the last change to the folder"
 }
 
-/** Returns undefined if `body` throws, which it may do only after the disk has failed. */
+/**
+ * Runs `body`, and returns its result. If `body` throws after the disk has failed, returns undefined. Any other error
+ * is rethrown.
+ */
 export function tryIfDiskFails<T>(disk: Disk, body: () => T): T | undefined {
   try {
     return body()
@@ -94,7 +97,10 @@ export const oddCommands: readonly Json[] = [
   { ["__proto__"]: { a: 1 } },
 ]
 
-/** Saves `next`, which differs little from `saved`. Fails if the save writes, reads or compares much more than that. */
+/**
+ * Saves `next`, which differs little from `saved`. Fails if the cost of the save grows with the log: if it writes or
+ * reads 1,000 bytes, or looks at 100 entries.
+ */
 export function checkCost<S extends { readonly log: Log }>(
   disk: Disk,
   opened: Pick<OpenStore<S>, "save">,
@@ -120,8 +126,8 @@ function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) 
       if (isIndex) entryReads++
       return Reflect.get(target, key)
     }
-    // The suite freezes arguments deeply, which would count as reading every entry. It skips an object that is frozen
-    // already.
+    // Freeze the log here, so that the suite skips it. The suite deeply freezes the arguments of the student's
+    // functions, which would count as reading every entry.
     return Object.freeze({ base, entries: new Proxy(entries, { get }) })
   }
 

@@ -1,4 +1,9 @@
-// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+/**
+ * Tests the cluster client's basic behaviour: sessions, redirects, retries and `close`. Its option `once` says whether
+ * it uses a session, and so can safely resend a command.
+ *
+ * The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, test, group, holds, matches, rejects, same, show, until, type After } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
@@ -22,8 +27,8 @@ import { bulk, integer, ok } from "../project.ts"
 import { ScriptedServer, Wire } from "../sockets/resp.ts"
 
 /**
- * Sends 300 requests with the shortest possible pauses. A busy machine delays them as much as the client under test, so
- * a client that backs off makes only a few attempts meanwhile.
+ * Takes as long as 300 requests without backoff, by sending that many to a server of its own. Tests use this instead of
+ * a fixed wait, because a busy machine slows it down as much as the client under test.
  */
 async function sendMany(after: After): Promise<void> {
   const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
@@ -35,11 +40,12 @@ async function sendMany(after: After): Promise<void> {
 }
 
 /**
- * The options of a test that calls `sendMany`. On Windows, the shortest pause is 16 ms, so that takes five seconds.
+ * Gives more time to a test that calls `sendMany`. On Windows, the shortest pause is 16 ms, so 300 requests take five
+ * seconds.
  */
 const withTimeToSendMany = { timeFactor: 4 }
 
-/** Positions in `SESSION ONCE <session> <number> …`. */
+/** The indexes of the session and the number among the words of `SESSION ONCE <session> <number> …`. */
 const sessionPosition = 2
 const numberPosition = 3
 

@@ -1,4 +1,9 @@
-// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+/**
+ * Tests the cluster client against combinations of failures. Its option `once` says whether it uses a session, and so
+ * can safely resend a command.
+ *
+ * The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+ */
 import { awaiting, test, countConnections, group, holds, matches, rejects, same, show, turns, until } from "#suite"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
@@ -82,7 +87,8 @@ group("10e", "The client", () => {
         matches(await (following ?? client.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
 
         const sentForKey = sent.filter((line) => line.endsWith(` ${key}`))
-        // On a busy machine, an attempt that the client has given up after a second may arrive behind later ones.
+        // If the run took about a second or more, ignore repeated attempts. On a busy machine, the client may have
+        // given up on an attempt after a second, and that attempt may arrive after later ones.
         const wasQuick = performance.now() - begin < 900
         if (once) return requireNumbers(wasQuick ? sentForKey : [...new Set(sentForKey)], scenario)
 

@@ -10,7 +10,7 @@ export function connectClient(after: After, options: ClusterClientOptions): Clus
   return made
 }
 
-/** A client treats all commands alike, whether they read or write. */
+/** A sample of reading and writing commands. The client must treat them all alike. */
 export const everyCommand = ["SET a 1", "GET a", "EXISTS a", "KEYS *", "DEL a", "CAS a 1 2", "INCR n", "PING"] as const
 
 export const increment = (client: ClusterClient) => awaiting("the reply to INCR n", client.command("INCR", "n"))
@@ -40,7 +40,7 @@ export function withSessions(script: Script): Script {
   }
 }
 
-/** A server whose first session is 7. */
+/** Starts a fake leader, which opens sessions (named 7, 8 and so on) and follows `script` for every other command. */
 export const startLeader = (after: After, script: Script) => ScriptedServer.start(after, withSessions(script))
 
 /** Returns a script that gives the replies in order, then repeats the last one. */
@@ -57,11 +57,15 @@ export function replyInOrder(...answers: readonly string[]): Script {
 export const commandsSentTo = (server: ScriptedServer): readonly string[] =>
   server.received.filter((words) => !isSessionOpen(words)).map((words) => words.join(" "))
 
+/** A redirect to the given address. 3999 is an arbitrary hash slot, which the client must ignore. */
 export const moved = ({ host, port }: Address): string => `-MOVED 3999 ${host}:${port}\r\n`
 
 export const noLeader = "-CLUSTERDOWN no leader\r\n"
 
-/** What a server can do with a command at once, other than MOVED or a result. */
+/**
+ * The ways in which an attempt can fail immediately, apart from MOVED. `mayHaveRun` says whether the command may have
+ * been executed all the same.
+ */
 export const failures = [
   { name: "CLUSTERDOWN", answer: noLeader, mayBeDone: false },
   { name: "TRYAGAIN", answer: "-TRYAGAIN overwritten\r\n", mayBeDone: false },
@@ -70,9 +74,12 @@ export const failures = [
 ] as const
 
 /**
- * On a busy machine, a short `timeoutMs` may run out before a scenario has reached its aim. `attempt` then returns
- * what happened instead, and is repeated with twice the timeout. Otherwise it returns null. The test fails at 1.6
- * seconds, or later if this process has missed many ticks of a timer, which shows that it was held up.
+ * Runs `attempt` with a `timeoutMs` of 100 ms, and doubles the timeout until the attempt succeeds. On a busy machine, a
+ * short timeout may run out before the scenario has been played to its end.
+ *
+ * The test fails if 1.6 seconds are not enough. The limit is 6.4 seconds if this process has missed many ticks of a
+ * timer, which shows that the machine is busy.
+ * @param attempt  returns null if it succeeded, and otherwise what happened instead of `expected`
  */
 export async function withLongEnoughTimeout(
   scenario: string,
@@ -93,5 +100,5 @@ export async function withLongEnoughTimeout(
   }
 }
 
-/** The options of a test that calls `withLongEnoughTimeout`. */
+/** Gives more time to a test that calls `withLongEnoughTimeout`. */
 export const withTimeForRepeats = { timeFactor: 4 }

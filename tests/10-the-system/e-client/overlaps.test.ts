@@ -1,4 +1,4 @@
-/** In these tests another command, or `close`, arrives in each phase of a command. */
+/** Tests that the client copes with another command, or `close`, in each phase of a command. */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, test, group, same, type After } from "#suite"
 import { connectClient, commandsSentTo, isSessionOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
@@ -6,8 +6,9 @@ import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
 
 /**
- * The server gives `answer` to SESSION OPEN (if `isOpening`) or to INCR a, which keeps the client in one phase until
- * time passes. `ifClosed` is the error that INCR a must end with if the client is closed in that phase.
+ * The phases of the command INCR a. To bring the client into a phase, the server gives `answer` to SESSION OPEN (if
+ * `isOpening`) or to INCR a. The client then stays in that phase until virtual time passes. `ifClosed` is the error
+ * that INCR a must end with if the client is closed in that phase.
  */
 const phases = [
   { what: "SESSION OPEN waits for its reply", isOpening: true, answer: "silence", ifClosed: "NotDone" },

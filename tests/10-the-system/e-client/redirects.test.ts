@@ -1,4 +1,9 @@
-// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+/**
+ * Tests that the cluster client finds the leader as leadership moves, and as servers go down or give outdated
+ * redirects.
+ *
+ * The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+ */
 import { awaiting, test, group, matches, same } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import { secondHost } from "../../01-kv-server/sockets.ts"
@@ -29,7 +34,8 @@ async function similarAddresses() {
 
 group("10e", "The client", () => {
   test("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
-    // The client starts with the first `given` addresses. `once` is its option to use a session, and so to resend.
+    // Plays `leaderSequence` with a client that knows only the first `knownCount` addresses. With `once`, the client
+    // uses a session, and so can resend a command.
     const run = async (given: number, once: boolean): Promise<void> => {
       const addresses = await similarAddresses()
       const client = connectClient(after, { addresses: addresses.slice(0, given), once })
@@ -40,7 +46,7 @@ group("10e", "The client", () => {
       const list = addresses.map(({ host, port }) => `${host}:${port}`).join(", ")
       let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${given}`
       for (const { leader, others } of leaderSequence) {
-        if (!once && others === "are down") continue // the command could be sent just as its connection breaks
+        if (!once && others === "are down") continue // without a session, a broken connection may end the command
 
         let misdirected = 0
         const refuse = (): string => {

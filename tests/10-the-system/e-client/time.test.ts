@@ -1,4 +1,4 @@
-/** The client's pauses and deadlines. They are measured in virtual time, so a busy machine changes nothing. */
+/** Tests the client's backoff and deadlines. Most are measured in virtual time, so a busy machine changes nothing. */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, test, countConnections, group, holds, speedUpTimers, same, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
@@ -63,7 +63,12 @@ async function timeIncrement(
 
 const gapsOf = (times: readonly number[]): readonly number[] => times.slice(1).map((time, i) => time - (times[i] ?? 0))
 
-/** @param pauses  how many pauses there may be between two of these attempts */
+/**
+ * Fails unless the pauses between the attempts grow from about 10 ms to about 200 ms. The bounds are generous, to allow
+ * for jitter.
+ * @param pauses  how many pauses there may be between two recorded attempts, if the attempts in between go to other
+ * servers
+ */
 function requireGrowingPauses({ attempts, end }: TimedCommand, scenario: string, pauses: number): void {
   const gaps = gapsOf([...attempts, end])
   const shown = gaps.length > 12 ? [...gaps.slice(0, 12), "…"] : gaps
@@ -267,8 +272,9 @@ group("10e", "The client", () => {
     performance.now = () => precise() + ahead
 
     /**
-     * The clocks jump ahead during the first attempt, and the third succeeds. A client that uses only timers does not
-     * notice.
+     * Runs a command whose third attempt would succeed, and moves the clocks ahead by `jump` milliseconds during the
+     * first. Returns the command's outcome. A client that uses only timers, and never reads a clock, does not notice
+     * the jump.
      */
     const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "timeoutMs">): Promise<string> => {
       const next = replyInOrder(noLeader, noLeader, ":1\r\n")

@@ -7,7 +7,9 @@ import { createHook } from "node:async_hooks"
 import { Socket } from "node:net"
 import { turn, type After } from "#suite"
 
-/** The real delay of a timer that waits for its virtual time. */
+/**
+ * The real delay that every timer is given, so that it never fires on its own. `VirtualTime` fires it when it is due.
+ */
 const oneHourMs = 3_600_000
 
 /** The clocks advance by at most this many milliseconds at a time, for a client that polls them. */

@@ -1,3 +1,4 @@
+/** Client load for the tests with real servers, and the check of the clients' results. */
 import type { After } from "#suite"
 import type { Address } from "../../../projects/10-the-system/contract.ts"
 import { LoadGenerator, type Connect } from "../../../workshop/raft/cluster/load-generator.ts"

@@ -1,3 +1,4 @@
+/** Helpers that run the student's servers as separate processes. */
 import { awaiting, fail, settings, type After } from "#suite"
 import { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { ClusterViolation } from "../../../workshop/raft/cluster/violation.ts"
@@ -42,7 +43,9 @@ export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<st
   return awaitOrFail(`a leader among ${among.join(", ")}`, cluster.leader(among))
 }
 
-/** Fails if a server's output has the error of a skeleton. */
+/**
+ * Fails with "not written" if a server's output shows that it called a function that the student has not written yet.
+ */
 export function requireWritten(lines: readonly string[]): void {
   const unwritten = lines.find((line) => line.includes(NotImplemented.phrase))
   if (unwritten !== undefined) fail("not-written", unwritten.trim())

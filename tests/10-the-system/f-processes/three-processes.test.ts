@@ -1,3 +1,4 @@
+/** Runs the student's servers as three processes, and kills, pauses and partitions them while clients send commands. */
 import { test, group, holds, same, show, type After } from "#suite"
 import type { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { pollFor } from "../sockets/cluster.ts"

@@ -1,3 +1,4 @@
+/** `TestCluster`, which runs real servers in the test's own process, and helpers for tests that use real sockets. */
 import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -11,8 +12,9 @@ import { project } from "../project.ts"
 import { Wire } from "./resp.ts"
 
 /**
- * An in-memory folder, if available. Saves are faster there than on disk, and files still outlive the process that
- * wrote them. If TMPDIR is set, it is used instead, because it may be the only writable folder.
+ * The folder in which temp folders are created. It is in memory (/dev/shm) if possible: saves are faster there than on
+ * disk, and files still outlive the process that wrote them. If TMPDIR is set, that is used instead, because it may be
+ * the only writable folder.
  */
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
 
@@ -98,6 +100,7 @@ export class TestCluster {
     after(() => this.stopAll())
   }
 
+  /** The ids of the servers that are running. */
   get ids(): readonly string[] {
     return [...this.#running.keys()].toSorted()
   }

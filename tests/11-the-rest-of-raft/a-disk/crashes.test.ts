@@ -1,5 +1,7 @@
-// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. A list of numbers
-// selects saves by their position in `savedStates`.
+// Tests that the storage survives a power failure at any point (rule 4).
+//
+// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. An argument such
+// as `[1, 3, 9]` selects saves: save 3 is the one that writes `savedStates[3]`.
 import { test, forSeeds, group } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -53,7 +55,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   test("11a.30", [2], "the last of a thousand saves is restored", () => {
     crashes.saveMany(new Random(1), (random, saved) => {
       const next = randomNext(random, saved)
-      return next.snapshot === saved.snapshot ? next : saved // without a new snapshot, the saves add up
+      return next.snapshot === saved.snapshot ? next : saved // no compaction, so the log's file keeps growing
     })
   })
 
@@ -74,14 +76,14 @@ function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Sa
     const count = 1 + random.below(entries.length)
     const index = base.index + count
     const baseTerm = entries[count - 1]?.term ?? 0
-    const data = random.pick([`up to ${index}`, snapshot.data]) // entries need not change the machine
+    const data = random.pick([`up to ${index}`, snapshot.data]) // a new snapshot may have the same data
     const newFields = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data }
     const rest = { base: { index, term: baseTerm }, entries: entries.slice(count) }
     return { currentTerm: term, votedFor: vote, log: rest, snapshot: { ...snapshot, ...newFields } }
   }
 
-  // Only a later leader replaces entries, so an index and a term always stand for the same entry. Its term may be known
-  // already.
+  // Replace entries only in a term that is newer than the last entry's, as in Raft. An index and a term then always
+  // identify the same entry. That newer term may have been saved by an earlier save.
   const isReplaced = term > (entries.at(-1)?.term ?? term) && random.chance(0.4)
   const kept = entries.slice(0, isReplaced ? random.below(entries.length + 1) : entries.length)
   const command = () => random.pick([null, `Zoë ${random.next()}`])

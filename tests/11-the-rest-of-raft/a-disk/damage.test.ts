@@ -1,10 +1,14 @@
+/**
+ * Tests that the storage notices corrupted bytes in its files (rule 5). A list such as `[2, 6, 10]` selects saves: save
+ * 2 is the one that writes `savedStates[2]`. `checkDamaged` makes the assertions.
+ */
 import { test, group, holds } from "#suite"
 import { Disk } from "../../10-the-system/disk/disk.ts"
 import { formatSaves } from "../../10-the-system/disk/stores.ts"
 import { withFlippedBits, checkDamaged, startsWith, withFile } from "./damaged-files.ts"
 import { crashes, openOn } from "./saved-states.ts"
 
-/** In a long file, only every fourth byte is tried. */
+/** The distance between the bytes that a test damages. To save time, it is 4 in a long file. */
 const stride = (length: number): number => (length > 300 ? 4 : 1)
 
 group("11a", "The disk", { timeFactor: 3 }, () => {

@@ -1,3 +1,4 @@
+/** Helpers that corrupt a storage's files, and check how the storage reacts when it is opened on them. */
 import { TestFailure, fail, same } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Disk, type Files } from "../../10-the-system/disk/disk.ts"
@@ -10,8 +11,9 @@ export function withFlippedBits(bytes: Uint8Array, offset: number, mask: number)
 }
 
 /**
- * Opens damaged files. Fails unless a state in `allowed` is restored or the files are rejected as rule 5 requires.
- * Returns the error's message.
+ * Opens a storage on damaged files. Fails unless a state in `allowed` is restored, or the storage rejects the files as
+ * rule 5 requires.
+ * @returns the message of the storage's error, or null if the storage opened
  */
 export function checkDamaged(files: Files, allowed: readonly Saved[], file: string, scenario: string): string | null {
   const disk = new Disk(files)

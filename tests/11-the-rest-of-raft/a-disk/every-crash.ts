@@ -1,3 +1,4 @@
+/** Crashes a whole server (replica and storage) at every point while it handles one batch of inputs. */
 import { show } from "#suite"
 import type { FullInput, FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { CrashOutcome } from "../../10-the-system/disk/disk.ts"
@@ -14,8 +15,9 @@ export interface CrashResult {
 }
 
 /**
- * Delivers the batches to n1 and crashes it at each point in the last batch: before every disk change and between any
- * two outputs. After each crash, n1 restarts from every state the crash could have left on disk.
+ * Delivers the `earlier` batches of inputs to n1, and then crashes it at each point of `batch`: before every change to
+ * the disk, and between any two outputs. After each crash, n1 restarts from every state that the crash could have left
+ * on disk.
  */
 export function* everyCrash(
   options: DiskClusterOptions,
@@ -25,7 +27,7 @@ export function* everyCrash(
   for (const where of ["before a change to the disk", "between two outputs"] as const) {
     let isPastLastPoint = false
     for (let count = 0; !isPastLastPoint; count++) {
-      let outcomes = 1 // the first crash at this point reveals the real number
+      let outcomes = 1 // the number of possible disk states, which is known after the first crash at this point
       for (let outcome = 0; outcome < outcomes; outcome++) {
         const crash = crashOnce(options, earlier, batch, { where, count, outcome })
         isPastLastPoint = crash.isPastLastPoint
@@ -72,7 +74,7 @@ function crashOnce(
   cluster.handle("n1", ...batch)
   outputsSoFar = undefined
 
-  // If n1 is still up, the batch has fewer than `count + 1` such points. The last crash comes after all of them.
+  // If n1 is still up, the batch ended before crash point number `count`. Crash n1 now, which is the last case to try.
   const isPastLastPoint = cluster.isUp("n1")
   if (isPastLastPoint) cluster.crash("n1")
   const sent = cluster.inFlight

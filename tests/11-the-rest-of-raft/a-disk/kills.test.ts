@@ -1,5 +1,7 @@
-// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. A list of numbers
-// selects saves by their position in `savedStates`.
+// Tests that the storage survives a killed process, and calls to the folder that fail.
+//
+// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. An argument such
+// as `[3]` selects saves: save 3 is the one that writes `savedStates[3]`.
 import { test, group, refuses } from "#suite"
 import { crashes, savedStates } from "./saved-states.ts"
 

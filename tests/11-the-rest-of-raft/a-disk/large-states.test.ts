@@ -1,3 +1,4 @@
+/** Tests the storage with snapshots of several megabytes, and with saves of more than a thousand entries. */
 import { test, group, holds, same } from "#suite"
 import { Disk } from "../../10-the-system/disk/disk.ts"
 import { runUntilPowerFails } from "../../10-the-system/disk/stores.ts"

@@ -50,6 +50,7 @@ function snapshotAt(
   return { lastIncludedIndex, lastIncludedTerm, configuration: { voters, oldVoters }, data }
 }
 
+/** The bases of the logs below. A log's base is the last entry that its snapshot has replaced. */
 const base0 = { index: 0, term: 0 }
 const base3 = { index: 3, term: 3 }
 const base20 = { index: 20, term: 5 }
@@ -81,7 +82,7 @@ export const savedStates: readonly Saved[] = [
   { currentTerm: 6, votedFor: "n4", log: logAfter(base20, 6, 6), snapshot: snapshot20 },
   { currentTerm: 6, votedFor: "n4", log: logAfter(base21, 6), snapshot: snapshot21 },
   { currentTerm: 7, votedFor: null, log: logAfter(base21, 6), snapshot: snapshot21 },
-  // Only the vote changes; then nothing does, as when a server stops.
+  // Only the vote changes. Then the same state is saved again, as when a server stops.
   { currentTerm: 7, votedFor: "n2", log: logAfter(base21, 6), snapshot: snapshot21 },
   { currentTerm: 7, votedFor: "n2", log: logAfter(base21, 6), snapshot: snapshot21 },
   { currentTerm: 7, votedFor: "n2", log: logAfter(base21, 6, 7), snapshot: snapshot21 },
@@ -124,4 +125,5 @@ function open(disk: Disk): OpenStore<Saved> {
   return { saved: storage.saved, save: (before, after) => storage.save(before, after) }
 }
 
+/** The crash scenarios for the student's storage, with `savedStates` as the sequence of saves. */
 export const crashes = new Crashes({ open, isSame, comparedFieldsOf, states: savedStates, crashEffects })

@@ -1,3 +1,4 @@
+/** Tests that the storage restores what it has saved, and that a save is cheap. Most tests use the simulated `Disk`. */
 import { join } from "node:path"
 import { test, group, holds, refuses, same, show, type After } from "#suite"
 import type { Saved, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"

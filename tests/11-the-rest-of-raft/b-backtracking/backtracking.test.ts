@@ -1,5 +1,10 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
-// The notation of `schedules` is explained in `../clusters/schedule.ts`.
+/**
+ * Tests chapter 2: a follower's refusal says where the logs conflict, so that the leader can skip a whole term at once.
+ * An "attempt" is an AppendEntries with which the leader looks for the last matching entry.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
+ * `../clusters/schedule.ts`.
+ */
 import { test, forAll, group, holds } from "#suite"
 import type { Term } from "../../../projects/03-planning/contract.ts"
 import { formatLogs, logPairs, type LogPair } from "../../raft/two-logs.ts"
@@ -99,8 +104,8 @@ group("11b", "Fast backtracking", () => {
       log 1 1 | success false, conflict 1/null | effects none, nextIndex
   `)
 
-  // Project 5 may send a message of its own after a refusal. With flow control, it sends none, so messages can be
-  // counted.
+  // The next test counts messages, so it switches flow control on. Without flow control, the student's project 5 may
+  // send an additional message after a refusal.
   rowsWith(["backtracking", "flow"])(`
     11b.24 [9] this chapter adds no second message to an attempt
       log 1 1 2 2 4 4 4 4, elected

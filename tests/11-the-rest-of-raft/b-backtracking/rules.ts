@@ -1,10 +1,14 @@
+/**
+ * Checks single steps against the rules of chapter 2 (fast backtracking). Every row, random schedule and random walk
+ * that includes the chapter calls `checkBacktracking` after each step.
+ */
 import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import { sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { failProperty } from "../../raft/safety-monitor.ts"
 import type { FullStepped } from "../rows/configurations.ts"
 
-/** Chapter 2's rules, as conditions on a single step. They hold in all of the chapter's rows and schedules. */
+/** Fails if the step violates rule 7, 8 or 9. */
 export function checkBacktracking(step: FullStepped): void {
   const { before, event } = step
   if (event.type === "AppendEntries" && event.term >= before.currentTerm) checkConflict(step, event)
@@ -18,6 +22,7 @@ export function checkBacktracking(step: FullStepped): void {
   if (refusesLatestAttempt) checkAttempt(step, event.from, event.conflict)
 }
 
+/** Checks the `conflict` in a follower's reply to an AppendEntries (rules 7 and 8). */
 function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogIndex }: AppendEntries): void {
   for (const { success, conflict } of sentOf(effects, "AppendEntriesResponse")) {
     const got = `${id}'s reply has ${conflict ? formatConflict(conflict) : "no conflict"}`
@@ -26,7 +31,7 @@ function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogI
 
     const term = termAt(log, prevLogIndex) ?? null
     const index = term === null ? lastIndex(log) + 1 : firstIndexOfTerm(log, term)
-    // If the term starts before the log's base, the follower cannot know where.
+    // If the term began among the compacted entries, the follower cannot know where. It may then report the log's base.
     const isRight = conflict?.index === index || (term === log.base.term && conflict?.index === log.base.index)
     if (conflict?.term !== term || !isRight) {
       failProperty(`The refusal has ${formatConflict({ term, index })} (rule 7)`, got)
@@ -39,11 +44,12 @@ const formatConflict = ({ term, index }: Conflict): string => `a conflict with t
 const firstIndexOfTerm = ({ base, entries }: Log, term: Term): Index =>
   base.index + 1 + entries.findIndex((entry) => entry.term === term)
 
+/** Checks where the leader's next AppendEntries to `peer` starts, after a refusal with this conflict (rule 9). */
 function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, index }: Conflict): void {
   const { id, log, nextIndex, matchIndex } = before
   const lastPosition = log.entries.findLastIndex((entry) => entry.term === term)
   const hasTerm = lastPosition >= 0 || term === log.base.term
-  // If no entry has the term, the position is -1, and this is the log's base.
+  // If no entry in the log has the term, `lastArrayIndex` is -1, so `lastOfTerm` is the index of the log's base.
   const lastOfTerm = log.base.index + lastPosition + 1
   const start = hasTerm ? lastOfTerm + 1 : index
 

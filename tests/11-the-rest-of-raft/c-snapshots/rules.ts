@@ -1,6 +1,6 @@
 /**
- * Chapter 3's rules, as conditions on a single step. They hold in every row, schedule and random walk that includes the
- * chapter.
+ * Checks single steps against the rules of chapter 3 (snapshots). Every row, random schedule and random walk that
+ * includes the chapter calls `checkSnapshots` after each step.
  */
 import { isEqual, same } from "#suite"
 import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
@@ -18,20 +18,24 @@ interface Collected {
 }
 
 /**
- * The offset of the chunk that a leader is sending. It is "unknown" if the leader may have kept its position, or
- * forgotten it.
+ * The offset of the chunk that a leader is sending to a follower, which the spec calls the position. It is "unknown"
+ * where the rules allow the leader both to keep the offset and to forget it.
  */
 type Position = number | "unknown"
 
+/** How far a server has come in receiving a snapshot, and in sending its own. */
 interface Progress {
-  /** The rules leave some choices, so this lists everything that the server may have. */
+  /**
+   * Every partial snapshot that the server may be holding, where null stands for none. There can be several, because
+   * the rules sometimes let a follower either keep or drop its chunks.
+   */
   readonly collected: readonly (Collected | null)[]
   readonly positions: ReadonlyMap<ServerId, Position>
 }
 
 /**
- * For each state of a server, the progress of its snapshot transfers, as deduced from its steps: the fields that a
- * solution adds are never read. A server that has just started has no record.
+ * For each state of a server, the progress of its snapshot transfers. The progress is deduced from the server's events
+ * and effects, because each student stores it in different fields. A server that has just started has no record.
  */
 const progressOf = new WeakMap<FullNode, Progress>()
 const atStart: Progress = { collected: [null], positions: new Map() }
@@ -62,7 +66,7 @@ function checkCompaction({ before, event, after }: FullStepped, index: Index): v
   same(lastIndex(after.log), lastIndex(before.log), "the end of the log after compacting (rule 10)")
 }
 
-/** Checks how a server handles a chunk. Returns what it may have collected afterwards. */
+/** Checks how a server handles a chunk. Returns the partial snapshots that the server may be holding afterwards. */
 function checkReceiver(
   step: FullStepped,
   chunk: InstallSnapshot,
@@ -100,7 +104,10 @@ function checkReceiver(
   return hasStaleTerm ? previous : [...new Set([...previous, null])]
 }
 
-/** Checks the reply to a chunk that the server needs. Returns what it may have collected afterwards. */
+/**
+ * Checks the reply to a chunk of a snapshot that the server needs. Returns the partial snapshots that the server may be
+ * holding afterwards.
+ */
 function checkCollecting(
   step: FullStepped,
   chunk: InstallSnapshot,
@@ -130,7 +137,9 @@ interface ChunkOutcome {
   readonly collected: Collected | null
 }
 
-/** Everything that a follower may do with a chunk of a snapshot that it needs. */
+/**
+ * Lists the reactions to `chunk` that the rules allow, for a follower that needs the snapshot and holds `collected`.
+ */
 function outcomesOf(chunk: InstallSnapshot, collected: Collected | null): readonly ChunkOutcome[] {
   const { term, lastIncludedIndex, offset, done } = chunk
   const appendedTo = (start: string): ChunkOutcome => {
@@ -172,7 +181,10 @@ function checkInstalled({ before, after, effects }: FullStepped, chunk: InstallS
   same(lastIndex(after.log), end, "the end of the log after installing a snapshot (rule 14)")
 }
 
-/** @param installed  the index up to which the reply says that its sender has everything */
+/**
+ * Checks the leader's matchIndex after an InstallSnapshotResponse.
+ * @param installed  the snapshot's last index if the reply says `installed`, and otherwise 0
+ */
 function checkMatchIndex({ before, event, after }: FullStepped, installed: Index): void {
   if (after.role !== "leader" || !("from" in event)) return
 
@@ -189,7 +201,10 @@ function checkMatchIndex({ before, event, after }: FullStepped, installed: Index
 const needsSnapshot = ({ role, nextIndex, log }: FullNode, peer: ServerId): boolean =>
   role === "leader" && (nextIndex[peer] ?? Number.POSITIVE_INFINITY) <= log.base.index
 
-/** Returns the leader's position for each follower that has been sent a chunk of the current snapshot. */
+/**
+ * Checks the chunks that a server sends. Returns the send offset for each follower that has been sent a chunk of the
+ * current snapshot.
+ */
 function checkSender(step: FullStepped, previous: Progress["positions"]): Progress["positions"] {
   const { before, after, effects } = step
   const chunks = sentOf(effects, "InstallSnapshot")
@@ -211,7 +226,10 @@ function checkSender(step: FullStepped, previous: Progress["positions"]): Progre
   return positions
 }
 
-/** Checks where the chunks for one follower start, and returns its next position. */
+/**
+ * Checks the `offsets` of the chunks that this step sends to one follower, and returns that follower's new send offset.
+ * The send offset is undefined if no transfer to the follower has started.
+ */
 function checkTransfer(step: FullStepped, peer: ServerId, position: Position | undefined, offsets: readonly number[]) {
   const { before, event, after } = step
   const { index } = after.log.base
@@ -246,7 +264,8 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
   const lacksProperStart = offsets.length === 0 || offsets.some((offset) => offset > 0)
   if (isStarting && lacksProperStart) expectChunks([0], "the transfer starts (rules 12 and 17)")
 
-  // A late `installed` may count, and may make the leader start again.
+  // This `installed` reply is late. The leader may act on it, and may then restart the transfer, so any chunk is
+  // allowed.
   if (isReply && event.installed) return offsets.at(-1) ?? uncertainPosition
   // The reply to a probe falls under rule 76, which is not checked here.
   if (typeof position !== "number" || reply?.probe !== undefined) return offsets.at(-1) ?? position

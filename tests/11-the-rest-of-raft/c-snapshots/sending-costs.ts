@@ -1,3 +1,4 @@
+/** Counts the chunks that a leader needs to send one long snapshot. */
 import { same } from "#suite"
 import { compacted, vote } from "../../raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
@@ -19,7 +20,7 @@ export function measureSending(): { scenario: string; offsets: readonly number[]
 
   const offsets: number[] = []
   let heartbeats = 0
-  // Until n2 has installed the snapshot, which moves its log's base.
+  // Deliver each message twice, until n2 has installed the snapshot, which moves the base of n2's log.
   for (let turn = 1; turn < 600 && cluster.node("n2").log.base.index === 0; turn++) {
     const [message] = cluster.inFlight
     if (message?.type === "InstallSnapshot" && message.probe === undefined) offsets.push(message.offset)
@@ -34,7 +35,8 @@ export function measureSending(): { scenario: string; offsets: readonly number[]
   }
 
   const scenario = `a snapshot of 12 times maxChunk characters; every message arrives twice\n${cluster.trace()}`
-  // Each heartbeat may repeat one chunk. If there are more repeats, the caller reports that as the failure.
+  // Check that n2 has installed the snapshot, unless the leader has repeated more than one chunk per heartbeat. In that
+  // case, the caller reports the repeats, which is the more helpful failure.
   const isRepeating = offsets.length > new Set(offsets).size + heartbeats
   if (!isRepeating) same(cluster.node("n2").log.base.index, 5, `${scenario}\nwhere n2's log starts`)
   return { scenario, offsets, heartbeats }

@@ -1,5 +1,10 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
-// The notation of `schedules` is explained in `../clusters/schedule.ts`.
+/**
+ * Tests the leader's side of chapter 3: sending a snapshot, chunk by chunk, to a follower that needs compacted entries.
+ * The "position" is the offset of the chunk that the leader is sending.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
+ * `../clusters/schedule.ts`.
+ */
 import { test, group, holds, same } from "#suite"
 import { maxChunk } from "../clusters/machines.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
@@ -16,7 +21,8 @@ group("11c", "Sending a snapshot", () => {
       log (5/3) 4 4, elected | n2 has 0 | InstallSnapshot to n2 term 6 lastIncludedIndex 5 lastIncludedTerm 3 offset 0
   `)
 
-  // Without chapter 2, project 5 may go back past the log's base after a single refusal.
+  // The next test switches fast backtracking on. Without it, the student's project 5 may move `nextIndex` below the
+  // log's base after a single refusal, and the snapshot would then rightly be sent.
   rowsWith(["snapshots", "backtracking"])(`
     11c.26 [12] other followers are not sent the snapshot, not even one whose log ends with the last removed entry
       log (5/3) 4 4, elected
@@ -218,7 +224,7 @@ group("11c", "Catching up from a snapshot", () => {
     runRandomReplicationWalks(["snapshots", "membership"], 10)
   })
 
-  test("11c.61", [10, 11, 12, 17], "anything else may begin or end while a snapshot is sent", { timeFactor: 3 }, () => {
+  test("11c.61", [10, 11, 12, 17], "sending a snapshot is interleaved with the leader's other work", { timeFactor: 3 }, () => {
     checkOverlaps("snapshot", addReplicationModels)
   })
 

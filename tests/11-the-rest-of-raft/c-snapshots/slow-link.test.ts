@@ -1,11 +1,19 @@
+/**
+ * Tests that sending a snapshot over a slow or unreliable link wastes little time and traffic (rule 76). The speeds are
+ * in characters per second, and the times in simulated milliseconds.
+ */
 import { test, group } from "#suite"
 import { unreliableReplies, SlowLinks } from "../clusters/slow-links.ts"
 
 const data = "x".repeat(600_000)
 
-/** Checks the time and cost of sending n3 a snapshot. Chapter 7 is included because project 5 may backtrack slowly. */
+/**
+ * Checks the time and traffic that it takes to send n3 a snapshot. Flow control is switched on, because the student's
+ * project 5 may take many heartbeats to find out that n3 needs the snapshot.
+ */
 function checkTransfer(variation: string, speed: number, copies: SlowLinks["copies"] = () => [0]): void {
   const cluster = new SlowLinks(["snapshots", "flow"])
+  // n3 is cut off, and misses two entries and the first chunk. Then its link is stopped for 40 heartbeats.
   cluster.write("n1", ["a"], ["n3"])
   cluster.write("n1", ["b"], ["n3"])
   cluster.handle("n1", { type: "compact", index: cluster.node("n1").lastApplied, data })

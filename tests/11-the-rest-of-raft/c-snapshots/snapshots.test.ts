@@ -1,4 +1,9 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
+/**
+ * Tests how a server compacts its log, and how a follower installs a snapshot (chapter 3). `sending.test.ts` tests the
+ * leader's side.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`.
+ */
 import { test, group, same } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { clusterWithLeader } from "../rows/initial-states.ts"
@@ -43,8 +48,9 @@ group("11c", "Snapshots", () => {
   test("11c.64", [10], "a follower that compacts while its replies are lost still gets later entries", () => {
     const cluster = clusterWithLeader(["snapshots"])
 
-    // n2 stores and commits entries, but the leader never hears of it. There are more than one message can hold, or a
-    // leader that moves nextIndex ahead when it sends would reach n2's base by luck.
+    // n2 stores and commits 101 entries, but its replies are lost. That is one more than fits in a message of project
+    // 5. With fewer entries, a leader that advances nextIndex as it sends would happen to reach the base of n2's log,
+    // and the test would not notice the bug.
     for (let i = 1; i <= 101; i++) cluster.propose("n1", i)
     for (let round = 0; round < 3; round++) {
       cluster.heartbeat("n1")
@@ -56,7 +62,7 @@ group("11c", "Snapshots", () => {
     // The network heals. The leader's messages still start below n2's base.
     cluster.propose("n1", "later")
 
-    // A correct leader may send only one entry with each heartbeat.
+    // Allow 120 heartbeats, because a correct leader may send as little as one entry with each.
     const hasCaughtUp = () => cluster.node("n2").lastApplied === cluster.node("n1").log.entries.length
     cluster.heartbeatRounds("n1", 120, hasCaughtUp)
 

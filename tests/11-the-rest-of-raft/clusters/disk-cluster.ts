@@ -1,3 +1,4 @@
+/** A simulated cluster whose servers run the student's replica and storage, on disks that can lose power. */
 import { fail, rethrow } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -59,7 +60,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   readonly #filesAfterCrash: (disk: Disk) => Files
   readonly #up = new Map<ServerId, Process>()
   readonly #down = new Map<ServerId, Files>()
-  /** For each lastApplied, the machine of the first server that reached it, as JSON. */
+  /** For each value of lastApplied, the state machine (as JSON) of the first server that reached that value. */
   readonly #machines = new Map<number, string>()
   /** For each server, the state that was last compared with the others. */
   readonly #lastCompared = new Map<ServerId, { readonly machine: unknown; readonly lastApplied: number }>()
@@ -173,7 +174,10 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     }
   }
 
-  /** @returns whether the server is still up afterwards */
+  /**
+   * Executes a batch's outputs in order, until the server crashes.
+   * @returns whether the server is still up afterwards
+   */
   #execute(id: ServerId, outputs: readonly FullOutput<string>[], steps: readonly Stepped[]): boolean {
     let areStepsChecked = false
     const checkStepsOnce = (): void => {
@@ -182,7 +186,8 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       areStepsChecked = true
     }
 
-    // A state is checked only once it is on disk, or once a message has revealed it.
+    // The safety monitor sees the batch's steps only once their state is on disk, or a message has revealed it. If the
+    // server crashes earlier, nobody can have observed those steps.
     if (!outputs.some(({ type }) => type === "save")) checkStepsOnce()
 
     const ordered = this.#sendsFirst ? entriesFirst(outputs) : outputs
@@ -225,7 +230,9 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     })
   }
 
-  /** Removes and returns in-flight messages to the given server, oldest first. */
+  /**
+   * Removes and returns up to `limit` messages in flight to a server, oldest first. The `skip` oldest stay in flight.
+   */
   takeMessagesTo(id: ServerId, limit: number, skip = 0): readonly FullMessage[] {
     const taken = this.inFlight.filter(({ to }) => to === id).slice(skip, skip + limit)
     this.inFlight = this.inFlight.filter((message) => !taken.includes(message))

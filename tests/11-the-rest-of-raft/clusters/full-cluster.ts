@@ -1,3 +1,4 @@
+/** The simulated cluster that the rows and random schedules of chapters 2 to 7 run on. */
 import { fail, lastCall, rethrow, same } from "#suite"
 import type { Index, Json, RaftEvent, ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -33,7 +34,7 @@ export interface ClusterOptions {
  */
 export class FullCluster extends Network<FullNode, FullMessage> {
   readonly machines = new Machines()
-  /** The Confirm rounds so far, in order. */
+  /** The round numbers of all Confirm messages sent so far, in order. */
   readonly rounds = new Set<number>()
   /** The number of reads so far, which is also the id of the latest read. */
   reads = 0
@@ -147,7 +148,10 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   }
 }
 
-/** Fires the minimum election timeout on every server, then the full timeout on `id`. */
+/**
+ * Makes `id` the first server to time out. Fires the minimum election timeout on every server, so that none ignores
+ * candidates, and then the election timeout on `id`.
+ */
 export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): void {
   for (const server of cluster.ids) cluster.handle(server, { type: "minimumElectionTimeout" })
   cluster.handle(id, { type: "electionTimeout" })

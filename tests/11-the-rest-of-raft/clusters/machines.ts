@@ -1,3 +1,7 @@
+/**
+ * The suite's own state machines and snapshots, with which it checks compaction, snapshot transfers and reads. "Section
+ * 7" and "Figure 13" refer to the Raft paper.
+ */
 import { isDeepStrictEqual } from "node:util"
 import { show } from "#suite"
 import type { Index, Json, ServerId, Term } from "../../../projects/03-planning/contract.ts"
@@ -49,7 +53,10 @@ export class Machines {
     return data
   }
 
-  /** The `data` of a snapshot written by a server outside the cluster. It is the same on every call. */
+  /**
+   * Returns the `data` of a snapshot from a server that the test only pretends to run, such as the sender of a row's
+   * `InstallSnapshot`. The same arguments always give the same data.
+   */
   writtenElsewhere(id: ServerId, index: Index, term: Term, length: number): string {
     const data = uniqueText(`${id} up to ${index}/${term}`, length)
     if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#commandsUpTo(index, term))
@@ -196,6 +203,7 @@ export function checkChunk(snapshot: Snapshot, chunk: InstallSnapshot): void {
   )
 }
 
+/** Returns what is wrong with a chunk of `snapshot`, or undefined if nothing is. */
 function findFault(snapshot: Snapshot, chunk: InstallSnapshot): string | undefined {
   if (chunk.lastIncludedIndex !== snapshot.lastIncludedIndex || chunk.lastIncludedTerm !== snapshot.lastIncludedTerm) {
     return "lastIncludedIndex and lastIncludedTerm do not match its snapshot"

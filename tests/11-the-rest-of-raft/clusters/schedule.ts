@@ -1,3 +1,7 @@
+/**
+ * Random schedules for project 11. A schedule is a seeded sequence of random events and faults in a simulated cluster.
+ * `schedules` explains their notation.
+ */
 import { forSeeds } from "#suite"
 import type { Json, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullNode, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -23,11 +27,13 @@ import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 export interface FullSchedule {
   readonly seed: number
-  /** The number of initial voters, and the number of additional servers. */
+  /** The number of initial voters. */
   readonly voters: number
+  /** The number of additional servers, which a membership change can add. */
   readonly spare?: number
+  /** The number of random events. */
   readonly steps: number
-  /** Default: all. */
+  /** The chapters that are switched on. Default: all. */
   readonly chapters?: readonly Chapter[]
   /** The length of snapshots, in characters. Long ones have several chunks. */
   readonly snapshotLength?: number | undefined
@@ -70,6 +76,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
   const random = new Random(seed)
   const names = servers(voters + spare)
+  // One seed in ten starts with long logs.
   const saved =
     seed % 10 === 0 ? savedAfterLongHistory(servers(voters), chapters) : savedAtStart(seed, servers(voters), names)
   const cluster = new FullCluster(names, {
@@ -100,8 +107,9 @@ function savedAtStart(
 }
 
 /**
- * The servers' saved states after many terms and commands. The last server was down the whole time. Without fast
- * backtracking, it refuses one message for each entry, so the log is then shorter, to stay within the time limit.
+ * Returns the servers' saved states after many terms and commands. The last voter gets no saved state, as if it had
+ * been down the whole time. Without fast backtracking, that voter refuses one message for each entry that it lacks, so
+ * the log is then shorter, to stay within the time limit.
  */
 function savedAfterLongHistory(
   voters: readonly ServerId[],
@@ -170,7 +178,8 @@ function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Ch
   let maxRounds = 60
   let lowestSum = Infinity
   for (let round = 0; round < maxRounds; round++) {
-    // Project 5 may go back by only one entry for each heartbeat. Those rounds do not count.
+    // Allow one more round whenever the leader has lowered a nextIndex. The student's project 5 may go back by only one
+    // entry for each heartbeat, which is slow but correct.
     const nextIndexSum = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
     if (nextIndexSum < lowestSum) {
       lowestSum = nextIndexSum
@@ -180,7 +189,7 @@ function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Ch
     // A leader that has left the cluster steps down, and another must be elected.
     if (cluster.node(id).role !== "leader") return false
 
-    // A leader refuses proposals during a transfer, which an election timeout ends.
+    // If the leader refuses the proposal, a transfer is in progress. An election timeout ends the transfer.
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.heartbeatRounds(id, 1)
 

@@ -1,3 +1,4 @@
+/** A simulated cluster whose network has limited bandwidth, for tests that measure wasted time and traffic. */
 import { holds } from "#suite"
 import type { Entry, Json, ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -40,7 +41,7 @@ function messageLength(message: FullMessage): number {
  * message after another at a limited speed. Only a test starts an election.
  */
 export class SlowLinks {
-  /** In characters a second. */
+  /** The speed of each link, in characters per second. */
   speed = 10_000_000
   /**
    * Decides a message's fate. Returns one extra delay, in milliseconds, for each copy that arrives: `[]` loses the
@@ -52,7 +53,7 @@ export class SlowLinks {
   readonly #nodes = new Map<ServerId, FullNode>()
   readonly #links = new Map<ServerId, Link>()
 
-  /** n1 leads when this returns. */
+  /** Starts `n` servers, and elects n1. */
   constructor(chapters: readonly Chapter[], n = 3, voters = servers(n)) {
     this.#step = stepWith(chapters)
     for (const id of servers(n)) this.#nodes.set(id, project.startNode(id, project.firstSaved(voters)))
@@ -166,13 +167,16 @@ interface Link {
   readonly queue: FullMessage[]
   isBusy: boolean
   isHeld: boolean
-  /** In characters. */
+  /** The number of characters that have been queued on this link. */
   sent: number
 }
 
 const formatSize = (characters: number): string => `${Math.round(characters / 1_000).toLocaleString("en-US")} kB`
 
-/** Networks that delay or duplicate replies, by description. Each call returns new ones, since they count replies. */
+/**
+ * Returns several `deliveryDelays` functions that delay or duplicate replies, by their description. The functions count
+ * the replies that they have seen, so each call creates new ones.
+ */
 export function unreliableReplies(): Readonly<Record<string, SlowLinks["copies"]>> {
   const forReplies = (copies: (count: number) => readonly number[]): SlowLinks["copies"] => {
     let count = 0

@@ -1,3 +1,4 @@
+/** A simulated cluster with drifting clocks, for the tests of leases. All times are in milliseconds. */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { createClock } from "../../raft/reference.ts"
@@ -24,6 +25,7 @@ export class TimedCluster {
   readonly readReceivers = new Map<number, ServerId>()
   readonly #random: Random
   readonly #slowServer: ServerId
+  /** The speed of each server's clock, where 1 is the speed of simulated time. */
   readonly #rates: ReadonlyMap<ServerId, number>
   /** The sequence number of each server's current timer. Restarting a timer cancels the earlier ones. */
   readonly #timers = new Map<ServerId, number>()
@@ -75,6 +77,7 @@ export class TimedCluster {
     this.#after(delay / this.#rate(id), callback)
   }
 
+  /** Calls `callback` at random intervals that average `interval`, until the faults end. */
   #every(interval: number, callback: () => void): void {
     this.#after(interval * (0.5 + this.#random.next()), () => {
       if (this.#haveFaultsEnded) return
@@ -143,7 +146,10 @@ export class TimedCluster {
     })
   }
 
-  /** Cuts a leader off just after its lease starts, or just after it tells another server to take over. */
+  /**
+   * With some probability, cuts a leader off after the given message has been delivered, if the message may have
+   * started the leader's lease, or has told another server to take over.
+   */
   #isolateAtWorstTime({ type, from, to }: FullMessage): void {
     if (this.#haveFaultsEnded || this.#isolated.length > 0 || !this.#random.chance(0.4)) return
     if (type === "ConfirmResponse") this.#cutOff(to)

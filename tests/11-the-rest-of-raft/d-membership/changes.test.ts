@@ -1,5 +1,10 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
-// The notation of `schedules` is explained in `../clusters/schedule.ts`.
+/**
+ * Tests unusual membership changes (chapter 4): repeated and replaced requests, servers that join or leave, and changes
+ * together with other chapters. `configurations.test.ts` has the basic cases.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
+ * `../clusters/schedule.ts`.
+ */
 import { test, group, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, leader, logOf, servers } from "../../raft/build.ts"
@@ -102,7 +107,10 @@ group("11d", "Every kind of change", () => {
     const entries = commands.map((command) => ({ term: 5, command }))
     const cluster = clusterFromCell(["membership"], "n1")
 
-    /** The leader of `term` has the first `kept` entries, and then a no-op entry. Afterwards, n1 must use `voters`. */
+    /**
+     * Sends n1 the log of the leader of `term`, which consists of the first `kept` entries and a no-op entry. Checks
+     * that n1 then uses `voters`.
+     */
     const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
       const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
       const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
@@ -153,7 +161,7 @@ group("11d", "Every kind of change", () => {
   test(
     "11d.61",
     [18, 20, 21, 23, 24, 25, 27, 28],
-    "anything else may begin or end during a change",
+    "a membership change is interleaved with the leader's other work",
     { timeFactor: 3 },
     () => {
       for (const name of ["change", "removal"] as const) checkOverlaps(name, addReplicationModels)

@@ -1,4 +1,7 @@
-/** Chapter 4's rules, as conditions on a single step. They hold in every row and schedule that includes the chapter. */
+/**
+ * Checks single steps against the rules of chapter 4 (membership changes). Every row, random schedule and random walk
+ * that includes the chapter calls `checkMembership` after each step.
+ */
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Configuration, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { sent } from "../../raft/build.ts"
@@ -19,8 +22,8 @@ interface WaitingChange {
 }
 
 /**
- * For each state of a server, its latest configuration and waiting change, as deduced from its steps: the fields that a
- * solution adds are never read. A server that has just started has no record.
+ * For each state of a server, its latest configuration and its waiting change. Both are deduced from the server's log
+ * and events, because each student stores them in different fields. A server that has just started has no record.
  */
 const records = new WeakMap<
   FullNode,
@@ -54,9 +57,11 @@ export function checkMembership(step: FullStepped): void {
   records.set(after, { latest, waiting })
 }
 
+/** Checks that a leader sends entries and snapshots only to voters, and to servers that a waiting change adds. */
 function checkReceivers({ before, event, after, effects }: FullStepped, futureVoters: readonly ServerId[]): void {
   const allowed = [...membersOf(before), ...membersOf(after), ...futureVoters]
-  // Chapter 3 knows nothing of members, so it may still answer a removed server's reply with the next chunk.
+  // One exception is allowed: the snapshot chapter does not look at the configuration, so it may answer a removed
+  // server's reply with the next chunk.
   const answered = event.type === "InstallSnapshotResponse" ? event.from : null
 
   for (const { type, to } of sent(effects)) {
@@ -80,7 +85,10 @@ const formatConfiguration = ({ voters, oldVoters }: Configuration): string =>
 const hasCommittedInItsTerm = ({ log, commitIndex, currentTerm }: FullNode): boolean =>
   termAt(log, commitIndex) === currentTerm
 
-/** Returns the change that waits after an operator's request, and why one must be declined, if so. */
+/**
+ * Works out what a `changeMembership` event must lead to. In the result, `waiting` is the change that waits afterwards.
+ * `declined` is the reason why a change (the new one, or the one that it replaces) must be declined, if there is one.
+ */
 function requestIn(step: FullStepped, latest: IndexedConfiguration, waiting: WaitingChange | undefined) {
   const { before, event } = step
   if (event.type !== "changeMembership") return { waiting }
@@ -112,7 +120,10 @@ function reasonToDecline(
   return isRemoved && hasDeclined ? "it has been removed" : undefined
 }
 
-/** @param reason  why one change must be declined; undefined if none may be */
+/**
+ * Checks the step's `declined` effects for membership changes.
+ * @param reason  why exactly one change must be declined, or undefined if no change may be declined
+ */
 function checkDeclined({ after, effects }: FullStepped, reason: string | undefined): void {
   const got = effects.filter((effect) => effect.type === "declined" && effect.what === "changeMembership" && effect.why)
   if (got.length === (reason === undefined ? 0 : 1)) return
@@ -181,7 +192,10 @@ function checkAppended(
   return waiting
 }
 
-/** Checks that a leader has done what is due, and that it steps down only if it has been removed. */
+/**
+ * Checks that a leader appends each configuration as soon as the rules require, tracks the right followers, and steps
+ * down when its removal is committed, but not before.
+ */
 function checkLeader(
   { before, event, after }: FullStepped,
   latest: IndexedConfiguration,
@@ -227,6 +241,9 @@ function checkLeader(
   }
 }
 
+/**
+ * Checks that a server starts an election after a timeout if rules 27 and 28 require one, and never if they forbid it.
+ */
 function checkElection({ before, event, after, effects }: FullStepped, latest: IndexedConfiguration): void {
   if (before.role === "leader" || (event.type !== "electionTimeout" && event.type !== "TimeoutNow")) return
 

@@ -1,4 +1,8 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
+/**
+ * Tests reads (chapter 5) in large numbers, and against the model in `model.ts`, with random and interleaved events.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`.
+ */
 import { test, group, same } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./model.ts"
@@ -8,7 +12,7 @@ import { clusterWithLeader } from "../rows/initial-states.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 import { runRandomWalks, type BackgroundChapter } from "../random-walks/walk.ts"
 
-/** In milliseconds. It has a fraction because a real lease, the result of a division, may have one. */
+/** A lease, in milliseconds. It is not a whole number, because a real lease is the result of a division. */
 const fractionalLease = 62.5
 
 interface ModelOptions {
@@ -78,7 +82,7 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
     compareWithModel(["reads"], { count: 10, background: ["snapshots"] })
   })
 
-  test("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
+  test("11e.53", [29, 30, 31, 32, 33, 34], "a round of Confirms is interleaved with the leader's other work", () => {
     // Interleaves a round of Confirms with a snapshot, a transfer and so on. The model judges every step. After each
     // phase, it also requires that a round has started if a read needs one.
     checkOverlaps("round", (walk) => {

@@ -1,4 +1,9 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
+/**
+ * Tests leases (rule 35): for a while after a round of Confirms, a leader serves reads without another round. In the
+ * rows, `lease 100` is the length of the lease and `read 1000` is a read at time 1000, both in milliseconds.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`.
+ */
 import { test, forSeeds, group, holds, same } from "#suite"
 import { project } from "../project.ts"
 import { rowsWith } from "../rows/rows.ts"
@@ -85,7 +90,7 @@ group("11e", "Leases", () => {
         const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${limit.toFixed(2)} ms on the leader's clock`
         holds(lease <= limit + roundingError, scenario, `at most ${limit.toFixed(2)}`, String(lease))
 
-        // No real clock drifts by 100 percent, so for such a drift a lease may be as short as it likes.
+        // Check that the lease is not needlessly short, but only for realistic drifts, which are below 100 percent.
         if (drift < 1) {
           holds(lease >= limit / 2 - roundingError, scenario, `at least ${(limit / 2).toFixed(2)}`, String(lease))
         }

@@ -8,6 +8,7 @@ import { isMajority, makeWeightedMove, peersOf, randomVoters, type RandomWalk } 
 import type { FullStepped } from "../rows/configurations.ts"
 
 interface WaitingRead extends Read {
+  /** The round that must get a majority before the read is served. "no round": a round or a lease has confirmed it. */
   needs: "the next round" | "this round" | "no round"
 }
 
@@ -34,10 +35,13 @@ export class ReadsModel {
   #now = 0
   /** The latest time at which the lease can end. */
   #leaseEnd = 0
-  /** A lease may end early: after a change of the configuration, a round without `now`, or the start of a transfer. */
+  /**
+   * Whether the rules allow n1 to have ended its lease before `#leaseEnd`: after a change of the configuration, or
+   * after a round whose first read had no `now`. `#isLeaseOptional` adds the start of a transfer.
+   */
   #leaseMayHaveEnded = false
-  /** How far a transfer of leadership has come in this term. It is "told" once TimeoutNow has been sent. */
-  #transfer: "none" | "requested" | "told" = "none"
+  /** How far a transfer of leadership has come in this term. */
+  #transfer: "none" | "requested" | "TimeoutNow sent" = "none"
 
   constructor(walk: RandomWalk, lease: number | null) {
     this.#walk = walk
@@ -86,7 +90,10 @@ export class ReadsModel {
     this.requireRound()
   }
 
-  /** If a read needs a round, delivers a heartbeat, with which the round must start at the latest. */
+  /**
+   * If a read needs a round and none is running, delivers a heartbeatTimeout, and fails unless a round has started by
+   * then.
+   */
   requireRound(): void {
     const walk = this.#walk
     if (!this.#needsRound()) return
@@ -100,7 +107,10 @@ export class ReadsModel {
     return this.#round === null && this.#waiting.some(({ needs }) => needs === "the next round")
   }
 
-  /** Sends a read. Its number is unique only among the waiting reads. Its time is often near the end of the lease. */
+  /**
+   * Sends n1 a read. To provoke bugs, the read reuses the number of a finished read, and its time is often just before
+   * or at the end of the lease.
+   */
   #sendRead(random: Random): void {
     let read = random.pick([0, 0, 9, 10, 2 ** 40])
     while (this.#waiting.some((waiting) => waiting.read === read)) read++
@@ -109,16 +119,18 @@ export class ReadsModel {
     const now = random.chance(0.01) ? 2 ** 41 : random.pick([...times, this.#leaseEnd - 0.25, this.#leaseEnd])
     this.#now = Math.max(this.#now, now)
 
-    // If such a read waited, the model could not tell whether it waits for a round or for a commit.
+    // Send the read without a time if n1 may or may not have a lease and has committed nothing in its term. The read
+    // would wait in either case, so the model could not tell whether it waits for a round or for a commit.
     const isUnclear = this.#isLeased(this.#now) && this.#isLeaseOptional() && !hasCommittedInItsTerm(this.#walk.node)
     const hasTime = !isUnclear && random.chance(0.85)
     this.#walk.handle(hasTime ? { type: "read", read, now: this.#now } : { type: "read", read })
   }
 
   #isLeased(now: number | undefined): boolean {
-    return now !== undefined && now < this.#leaseEnd && this.#transfer !== "told"
+    return now !== undefined && now < this.#leaseEnd && this.#transfer !== "TimeoutNow sent"
   }
 
+  /** Whether the rules allow n1 both to use its lease and to have given it up. */
   #isLeaseOptional(): boolean {
     return this.#leaseMayHaveEnded || this.#transfer === "requested"
   }
@@ -128,7 +140,7 @@ export class ReadsModel {
     if (event.type === "Confirm") this.#requireReply(step, event)
     if (event.type === "read") {
       const isServed = effects.some((effect) => effect.type === "readable" && effect.read === event.read)
-      // Where the lease may or may not have ended, take n1's own reaction as the answer.
+      // If the rules leave open whether n1 still has its lease, assume that it does exactly if it served the read.
       const isLeased = this.#isLeased(event.now) && (isServed || !this.#isLeaseOptional()) && !isAlone(before)
       this.#waiting.push({ ...event, needs: isLeased ? "no round" : "the next round" })
     }
@@ -146,7 +158,7 @@ export class ReadsModel {
 
     if (before.voters !== after.voters || before.oldVoters !== after.oldVoters) this.#leaseMayHaveEnded = true
     if (event.type === "transferLeadership" && this.#transfer === "none") this.#transfer = "requested"
-    if (sentOf(effects, "TimeoutNow").length > 0) this.#transfer = "told"
+    if (sentOf(effects, "TimeoutNow").length > 0) this.#transfer = "TimeoutNow sent"
 
     this.#requireResults(step)
     if (after.role !== "leader") this.#forgetLeadership()
@@ -159,6 +171,7 @@ export class ReadsModel {
     this.#transfer = "none"
   }
 
+  /** Checks the Confirms that the leader sends in this step, and records the rounds that start or end. */
   #followRounds({ event, after, effects }: FullStepped): void {
     const walk = this.#walk
     const confirms = sentOf(effects, "Confirm")
@@ -179,7 +192,8 @@ export class ReadsModel {
     }
     if (round && isMajority(after, round.confirmedBy)) this.#endRound()
 
-    // A sole voter needs no messages for a round, so its effects do not show whether a read had a round or a lease.
+    // A sole voter needs no messages for a round, so its effects do not show whether a read used a round or a lease.
+    // Assume that a round has started and ended, and from now on treat the lease as optional.
     const hasActed = event.type === "heartbeatTimeout" || effects.some(({ type }) => type === "readable")
     if (!hasActed || !this.#needsRound() || !isAlone(after)) return
 
@@ -203,6 +217,7 @@ export class ReadsModel {
     if (began !== undefined && this.#lease !== null) this.#leaseEnd = began + this.#lease
   }
 
+  /** Checks that this step serves or refuses exactly the reads that are due. */
   #requireResults({ event, after, effects }: FullStepped): void {
     const walk = this.#walk
     const reasonToWait = ({ needs }: WaitingRead): string | null => {

@@ -1,4 +1,9 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
+/**
+ * Tests pre-vote, check-quorum and leadership transfer (chapter 6) against the models in `model.ts`, with random and
+ * interleaved events.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`.
+ */
 import { test, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { PreVoteModel, TransferModel } from "./model.ts"
@@ -42,19 +47,19 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   test("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
     compareWithModel(["prevote", "transfer", "flow"], { walks: 13, background: ["snapshots", "reads"] })
 
-    // One case is not left to chance: a leader that has served a read still steps down once the replies stop.
+    // The random walks may miss this case: a leader that has served a read still steps down once the replies stop.
     const row = "leads 3 | read then 2x heartbeat then electionTimeout | leader | electionTimeout | follower"
     rowWith(["prevote", "reads"])(row)
   })
 
   // `checkOverlaps` interleaves the named activity with a snapshot, a read and so on. The model judges every step.
-  test("11f.70", [36, 37, 38, 39, 40, 41], "anything else may begin or end between two election timeouts", () => {
+  test("11f.70", [36, 37, 38, 39, 40, 41], "check-quorum is interleaved with the leader's other work", () => {
     checkOverlaps("checkQuorum", (walk): undefined => {
       walk.models.push(new PreVoteModel(walk))
     })
   })
 
-  test("11f.71", [42, 43, 44, 46], "anything else may begin or end during a transfer", () => {
+  test("11f.71", [42, 43, 44, 46], "a transfer is interleaved with the leader's other work", () => {
     for (const name of ["transfer", "slowTransfer"] as const) {
       checkOverlaps(name, (walk): undefined => {
         walk.models.push(new TransferModel(walk))

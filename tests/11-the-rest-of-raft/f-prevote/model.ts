@@ -48,15 +48,18 @@ const tallyOf = (...ids: readonly ServerId[]): Tally => ({ certain: new Set(ids)
 export class PreVoteModel {
   readonly #walk: RandomWalk
   /**
-   * Whether n1 has recently heard from a leader. "open" means that the rules allow both: it has since become a
-   * candidate.
+   * Whether n1 has recently heard from a leader. The value is "either" if n1 had, but has since become a candidate or a
+   * leader. The rules then allow both answers.
    */
-  #hearsLeader: boolean | "open" = true
+  #hearsLeader: boolean | "either" = true
   /** The servers that would vote for n1. Both sets are empty while there is no pre-vote. */
   #grants = tallyOf()
   /** The servers that have replied to n1 as the leader, since its last `electionTimeout`. */
   #replies = tallyOf("n1")
-  /** Whether n1 has had no `electionTimeout` since it became the leader. At the first, it need not step down. */
+  /**
+   * Whether n1 has had no `electionTimeout` since it became the leader. At its first timeout, a leader need not step
+   * down, even without replies.
+   */
   #isFirstPeriod = true
 
   constructor(walk: RandomWalk) {
@@ -84,9 +87,10 @@ export class PreVoteModel {
     if (event.type !== "TimeoutNow") this.#checkElectionStart(step)
 
     if (after.currentTerm !== before.currentTerm) this.#grants = tallyOf()
-    // A server that has won its last election after all, or has voted for another, may give up its pre-vote.
+    // A server may give up its pre-vote if late votes have made it the leader, or if it has voted for another server.
+    // So its grants no longer oblige it to start an election.
     if (after.role === "leader" || after.votedFor !== before.votedFor) this.#grants.certain.clear()
-    if (after.role !== "follower" && this.#hearsLeader === true) this.#hearsLeader = "open"
+    if (after.role !== "follower" && this.#hearsLeader === true) this.#hearsLeader = "either"
     this.#checkQuorum(step)
   }
 
@@ -96,8 +100,8 @@ export class PreVoteModel {
     const isSame = after.currentTerm === before.currentTerm && after.role === before.role
     const isIgnored =
       effects.length === 0 && isSame && after.votedFor === before.votedFor && after.leader === before.leader
-    // Where the rules allow both, take n1's own reaction as the answer.
-    const hears = before.role === "leader" || (this.#hearsLeader === "open" ? isIgnored : this.#hearsLeader)
+    // If the rules allow both answers, assume that n1 still hears from a leader exactly if it ignored the request.
+    const hears = before.role === "leader" || (this.#hearsLeader === "either" ? isIgnored : this.#hearsLeader)
 
     if (hears && !("leadershipTransfer" in event)) {
       walk.require(isIgnored, "no reaction: n1 leads, or hears from a leader (rules 36 and 37)")
@@ -156,6 +160,7 @@ export class PreVoteModel {
     this.#walk.require(isSame, "its vote and its known leader stay unchanged (rule 38)")
   }
 
+  /** Checks that n1 starts an election when a majority has granted its pre-vote, and not before. */
   #checkElectionStart(step: FullStepped): void {
     const { before, event, after } = step
     const { certain, possible } = this.#grants
@@ -192,7 +197,8 @@ export class PreVoteModel {
 
     walk.require(after.role === "leader" || !after.voters.includes("n1"), "n1 leads until `electionTimeout` (rule 41)")
 
-    // A timer that keeps being restarted never fires.
+    // A leader must not restart its election timer, except for a transfer. Otherwise the timer might never fire, and
+    // check-quorum would never run.
     const isTransfer = event.type === "transferLeadership" || sent(effects).some(({ type }) => type === "TimeoutNow")
     walk.require(
       !resetsTimer(step) || isTransfer || after.role !== "leader",
@@ -218,6 +224,7 @@ export class PreVoteModel {
   }
 }
 
+/** Whether `to` may be the leader's successor: it is another server, and a voter in every list of the configuration. */
 const canTakeOver = ({ id, voters, oldVoters }: FullNode, to: ServerId): boolean =>
   to !== id && voters.includes(to) && (oldVoters.length === 0 || oldVoters.includes(to))
 

@@ -5,8 +5,8 @@ import { makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../ran
 import { lastTermOf } from "./model.ts"
 
 /**
- * Makes a random move.
- * @param transfers  1 to include the events of leadership transfers, and 0 to leave them out
+ * Gives n1 a random event that concerns elections.
+ * @param transferWeight  1 to include the events of leadership transfers, and 0 to leave them out
  */
 export function moveInElections(walk: RandomWalk, random: Random, transfers: number): void {
   const { role, currentTerm: term, log } = walk.node
@@ -16,10 +16,11 @@ export function moveInElections(walk: RandomWalk, random: Random, transfers: num
   const senders = [...peersOf(walk.node), ...Object.keys(walk.node.nextIndex), walk.name("n5")]
   const from = `from ${random.pick(senders)}`
   const anyTerm = term + random.pick([-1, 0, 0, 0, 0, 0, 1, 2])
-  // No other server can lead a term that n1 has led.
+  // The term of a message from another leader. A term has only one leader, so avoid a term that n1 has led.
   const leadersTerm = anyTerm === term && walk.hasLed ? term - 1 : anyTerm
 
-  // How a candidate's log differs from n1's. Even a huge length must not make up for an older term.
+  // Choose how a candidate's last entry differs from n1's. If its log is longer but ends in an older term, make the log
+  // huge: even then, n1 must refuse.
   const extraEntries = random.below(3) - 1
   const extraTerms = random.pick([-1, 0, 0, 1])
   const lastLogIndex = lastIndex(log) + (extraEntries > 0 && extraTerms < 0 ? 1e12 : extraEntries)

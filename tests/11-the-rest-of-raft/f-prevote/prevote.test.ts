@@ -1,3 +1,5 @@
+// Tests leader stickiness, pre-vote and check-quorum (chapter 6).
+//
 // The notation of the rows is explained in `../rows/rows.ts`.
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
 //

@@ -1,5 +1,9 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
-// The notation of `schedules` is explained in `../clusters/schedule.ts`.
+/**
+ * Tests leadership transfer (chapter 6): the leader brings a successor up to date, and then sends it TimeoutNow.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
+ * `../clusters/schedule.ts`.
+ */
 import { test, group } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"

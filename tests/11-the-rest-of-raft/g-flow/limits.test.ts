@@ -1,4 +1,9 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
+/**
+ * Tests the limits of flow control (chapter 7) at their edges: `maxInFlight` (1,048,576 characters per follower), and
+ * the longest message (4,194,304 characters).
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`.
+ */
 import { test, group, holds, same } from "#suite"
 import type { AppendEntries, Index } from "../../../projects/03-planning/contract.ts"
 import { successReply, sentOf } from "../../raft/build.ts"
@@ -29,7 +34,8 @@ group("11g", "Backpressure and message sizes", () => {
   })
 
   test("11g.31", [47], "entries that are just too long for one message are divided, and all are sent", () => {
-    // Each list is just over a message's limit of 4 MiB. JSON needs six characters for a control character.
+    // Each list of commands is just over a message's limit of 4,194,304 characters: 5 × 839,000 = 4,195,000, and
+    // 900,000 + 6 × 549,200 = 4,195,200, since JSON needs six characters for a control character.
     for (const commands of [copies(5, "x".repeat(839_000)), ["x".repeat(900_000), "\u0001".repeat(549_200)]]) {
       const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
       handleText(cluster, "n1", "success all, from n2 n3")

@@ -1,4 +1,10 @@
-// The notation of the rows is explained in `../rows/rows.ts`.
+/**
+ * Tests the two states in which a leader keeps a follower (chapter 7). In the probe state, the leader sends only
+ * AppendEntries without entries ("probes"), until it knows where the logs match. In the replicate state, it sends
+ * entries without waiting for replies.
+ *
+ * The notation of the rows is explained in `../rows/rows.ts`.
+ */
 import { group } from "#suite"
 import { rowsWith } from "../rows/rows.ts"
 

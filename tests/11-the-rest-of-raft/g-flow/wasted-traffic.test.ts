@@ -1,6 +1,6 @@
 /**
- * A leader can keep every safety rule and still flood a follower. These tests compare how much the leader sends with
- * how much the follower lacks.
+ * Tests that a leader sends a follower little more than the follower lacks. A leader can keep every safety rule and
+ * still flood a follower. Speeds are in characters per second, and times in simulated milliseconds.
  */
 import { test, group } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"

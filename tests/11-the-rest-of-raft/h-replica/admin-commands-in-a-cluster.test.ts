@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests the admin commands (`RAFT members` and `RAFT transfer`), and followers that are behind, in a cluster of
+ * replicas.
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, group, holds, same, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { plain } from "../../10-the-system/project.ts"
@@ -17,7 +22,7 @@ class ReplicaCluster {
   readonly n1: Server
   readonly #options: ServerOptions
 
-  /** n1 is the leader of `count` voters, and everything is committed. */
+  /** Starts `count` voters, elects n1, and lets it commit its whole log. */
   constructor(count: number, options: ServerOptions = {}) {
     this.#options = { chapters: project.chapters, voters: servers(count), ...options }
     for (const id of servers(count)) this.start(id).handle({ type: "minimumElectionTimeout" })
@@ -211,8 +216,8 @@ group("11h", "Followers that are behind", () => {
     const cluster = withLongSnapshot()
     const n3 = cluster.start("n3")
 
-    // With smaller chunks, the log may reach ten times `compactAt` first, and then the leader need not wait any
-    // longer.
+    // Rule 69 lets the leader stop waiting for n3 at ten times `compactAt`, or 80 applied entries. A student who sends
+    // smaller chunks may get there first, so the test ends just before that, at 76.
     const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
     for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
       if (hasWaitedEnough()) return

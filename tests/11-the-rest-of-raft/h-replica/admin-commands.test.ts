@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests how a leader's replica handles the admin commands `RAFT members` and `RAFT transfer` (rules 63 and 67). Before
+ * it carries a command out, the replica waits up to ten heartbeats for the servers that the command needs to respond.
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { addresses } from "../../10-the-system/project.ts"
@@ -8,7 +13,10 @@ import { configurationsIn } from "../rows/configurations.ts"
 import { Server } from "./replicas.ts"
 import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./rows.ts"
 
-/** n1 leads, and has committed an entry. The test plays the other servers. Operator `o` gives the admin commands. */
+/**
+ * A replica, n1, that leads and has committed an entry. The test supplies the other servers' messages, and the client
+ * `o` is the operator who sends the admin commands. The methods can be chained.
+ */
 class Leader {
   readonly n1: Server
   readonly #trace: string[]
@@ -200,7 +208,8 @@ group("11h", "Admin commands", () => {
   })
 
   test("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
-    // n5 has even more, but is not on the list, or has stopped responding.
+    // n3 must be chosen. n5 has more of the log than n3, but is not on the first list, and with the second list it has
+    // stopped responding.
     for (const list of ["n2 n3 n4", "n2 n3 n4 n5"]) {
       const leader = new Leader(5).receives(...Array.from({ length: 11 }, () => "a: INCR n"))
       const replies = ["success 11, from n5", "success 10, from n3", "success 2, from n2", "success 9, from n4"]
@@ -288,6 +297,7 @@ group("11h", "Admin commands", () => {
 
 const randomServers = (random: Random, chance: number) => servers(5).filter(() => random.chance(chance))
 
+/** A leader, and the circumstances in which it receives a random admin command. */
 interface Situation {
   readonly leader: Leader
   readonly voters: readonly string[]
@@ -326,7 +336,8 @@ function randomSituation(random: Random): Situation {
 
 function randomAdminCommand(random: Random, { state, responding }: Situation): AdminCommand {
   const isTransfer = random.chance(state === "joint" ? 0.8 : 0.15)
-  // What a change does during a transfer is left open, unless it needs another successor.
+  // During the transfer to n2, leave n1 and n2 off the list, so that the command needs another successor and must be
+  // refused. The rules do not say what any other `RAFT members` does during a transfer.
   const list = randomServers(random, 0.65).filter((id) => state !== "transfer" || (id !== "n1" && id !== "n2"))
   if (!isTransfer) return { isTransfer, named: random.chance(0.5) ? list : list.toReversed() }
 
@@ -357,7 +368,8 @@ function runAdminCommand(random: Random): void {
   if (state === "transfer" && !named.some((id) => voters.includes(id))) return // the rules leave this case open
 
   leader.adminCommand(`${isTransfer ? "transfer" : "members"} ${named.join(" ")}`.trim())
-  // Nobody has the whole log yet, and the servers that are being added have the most.
+  // In their replies, the voters acknowledge entry 1, and the servers that are being added acknowledge entry 3. So no
+  // server has the whole log, and a leader that chose a successor only by matchIndex would choose one without a vote.
   const heartbeatRound = [
     "heartbeatTimeout",
     ...responding.map((id) => `success ${voters.includes(id) ? 1 : 3}, from ${id}`),

@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests when a replica compacts its log (rules 54 and 55), and when a leader delays compaction for a follower that is
+ * behind (rule 69).
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -30,9 +35,12 @@ function randomRequests(random: Random, count: number): readonly string[] {
   })
 }
 
+/** Limits that leave room for 400 characters more than an empty store has. */
 const smallStore = (): Partial<Limits> => ({ maxState: JSON.stringify(soleLeader().machine.store).length + 400 })
 
-/** Follows a server's batches, and compares each with rules 54 and 55. */
+/**
+ * Gives a server batches of inputs, and checks after each batch that the server compacts as rules 54 and 55 require.
+ */
 class CompactionChecker {
   readonly #trace: string[]
   readonly #compactAt: number
@@ -133,7 +141,7 @@ group("11h", "Compaction", () => {
 })
 
 function runFollower(random: Random, compactAt: number): void {
-  // With the smaller `compactAt`, n1 has yet to be added.
+  // In the run with the smaller `compactAt`, n1 is not a voter. It must compact its log all the same.
   const configuration = { voters: compactAt < 10 ? ["n2", "n3"] : [...servers(3)], oldVoters: [] }
   const commands = randomRequests(random, 110).map((text, i) =>
     i % 7 === 6 ? random.pick([null, { type: "configuration", ...configuration }]) : asJson(parseRequest(text)),
@@ -153,7 +161,8 @@ function runFollower(random: Random, compactAt: number): void {
     const inputs: FullInput<string>[] = []
     let end = lastIndex(n1.node.log)
     if (round % 6 === 3) {
-      // The rest never comes, so n1 holds this chunk while it applies entries and compacts its log.
+      // Send only the first chunk of a snapshot. n1 then holds that chunk while it applies entries and compacts its
+      // log.
       const whole = snapshotUpTo(commitIndex + 1)
       const chunk = { ...whole, data: whole.data.slice(0, 10), done: false }
       checker.handle(n1, `only the first chunk of a snapshot up to ${chunk.lastIncludedIndex}`, [chunk])
@@ -189,7 +198,8 @@ const rolesOfN3 = {
 }
 
 /**
- * n1 leads with compactAt 8, and has a snapshot of `length` characters, up to entry 10. n2 acknowledges every entry.
+ * A replica, n1, that leads with compactAt 8. Its snapshot has `length` characters, and ends at entry 10. n2
+ * acknowledges every entry, and each test decides what n3 does. The methods can be chained.
  */
 class Leader {
   readonly #n1: Server
@@ -203,7 +213,7 @@ class Leader {
     const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[roleOfN3] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(snapshotSource.machine) }
 
-    // Without chapter 4, a joint configuration stays.
+    // Switch the membership chapter on only where it is needed, since it would end a joint configuration.
     const chapters: readonly Chapter[] = roleOfN3 === "being added" ? ["snapshots", "membership"] : ["snapshots"]
     this.#n1 = leaderOfThree({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
     this.#trace = [

@@ -1,4 +1,9 @@
-// The notation of the rows and inputs is explained in `./rows.ts`.
+/**
+ * Tests that the requests on one connection take effect in order, although reads bypass the log (rule 61). Also tests
+ * the limits on the store's size and on KEYS (rule 66).
+ *
+ * The notation of the rows and inputs is explained in `./rows.ts`.
+ */
 import { test, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
@@ -175,7 +180,7 @@ group("11h", "Limits", () => {
     for (const input of inputs) n1.handleText([input, "heartbeatTimeout"])
 
     const scenario = `maxState ${maxState}; … is 1,000 characters\n${inputs.join("\n").replaceAll(key, "…")}\nthe replies`
-    // Which keys match is an optional rule of project 1.
+    // Do not compare the keys in a list, because matching patterns is an optional rule of project 1.
     const answers = n1.answers.slice(1).map((answer) => answer.replace(/\[.*/, "a list"))
     same(answers, ["a OK", "b a list", "c 1", "d OK", "e ERR", "f ERR", "g a list"], scenario)
   })

@@ -11,8 +11,8 @@ import type { Server } from "./replicas.ts"
 import { leaderOfThree } from "./rows.ts"
 
 /**
- * The connection that only reads. It alone writes `get` in lower case, so that `finish` can search the log for its
- * reads. Connections 0 and 1 have a session.
+ * The connection that only reads. Its requests, and no others, spell `get` in lower case, so that `finish` can search
+ * the log for them. The other connections, 0 and 1, also write, and each has a session.
  */
 const readOnlyConnection = 2
 
@@ -23,10 +23,14 @@ interface SentRequest {
   readonly client: string
   readonly connection: number | null
   readonly isWrite: boolean
-  /** The number of replies before the request's batch. */
+  /** The number of replies that n1 had sent before this request arrived. */
   readonly repliesBefore: number
 }
 
+/**
+ * Sends requests and n2's replies to a leader, n1, in batches of random size, and checks the order in which the
+ * requests take effect.
+ */
 class Pipelines {
   readonly #random: Random
   readonly #n1: Server
@@ -47,7 +51,10 @@ class Pipelines {
     this.#n1.replies.length = 0
   }
 
-  /** A read without a time needs a round. One with a time is within the lease, if there is one. */
+  /**
+   * Adds a read to the batch. A read without a time needs a round of Confirms. A read with a time falls within the
+   * lease, if n1 uses leases.
+   */
   read(connection: number | null, hasTime = this.#random.chance(0.5)): void {
     this.#request(connection, connection === readOnlyConnection ? "get" : "GET", hasTime)
   }
@@ -149,7 +156,8 @@ class Pipelines {
 type Move = () => void
 
 /**
- * Plays each way in which a request could overtake another, with random moves in between, and some random moves alone.
+ * Plays a scenario for each way in which a request could overtake another, with a few random moves in between. The last
+ * scenario consists only of random moves.
  */
 export function runPipelines(random: Random, lease: number | null): void {
   const n1 = new Pipelines(random, lease)
@@ -167,15 +175,16 @@ export function runPipelines(random: Random, lease: number | null): void {
 
   // `a` and `b` are connections. `null` stands for a request without one.
   const scenarios = (a: number, b: number): readonly (readonly Move[])[] => [
-    // A read overtakes a write, which may be far back in the log, or be followed by other inputs.
+    // In these scenarios, a wrong replica would let a read overtake a write. The write may be far back in the log, or
+    // be followed by other inputs.
     [write(a), read(a), confirm],
     [write(b), endBatch, write(a), write(b), write(null), commit(1), read(a), confirm],
-    // A read overtakes a read that is in the log.
+    // A read could overtake an earlier read that went into the log.
     [write(a), write(null), read(a), commit(1), endBatch, read(a), confirm],
     [untimedRead(a), write(a), write(b), read(a), commit(2), endBatch, read(a), confirm],
-    // A write overtakes a read.
+    // A write could overtake a read.
     [untimedRead(a), untimedRead(readOnlyConnection), untimedRead(b), write(a), write(b), commit()],
-    // A read within the lease overtakes one that waits.
+    // A read within the lease could overtake a read that waits for a round.
     [
       untimedRead(a),
       untimedRead(b),

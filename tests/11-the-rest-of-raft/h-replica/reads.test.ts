@@ -1,4 +1,8 @@
-// The notation of the rows and inputs is explained in `./rows.ts`.
+/**
+ * Tests that a replica serves read-only commands without appending them to the log (rule 53).
+ *
+ * The notation of the rows and inputs is explained in `./rows.ts`.
+ */
 import { test, group, holds, show } from "#suite"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { leaderOfThree, startWith } from "./rows.ts"

@@ -1,4 +1,9 @@
-// The notation of the rows and inputs is explained in `./rows.ts`.
+/**
+ * Tests the basics of project 11's replica: how it starts, when it saves, and how it replies to clients (rules 50 to
+ * 52).
+ *
+ * The notation of the rows and inputs is explained in `./rows.ts`.
+ */
 import { test, group, holds, matches, same, show } from "#suite"
 import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, plain } from "../../10-the-system/project.ts"

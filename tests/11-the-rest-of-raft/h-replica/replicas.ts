@@ -1,3 +1,4 @@
+/** `Server`, a wrapper with which the tests give inputs to the student's replica and collect its outputs. */
 import { holds, same } from "#suite"
 import type { Cluster, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -138,7 +139,7 @@ function requireSave(
   const savesBothStates = save && isIdentical(save.before, before) && isIdentical(save.after, after)
   if (isUnchanged ? saves === 0 : savesBothStates) return
 
-  // The objects are not the expected ones, but copies are allowed. So compare the contents, which is slower.
+  // The quick comparison by identity has failed. The save may hold copies of the states, so compare their contents.
   const scenario = `${before.id} handles a batch: ${formatTypes(inputs)}`
   if (saves === 0) {
     return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)

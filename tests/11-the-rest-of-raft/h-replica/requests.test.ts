@@ -1,4 +1,9 @@
-// The notation of the rows and inputs is explained in `./rows.ts`.
+/**
+ * Tests that project 11's replica handles requests as project 10's does, also in batches and together with the new
+ * chapters.
+ *
+ * The notation of the rows and inputs is explained in `./rows.ts`.
+ */
 import { test, group, holds, same, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"

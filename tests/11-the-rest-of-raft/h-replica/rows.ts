@@ -8,6 +8,8 @@
  *
  * The first cell is `n1` (a new server), `leads` or `alone` (the leader of a cluster of one), optionally with
  * `compactAt 4`, `lease 100`, or `voters` and `oldVoters`. Messages and timeouts are written as in `../rows/rows.ts`.
+ *
+ * A `snapshotSource` is a separate server that a test runs only to obtain a realistic snapshot.
  */
 import { fail } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"

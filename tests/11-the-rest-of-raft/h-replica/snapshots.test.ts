@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests how a replica writes snapshots and restores its state machine from them (rules 54 to 56), and that a batch of
+ * inputs has the same result as the same inputs one by one.
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { once, open, plain } from "../../10-the-system/project.ts"
@@ -21,7 +26,7 @@ group("11h", "The replica", () => {
         const left = lastApplied - log.base.index
         const label = `compactAt ${compactAt}, ${i} requests`
         same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
-        // A replica may compact with the next inputs.
+        // Allow exactly `compactAt` entries, because a replica may put off compaction until its next inputs.
         holds(left <= compactAt, label, `at most ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
 
@@ -185,8 +190,8 @@ function compareBatchedWithUnbatched(random: Random): void {
     inFlight = inFlight.filter((message) => !arriving.includes(message))
 
     const inputs: FullInput<string>[] = [...arriving]
-    // At most one read, because reads that arrive together may be confirmed together, while the copy would confirm them
-    // separately.
+    // A batch gets at most one read. Reads that arrive together may share a round of Confirms, while the copy would
+    // start a round for the first read alone.
     for (let remaining = random.below(4); remaining > 0; remaining--) {
       const mayRead = remaining === 1
       inputs.push(randomInput(random, `${i}.${remaining}`, mayRead))
@@ -210,7 +215,7 @@ function compareBatchedWithUnbatched(random: Random): void {
       `${label}\nwhether the timer is restarted, compared with handling them one by one`,
     )
 
-    // The entries may be divided differently among the messages.
+    // Do not compare AppendEntries, since a batch may divide the entries differently among the messages.
     const others = (outputs: readonly FullOutput<string>[]) =>
       sent(outputs).filter(({ type }) => type !== "AppendEntries")
     matches(

@@ -1,4 +1,8 @@
-// The notation of `schedules` is explained in `../clusters/schedule.ts`.
+/**
+ * Runs random schedules with all chapters switched on, and with random subsets of them (rule 57).
+ *
+ * The notation of `schedules` is explained in `../clusters/schedule.ts`.
+ */
 import { test, forSeeds, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"

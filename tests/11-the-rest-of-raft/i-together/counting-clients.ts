@@ -1,3 +1,4 @@
+/** The clients of the random schedules in `disk-schedule.ts`, which check the replies that they get. */
 import { fail, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"

@@ -1,3 +1,4 @@
+/** Random schedules for whole servers, with clients, simulated disks and power failures. */
 import { same } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -65,7 +66,10 @@ interface FaultRates {
   readonly changes: number
 }
 
-/** Delivers one server's pending messages, or injects a fault. */
+/**
+ * Takes one step of the schedule. Servers that are down may restart. Then one server gets a random batch of messages,
+ * timeouts and requests, and its power may be set to fail soon.
+ */
 function takeRandomStep(cluster: DiskCluster, counting: CountingClients, random: Random, rates: FaultRates): void {
   for (const id of cluster.down) {
     if (!random.chance(0.15)) continue

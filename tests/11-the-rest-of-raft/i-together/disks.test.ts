@@ -1,3 +1,7 @@
+/**
+ * Tests the replica and the storage together: a server must not lose anything that it has acknowledged, whenever it
+ * crashes (rule 58).
+ */
 import { test, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, once, open, plain } from "../../10-the-system/project.ts"

@@ -1,3 +1,4 @@
+/** Runs the student's servers as separate processes, and kills them while clients send commands (rule 59). */
 import { test, group } from "#suite"
 import { leaderOf, start, startProcesses } from "../../10-the-system/f-processes/processes.ts"
 import { startLoad } from "./operator.ts"

@@ -1,3 +1,4 @@
+/** Tests project 11's complete servers, which run in this process with real sockets, timers and folders. */
 import { once } from "node:events"
 import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs"
 import { createConnection } from "node:net"
@@ -165,7 +166,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await set("2")
 
     await cluster.stop("n1")
-    rmSync(join(cluster.data, "n1", logEndName)) // as if it had crashed
+    rmSync(join(cluster.data, "n1", logEndName)) // only a clean stop leaves this file, so it now looks like a crash
+    // Keep only the first three bytes of what was written after the first SET.
     for (const [name, size] of sizes) {
       if (files.list().includes(name) && files.read(name).length > size + 3) files.truncate(name, size + 3)
     }

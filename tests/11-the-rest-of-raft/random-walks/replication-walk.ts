@@ -11,8 +11,8 @@ import { stepRules } from "./step-rules.ts"
 import { makeWeightedMove, randomVoters, runRandomWalks, type BackgroundChapter, type RandomWalk } from "./walk.ts"
 
 /**
- * Runs random walks for snapshots, membership and flow control, in which n1 leads and follows in turn. They reach
- * states that are rare in a random run of a whole cluster.
+ * Runs `count` random walks for snapshots, membership and flow control. In a walk, n1 is sometimes the leader and
+ * sometimes a follower. The walks reach states that are rare in a random run of a whole cluster.
  */
 export function runRandomReplicationWalks(
   chapters: readonly Chapter[],
@@ -38,7 +38,7 @@ export function addReplicationModels(walk: RandomWalk, chapters: readonly Chapte
   if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
 }
 
-/** Enough for a snapshot of three chunks. */
+/** The data for n1's own snapshots. It has 2.75 times `maxChunk` characters, which makes three chunks. */
 const longData = "0123456789 ".repeat(0.25 * maxChunk)
 const longCommands = [20_000, 40_000, 70_000, 70_000, 250_000].map((length) => "x".repeat(length))
 
@@ -77,13 +77,18 @@ const followerWeights = (chapters: readonly Chapter[]) => ({
   timeoutNow: 1,
 })
 
-/** The other servers, an operator and some clients. */
+/**
+ * Plays everything around n1: the other servers, an operator and some clients. `move` gives n1 a random event from
+ * them.
+ */
 class Environment {
   readonly #walk: RandomWalk
   readonly #chapters: readonly Chapter[]
-  /** The latest entries and chunks that n1 has sent. Any of them may get a reply, or several. */
+  /**
+   * The last 16 AppendEntries and InstallSnapshot messages from n1, newest first. Each may get any number of replies.
+   */
   #sent: readonly FullMessage[] = []
-  /** The position in n1's last reply to a chunk. */
+  /** The number of characters that n1 reported as received in its last reply to a snapshot chunk. */
   #received = 0
 
   constructor(walk: RandomWalk, chapters: readonly Chapter[]) {
@@ -129,7 +134,10 @@ class Environment {
     ])
   }
 
-  /** Picks the term of a message from another leader. It is not n1's current term if n1 has led that term. */
+  /**
+   * Picks the term for a message from another leader: usually n1's current term, and sometimes the previous or the
+   * next. A term has only one leader, so if n1 has led its current term, the next term is used instead of it.
+   */
   #leadersTerm(random: Random): Term {
     const step = random.pick([-1, 0, 0, 0, 0, 0, 0, 0, 1])
     return this.#walk.node.currentTerm + (step === 0 && this.#walk.hasLed ? 1 : step)
@@ -167,7 +175,10 @@ class Environment {
     this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, lastIncludedIndex, received, installed })
   }
 
-  /** A leader extends n1's log, or replaces entries of earlier terms that are not committed. */
+  /**
+   * Sends n1 an AppendEntries from another leader. It extends n1's log, or replaces uncommitted entries of earlier
+   * terms.
+   */
   #sendEntries(random: Random): void {
     const { node } = this.#walk
     const term = this.#leadersTerm(random)
@@ -188,7 +199,7 @@ class Environment {
     this.#walk.handle({ type: "AppendEntries", from: "n2", to: "n1", term, ...fields })
   }
 
-  /** A leader sends one of the three chunks of a snapshot. Most are of the same snapshot, and in sequence. */
+  /** Sends n1 one of the three chunks of another leader's snapshot. Usually the chunk is the one that n1 needs next. */
   #sendChunk(random: Random): void {
     const { node } = this.#walk
     const { log, commitIndex } = node
@@ -197,8 +208,9 @@ class Environment {
     // Snapshots end at multiples of 3, so that successive chunks often belong to the same one.
     const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
     const termInLog = termAt(log, lastIncludedIndex) ?? null
-    // A snapshot cannot contradict committed entries, or a log that its sender wrote. Of the others, every second one
-    // does.
+    // Decide whether the snapshot's last entry is the one that n1 has at that index. It must be if n1's entry is
+    // committed, or if the snapshot's sender wrote the end of n1's log. Otherwise, it is for an even index, and for an
+    // odd index the snapshot conflicts with n1's log.
     const agreesWithLog =
       lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termAt(log, lastIndex(log)) === term
     const lastIncludedTerm = termInLog !== null && agreesWithLog ? termInLog : term
@@ -224,6 +236,9 @@ class Environment {
   }
 }
 
+/**
+ * Returns a configuration that may follow the given one: the end of a joint configuration, or a new, random joint one.
+ */
 function configurationAfter(walk: RandomWalk, { voters, oldVoters }: Configuration, random: Random): Configuration {
   return oldVoters.length > 0 ? { voters, oldVoters: [] } : { voters: randomVoters(walk, random), oldVoters: voters }
 }

@@ -1,3 +1,6 @@
+/**
+ * Applies the per-step checks of chapters 2, 3 and 4 (the `rules.ts` in each chapter's folder) to the student's `step`.
+ */
 import type { Chapter, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { checkBacktracking } from "../b-backtracking/rules.ts"
 import type { FullStepped } from "../rows/configurations.ts"

@@ -1,7 +1,7 @@
 /**
- * Model-based testing of one server. A random walk gives the server, n1, a sequence of random events. A model follows
- * it from the outside and compares every step with a chapter's rules. A walk that fails is shrunk to as few moves as
- * possible. A move is one random choice of the test, which delivers one or several events.
+ * Model-based testing of one server. A random walk gives the server, n1, a sequence of random events. A model
+ * observes n1's events, states and effects, and compares every step with a chapter's rules. A *move* is one random
+ * choice of the test, which delivers one or several events. A walk that fails is shrunk to as few moves as possible.
  */
 import fc from "fast-check"
 import { forAll, holds, lastCall, rethrow, show } from "#suite"
@@ -27,8 +27,9 @@ import { project, stepWith } from "../project.ts"
 import { savedAs } from "../rows/initial-states.ts"
 
 /**
- * The names and numbers that a walk uses: the servers' names, and the term and base index if it starts with a long log.
- * n1 and n2 are never renamed.
+ * The names and numbers that a walk uses. `name` maps an id such as n3 to the name that the server has in this walk (n1
+ * and n2 are never renamed). `term` and `base` are n1's first term and the base of its log, if it starts with a long
+ * log.
  */
 interface Setting {
   readonly name: (id: ServerId) => ServerId
@@ -39,8 +40,9 @@ interface Setting {
 const plain: Setting = { name: (id) => id, term: 99_998, base: 70_000 }
 
 /**
- * A setting that exposes careless comparisons. The names contain each other. The numbers are about to gain a digit, and
- * fit neither in 32 bits nor together in one number.
+ * Names and numbers that expose careless comparisons. Some names contain others, or differ only in case. The term and
+ * the index are about to gain a digit, which matters if they are compared as strings. Neither fits in 32 bits, and they
+ * cannot be packed into one number.
  */
 const unusual: Setting = {
   name: (id) => ({ n3: "n21", n4: "n12", n5: "n212", n6: "N1", n7: "N2" })[id] ?? id,
@@ -106,13 +108,17 @@ export class RandomWalk {
     for (const id of peers) if (this.node.role === "candidate") this.handle(`voteGranted, from ${id}`)
   }
 
-  /** Returns a heartbeat from n2 that matches n1's log. */
+  /**
+   * Returns a heartbeat from n2 in the given term, in row notation. Its prevLogIndex and prevLogTerm match n1's log.
+   */
   heartbeatIn(term: number): string {
     const { log } = this.node
     return `AppendEntries, term ${term}, prevLog ${lastIndex(log)}/${termAt(log, lastIndex(log))}`
   }
 
-  /** Whether n1 has led its current term. If so, no other server can. */
+  /**
+   * Whether n1 has been the leader of its current term. If so, the test must not invent another leader for that term.
+   */
   get hasLed(): boolean {
     return this.#history.some(({ after }) => after.role === "leader" && after.currentTerm === this.node.currentTerm)
   }
@@ -164,14 +170,17 @@ export function isMajority({ voters, oldVoters }: Configuration, ids: ReadonlySe
   return isEnough(voters) && (oldVoters.length === 0 || isEnough(oldVoters))
 }
 
-/** Rules 27 and 28: a server without a vote starts elections only until its removal is committed. */
+/** Whether a server may start an election: it is a voter, or its removal is not yet committed (rules 27 and 28). */
 export function mayStartElection(node: FullNode): boolean {
   const { index } = configurationUpTo(node)
   const possible = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
   return possible.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
 }
 
-/** The configurations in which a walk starts. In the joint ones, n1 stays, joins, leaves, or is a list on its own. */
+/**
+ * The configurations in which a walk can start. In the joint ones, n1 stays, joins, leaves, or is the only server in
+ * one of the two lists.
+ */
 const configurations: readonly Configuration[] = [
   ...[1, 2, 3, 3, 4, 5, 7].map((count) => ({ voters: servers(count), oldVoters: [] })),
   { voters: ["n1", "n4", "n5"], oldVoters: servers(3) },
@@ -183,7 +192,10 @@ const configurations: readonly Configuration[] = [
   { voters: ["n2"], oldVoters: ["n1"] },
 ]
 
-/** With chapter 4, n1 may lead although it is in neither list, until that configuration is committed. */
+/**
+ * Configurations without n1, for walks with the membership chapter. n1 may lead until such a configuration is
+ * committed.
+ */
 const withoutN1 = [2, 3, 3, 4, 5].map((count) => ({ voters: servers(count).slice(1), oldVoters: [] }))
 
 /**
@@ -212,7 +224,8 @@ export function randomVoters({ name }: RandomWalk, random: Random): readonly Ser
 }
 
 /**
- * Moves that leave another chapter's work unfinished: a snapshot that is being sent or received, or a read that waits.
+ * For each chapter that can interfere with a walk, a move that starts some work of that chapter and leaves it
+ * unfinished: a snapshot that is being sent or received, or a read that waits.
  */
 const backgroundMoves = {
   snapshots: (walk: RandomWalk, random: Random): void => {
@@ -236,9 +249,13 @@ export type BackgroundChapter = keyof typeof backgroundMoves
 
 interface WalkOptions {
   readonly chapters: readonly Chapter[]
-  /** More chapters, which no model follows. Their events arrive between the moves, and must make no difference. */
+  /**
+   * Chapters that are switched on but not checked. Their events arrive between the moves, and must not disturb the
+   * chapters under test.
+   */
   readonly background?: readonly BackgroundChapter[]
   readonly lease?: number | null
+  /** The number of walks. */
   readonly count: number
   /**
    * Adds the models to a new walk.
@@ -255,7 +272,8 @@ export function runRandomWalks({ chapters: modelled, background = [], lease = nu
   // Each move has its own seed, so that shrinking can leave one out without changing the others' random numbers.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   const moves = fc.noBias(fc.array(seed, { maxLength: 100, size: "max" }))
-  // The plain setting is first, so a failure is reported in that setting if it happens there too.
+  // fast-check shrinks towards the first value, so a failure is reported with the simple names if it happens with them
+  // too.
   const settings = fc.noBias(fc.constantFrom(plain, unusual, unusual, unusual))
   const leaseText = lease === null ? "" : ` and a lease of ${lease} ms`
 
@@ -271,7 +289,8 @@ export function runRandomWalks({ chapters: modelled, background = [], lease = nu
           const random = new Random(moveSeed)
           for (const chapter of background) if (random.chance(0.15)) backgroundMoves[chapter](walk, random)
           move(random)
-          // A leader that has been removed may wait for a heartbeat before it steps down (rule 24).
+          // If n1 still leads after its removal is committed, give it the heartbeat that rule 24 lets it wait for
+          // before it steps down.
           if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
       } catch (failure) {

@@ -1,4 +1,7 @@
-/** Plays the events of a row, and defines the actions that a row can name. `rows.ts` explains the notation. */
+/**
+ * Plays the events of a row, and defines the actions that a row can name. An action, such as `partition` or `elect`, is
+ * something that the test does to the cluster, beyond delivering one event. `rows.ts` explains the notation.
+ */
 import { fail, resetCallTrace, same } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -17,11 +20,12 @@ import { parseEvents, handleText } from "./notation.ts"
 /** A cluster, and the results of the most recent cell's events. */
 export interface RowState {
   readonly cluster: FullCluster
-  /** The servers' states before that cell, the effects of its events, and its last event. */
+  /** The servers' states before the most recent cell of events was played. */
   before: readonly FullNode[]
+  /** The effects of all events in the most recent cell. */
   effects: readonly FullEffect[]
   last: FullEvent | undefined
-  /** The last request from an operator. */
+  /** The row's last `changeMembership` or `transferLeadership` event. */
   request: FullEvent | undefined
 }
 
@@ -69,7 +73,7 @@ function deliverEvents(row: RowState, id: ServerId, text: string): readonly Full
 
 type Action = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
 
-/** Wraps a cluster-wide action so that it reports no effects. */
+/** Turns a function that returns nothing into an `Action`. The row's results do not see the effects that it causes. */
 const withoutEffects =
   (action: (...args: Parameters<Action>) => void): Action =>
   (...args) => {
@@ -90,7 +94,10 @@ const actions: Readonly<Record<string, Action>> = {
     return hasStarted ? effects : [...effects, ...cluster.heartbeat(id)]
   },
 
-  /** `answered heartbeat`, as in project 5: a heartbeat may be empty, so that the entries follow only on the reply. */
+  /**
+   * `answered heartbeat`: fires the heartbeat timer, and answers each AppendEntries without entries with a success. A
+   * leader may send new entries only after such a reply, and project 5 allows that.
+   */
   answered: (cluster, id) => {
     const effects = cluster.heartbeat(id)
     const empty = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
@@ -156,7 +163,10 @@ function takeMessageTo(cluster: FullCluster, id: ServerId): FullMessage | undefi
   return message
 }
 
-/** Replies to n1's messages on behalf of `id`, until that server accepts entries or is sent a snapshot chunk. */
+/**
+ * Replies to n1's messages on behalf of the server `id`, as if that server had n1's log up to the index `end`. Stops
+ * after the first successful reply, or when n1 sends a snapshot chunk.
+ */
 function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 60; tries++) {
@@ -184,8 +194,9 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
 }
 
 /**
- * Returns the chunk that the next heartbeat sends. If that is a probe (rule 76), the server replies that the chunk is
- * missing.
+ * Fires n1's heartbeat timer, and returns the snapshot chunk that n1 sends to `id`. Rule 76 lets n1 first send a probe,
+ * which asks whether the chunk has arrived. In that case, this function replies that it has not, and returns the chunk
+ * that n1 sends next.
  */
 function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
   const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
@@ -197,6 +208,9 @@ function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | un
   return sentOf(effects, "InstallSnapshot", id)[0]
 }
 
+/**
+ * Acknowledges n1's snapshot chunks on behalf of `id` until n1 sends the last one, and checks that they have no gaps.
+ */
 function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   cluster.loseAll()
 
@@ -218,6 +232,10 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
   })
 }
 
+/**
+ * Sends the server `id` the rest of a snapshot, starting where its last reply says. As in every row, the snapshot has
+ * 300 characters by default. A chunk has at most 100.
+ */
 function sendRest(cluster: FullCluster, id: ServerId, position: string): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 5; tries++) {

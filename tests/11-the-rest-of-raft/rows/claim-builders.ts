@@ -30,7 +30,7 @@ export const claimInWords = (label: string, isTrue: boolean, expected: string, g
   expected,
 })
 
-/** Whether the server has started an election. */
+/** Claims that the server has started an election, or that it has not. */
 export const campaigns =
   (expected: boolean): ClaimBuilder =>
   ({ state: { role, currentTerm } }) => {
@@ -47,7 +47,7 @@ export function figure2Fields({ currentTerm, votedFor, role, log, commitIndex }:
 export const isUnchanged = ({ effects }: Pick<ClaimSubject, "effects">, before: FullNode, after: FullNode): boolean =>
   isEqual(figure2Fields(before), figure2Fields(after)) && !effects.some(({ type }) => type === "resetElectionTimer")
 
-/** Checks the reply to a PreVote, and that the server does nothing else. */
+/** Claims that the server grants or refuses the PreVote that it has just received, and does nothing else. */
 export const answersPreVote =
   (voteGranted: boolean): ClaimBuilder =>
   ({ effects, last, old, state }) => {
@@ -64,15 +64,17 @@ export const answersPreVote =
     return { label: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [answer] }
   }
 
-/** Whether the server still leads, or check-quorum has made it step down. Either way, its term must still be 1. */
+/**
+ * Claims that the server still leads, or that check-quorum has made it step down. Either way, its term must still be 1.
+ */
 export const leads =
   (expected: boolean): ClaimBuilder =>
   ({ state: { role, currentTerm } }) => {
     const isTrue = (role === "leader") === expected && currentTerm === 1
     const wanted = expected ? "it is still the leader in term 1" : "it steps down, and its term stays 1"
 
-    // If another handler has already made n1 a follower, project 7's handler may start an election in response to the
-    // same event.
+    // Add a hint for a common mistake: the student's check-quorum makes n1 a follower, and then project 7's handler
+    // sees the same `electionTimeout` and starts an election.
     const hasStartedElection = !expected && role === "candidate" && currentTerm === 2
     const why = hasStartedElection
       ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event"
@@ -80,7 +82,7 @@ export const leads =
     return claimInWords("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 
-/** Whether the operator's last request is declined. */
+/** Claims that the operator's last request is declined, or that it is not. */
 export const declines =
   (expected: boolean): ClaimBuilder =>
   ({ effects, request }) => {
@@ -103,7 +105,7 @@ export const takesProposals =
     }
   }
 
-/** Whether the reads with the given numbers (the row's first read is 1) have this result. */
+/** Claims that the reads with the given numbers (the row's first read is 1) have this result. */
 export const readsHaveResult =
   (result: string): ClaimBuilder =>
   ({ cluster }, numbers) => {
@@ -111,7 +113,10 @@ export const readsHaveResult =
     return { label: "the replies to reads", got, expected: numbers.map((read) => `${read}: ${result}`) }
   }
 
-/** `lastIndexSent n2 >= 5`: a number computed from the AppendEntries to a server. */
+/**
+ * Builds a claim such as `lastIndexSent n2 >= 5`. `numbersIn` computes numbers from the AppendEntries that were sent to
+ * the named server, and each of the numbers must satisfy the comparison.
+ */
 export const compareAppends =
   (label: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
   ({ effects }, [id = "", sign = "", limit]) => {
@@ -128,7 +133,9 @@ export const compareAppends =
 export const sizeOf = (message: FullMessage): number =>
   "entries" in message ? message.entries.reduce((size, entry) => size + JSON.stringify(entry).length, 0) : 0
 
-/** Checks the last reply to a snapshot chunk. */
+/**
+ * Claims that the last InstallSnapshotResponse is about the snapshot that ends at `index`, and has the given fields.
+ */
 export function chunkReplyClaim({ effects, last }: ClaimSubject, index: string | undefined, fields: object): RowClaim {
   const to = last && "from" in last ? last.from : ""
   const answer = { to, lastIncludedIndex: natural(index), ...fields }

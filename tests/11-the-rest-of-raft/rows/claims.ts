@@ -50,11 +50,12 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
     try {
       matches(got, expected, `${id}: ${label}`)
     } catch (failure) {
-      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`) // formatted only now, since that is slow
+      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`) // formatting is slow, so it waits for a failure
     }
   }
 }
 
+/** Turns a phrase into a claim. A phrase that project 11 does not define is left to `tests/raft/claims.ts`. */
 function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
   const { cluster, effects, old, state, last } = subject
   const wholePhrase = [name, ...values].join(" ")
@@ -91,6 +92,10 @@ function sentClaim(
   }
 }
 
+/**
+ * The claims, by their whole phrase or by its first word. In these comments, "it" is the server that the phrase is
+ * about.
+ */
 const claims: Readonly<Record<string, ClaimBuilder>> = {
   // ---- Any chapter.
   /** `no PreVote`: no message of that type is sent. */
@@ -99,7 +104,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { label: `the ${type}s sent`, got: found, expected: [] }
   },
 
-  /** `effects none`: the types of all effects, in order. */
+  /** `effects send apply`: the types of all effects, in order. `effects none` means that there are none. */
   effects: ({ effects }, types) => ({ label: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 
   /** The server sends no message with an older term than its own. */
@@ -153,7 +158,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
   ]),
 
-  // ---- Chapter 2.
+  // ---- Chapter 2: fast backtracking.
   /** `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5. */
   conflict: ({ effects }, [text]) => {
     const conflicts = sent(effects).map((message) => ("conflict" in message ? message.conflict : undefined))
@@ -168,7 +173,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return claimInWords("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
   },
 
-  // ---- Chapter 3.
+  // ---- Chapter 3: snapshots.
   /** `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration. */
   snapshot: ({ cluster, state: { snapshot } }, [position = "", ...words]) => {
     const [lastIncludedIndex, lastIncludedTerm] = position.split("/").map(natural)
@@ -211,7 +216,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return claimInWords(`the number of chunks sent to ${id}`, length <= natural(most), `at most ${most}`, length)
   },
 
-  // ---- Chapter 4.
+  // ---- Chapter 4: membership changes.
   /** `configurations 2`: the number of configuration entries in its log. */
   configurations: ({ state }, [count]) => ({
     label: "the number of configurations in its log",
@@ -219,14 +224,14 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     expected: natural(count),
   }),
 
-  /** A server that has stepped down does not redirect clients to itself. */
+  /** It refuses a command that is proposed now, and does not name itself as the leader. */
   "redirects elsewhere": ({ cluster, id }) => {
     const [answer] = cluster.propose(id, "x")
     const isTrue = answer?.type === "refused" && answer.leader !== id
     return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", answer)
   },
 
-  // ---- Chapter 5. `readsServed 1 2` is about the first and second read of the row.
+  // ---- Chapter 5: reads. `readsServed 1 2` is about the first and second read of the row.
   readsServed: readsHaveResult("readable"),
   readsRefused: readsHaveResult("notReadable"),
   readsWaiting: readsHaveResult("no reply yet"),
@@ -240,7 +245,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     }
   },
 
-  /** A deposed leader's replies to pending reads name either the new leader or no leader. */
+  /** `redirects to n2`: each of its `notReadable` effects names either n2 or no leader. */
   redirects: ({ effects }, [, id]) => {
     const named = effects.filter((effect) => effect.type === "notReadable").map(({ leader }) => leader)
     const isTrue = named.every((leader) => leader === null || leader === id)
@@ -256,7 +261,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** Only one round of Confirms has been started so far. */
   "one round": ({ cluster }) => ({ label: "the number of rounds", got: cluster.rounds.size, expected: 1 }),
 
-  // ---- Chapter 6.
+  // ---- Chapter 6: pre-vote and leadership transfer.
   /** It has started an election, or has not. */
   campaigns: campaigns(true),
   "no election": campaigns(false),
@@ -264,7 +269,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   "would vote": answersPreVote(true),
   "would refuse": answersPreVote(false),
 
-  /** A server that has recently heard from a leader ignores candidates. */
+  /** It ignores the RequestVotes and PreVotes that the test now sends, as after it has recently heard from a leader. */
   "ignores candidates": ({ cluster, id, state }) => {
     const { currentTerm: term, log } = state
     const preVote = {
@@ -320,25 +325,25 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { label: "servers that receive TimeoutNow", got: receivers, expected: ids }
   },
 
-  /** Unlike `eventualTimeoutNow`, this delivers no messages first. */
+  /** No TimeoutNow is in flight now. Unlike `eventualTimeoutNow`, this phrase delivers no messages first. */
   "no TimeoutNow in flight": ({ cluster }) => ({
     label: "TimeoutNow",
     got: cluster.inFlight.filter(({ type }) => type === "TimeoutNow"),
     expected: [],
   }),
 
-  // ---- Chapter 7: what a leader sends without waiting for replies.
+  // ---- Chapter 7: flow control, which decides what a leader sends without waiting for replies.
   /** `lastIndexSent n2 = 9`: the index of the last entry sent to n2. */
   lastIndexSent: compareAppends("the last entry sent to", (appends) => [
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
   /** `messages n2 = 1`: the number of AppendEntries sent to n2. */
   messages: compareAppends("the number of AppendEntries to", (appends) => [appends.length]),
-  /** `messagesWithEntries n2 = 0`: how many of those have entries. */
+  /** `messagesWithEntries n2 = 0`: the number of AppendEntries to n2 that have entries. */
   messagesWithEntries: compareAppends("the number of messages with entries to", (appends) => [
     appends.filter(({ entries }) => entries.length > 0).length,
   ]),
-  /** `charactersSent n2 <= 1000`: the size of their entries as JSON. */
+  /** `charactersSent n2 <= 1000`: the length, as JSON, of all entries sent to n2. */
   charactersSent: compareAppends("the number of characters in entries sent to", (appends) => [
     appends.reduce((sum, message) => sum + sizeOf(message), 0),
   ]),

@@ -1,3 +1,7 @@
+/**
+ * Reads cluster configurations from a server's log and snapshot, without using the student's code. Also defines
+ * `ObservedStep`, which the models and the per-step rules take as their input.
+ */
 import type { Index, Json } from "../../../projects/03-planning/contract.ts"
 import type {
   Configuration,
@@ -16,7 +20,10 @@ export function configurationsIn({ log }: FullNode): readonly ConfigurationComma
   return log.entries.map(({ command }) => command).filter(isConfiguration)
 }
 
-/** A configuration and the index of its entry. For the snapshot's configuration, that is the log's base. */
+/**
+ * A configuration and the index of its entry. If the configuration comes from the snapshot, the index is that of the
+ * snapshot's last entry.
+ */
 export interface IndexedConfiguration {
   readonly index: Index
   readonly configuration: Configuration
@@ -33,7 +40,7 @@ export function configurationUpTo(
   return { index: log.base.index + at + 1, configuration: { voters, oldVoters } }
 }
 
-/** One step of one server. */
+/** One call of Raft's `step`: the server's state before it, the event, and the resulting state and effects. */
 export interface FullStepped {
   readonly before: FullNode
   readonly event: FullEvent

@@ -2,8 +2,8 @@
  * Every chapter must work while the membership changes. So a test row that does not name its voters runs again in each
  * kind of configuration that cannot change its outcome, and random schedules start in different kinds.
  *
- * The configuration is in the servers' first snapshot. Without chapter 4 (membership), nothing replaces it, so these
- * runs do not need that chapter to be written.
+ * The test puts the configuration into the snapshot that the servers start with. These runs leave chapter 4
+ * (membership) switched off, so the configuration never changes, and the student need not have written that chapter.
  *
  * Whether a kind fits a row is decided by searching the row's text, whose words `rows.ts` explains.
  */
@@ -11,11 +11,12 @@ import { rethrow } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Configuration } from "../../../projects/11-the-rest-of-raft/contract.ts"
 
+/** A kind of configuration, such as a joint one in which n1 is leaving. */
 export interface ConfigurationKind {
   readonly name: string
-  /** The configuration that takes the place of a plain list of these servers. */
+  /** Returns the configuration to use in a row that would otherwise have the voters `all`. */
   readonly of: (all: readonly ServerId[]) => Configuration
-  /** Whether a row has the same outcome, although other servers make up a majority. */
+  /** Whether the row's expected results still hold in this configuration, in which other servers make up a majority. */
   readonly fits: (row: string) => boolean
 }
 
@@ -24,7 +25,8 @@ const onlyFollows = (row: string): boolean =>
   !/\b(leads|elect|elected|replicating|inPreVote|timeout|electionTimeout|TimeoutNow)\b/.test(row)
 
 /**
- * Whether only n1 counts votes and replies. It counts itself, so a second list with only n1 always has a majority.
+ * Whether n1 is the only server in this row that counts votes and replies. If so, adding a second list of voters that
+ * has only n1 changes nothing: n1 counts itself, and so always has a majority of that list.
  */
 function onlyN1Counts(row: string): boolean {
   const anotherCampaigns = /\b(n[2-9]|all) (elect|timeout|electionTimeout|TimeoutNow)\b/.test(row)
@@ -33,7 +35,10 @@ function onlyN1Counts(row: string): boolean {
   return !anotherCampaigns && !hasTransfer && !isAlone
 }
 
-/** Whether n2 is in every majority of three servers. If so, a second list with only n2 changes nothing. */
+/**
+ * Whether every majority that this row forms includes n2. If so, adding a second list of voters that has only n2
+ * changes nothing.
+ */
 function n2Decides(row: string): boolean {
   if (onlyFollows(row)) return true
 
@@ -48,7 +53,8 @@ const kinds: readonly ConfigurationKind[] = [
   { name: "n1 is joining", of: (all) => ({ voters: all, oldVoters: ["n2"] }), fits: n2Decides },
   { name: "the others are leaving", of: (all) => ({ voters: ["n1"], oldVoters: all }), fits: onlyN1Counts },
   { name: "the others are joining", of: (all) => ({ voters: all, oldVoters: ["n1"] }), fits: onlyN1Counts },
-  // A follower's configuration may be far behind its leader's.
+  // The remaining kinds are for rows in which n1 only follows. A follower must work in any configuration, because its
+  // configuration may be far behind its leader's.
   { name: "n1 is the only voter", of: () => nonJoint(["n1"]), fits: onlyFollows },
   { name: "n1 is not a voter", of: (all) => nonJoint(all.slice(1)), fits: onlyFollows },
   { name: "n1 is new and knows of no voters", of: () => nonJoint([]), fits: onlyFollows },
@@ -73,7 +79,10 @@ export function inOtherConfigurations(row: string, run: (kind: ConfigurationKind
   }
 }
 
-/** The configuration in which a random schedule starts: a joint one for every other seed. */
+/**
+ * Returns the configuration in which a random schedule starts. It is joint if the seed is odd and there are at least
+ * three servers.
+ */
 export function configurationFor(seed: number, all: readonly ServerId[]): Configuration {
   if (seed % 2 === 0 || all.length < 3) return nonJoint(all)
 

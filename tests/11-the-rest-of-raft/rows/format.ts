@@ -21,10 +21,12 @@ export function isBasicEvent<E extends FullEvent>(event: E): event is E & RaftEv
 }
 
 export function formatFullNode(node: FullNode): string {
-  // `formatNode` leaves out the usual voters. In this project they can change, so they are always shown.
+  // `formatNode` does not show the voters if they are the default ones. In this project the voters can change, so they
+  // are added here in that case.
   const voters = hasDefaultVoters(node) ? `, voters ${node.voters.join(" ")}` : ""
   const peers = node.role === "leader" ? Object.keys(node.nextIndex).filter((peer) => isReplicating(node, peer)) : []
   const replicating = peers.length > 0 ? `, in the replicate state: ${peers.join(" ")}` : ""
+  // `node.heard` says whether the server has heard from a leader within the minimum election timeout (rule 37).
   return `${formatNode(node)}${voters}${replicating}${node.heard ? ", hears from a leader" : ""}`
 }
 

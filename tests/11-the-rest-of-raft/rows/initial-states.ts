@@ -23,7 +23,7 @@ export interface StartOptions {
   readonly snapshotLength?: number
 }
 
-/** The persistent state of a server with the given history. */
+/** Builds a server's persistent state from the options. If the log is compacted, the snapshot gets made-up data. */
 export function savedAs({
   currentTerm = 5,
   votedFor = null,
@@ -58,8 +58,8 @@ export function clusterWithLeader(chapters: readonly Chapter[], n = 3, options: 
 }
 
 /**
- * `n` servers without a leader. Their logs end with the given configuration, and no server knows whether it is
- * committed.
+ * Builds the cluster for `configured n`: `n` servers without a leader. Their logs end with the given configuration, and
+ * no server knows whether that entry is committed.
  */
 function configured(chapters: readonly Chapter[], n: number, options: StartOptions): FullCluster {
   const { voters = servers(n), oldVoters = [] } = options
@@ -74,6 +74,7 @@ function configured(chapters: readonly Chapter[], n: number, options: StartOptio
   return clusterOf(chapters, servers(n), saved, options)
 }
 
+/** The words in a row's first cell that are not fields of a server. `rows.ts` explains each. */
 const keywords = [
   "n1",
   "leads",
@@ -97,7 +98,10 @@ function parseOptions(phrases: readonly Phrase[]): StartOptions {
   return options
 }
 
-/** Builds the cluster described by a row's first cell (see `rows.ts`), optionally in another kind of configuration. */
+/**
+ * Builds the cluster that `text` describes, in the notation of a row's first cell (see `rows.ts`). With `kind`, the
+ * cluster gets that kind of configuration instead of a plain list of voters.
+ */
 export function clusterFromCell(chapters: readonly Chapter[], text: string, kind?: ConfigurationKind): FullCluster {
   const phrases = phrasesOf(text)
   const given = valuesByName(phrases)
@@ -114,7 +118,7 @@ export function clusterFromCell(chapters: readonly Chapter[], text: string, kind
   const cluster = clusterOf(chapters, ["n1"], savedAs(options), options)
   if ("commitIndex" in options) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
 
-  // Each of these states builds on the steps before it.
+  // Deliver the events that lead to the requested state. For example, `replicating` needs an election first.
   if (/leaderSilent|inPreVote/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
   if (/inPreVote|elected|replicating/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
   if (/elected|replicating/.test(text)) grantAllVotes(cluster)

@@ -1,10 +1,13 @@
+/** Hides a new leader's optional no-op entry from the tests. */
 import type { FullEffect, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 
 /**
- * Projects 5 and 7 allow a new leader to append a no-op entry, but the tests name entries by their indexes. This
- * wrapper removes that entry again, with everything that follows from it. It is not for chapters 4 and 5, which require
- * the entry.
+ * Wraps `step` so that a new leader appends no no-op entry. If the student's code appends one, the wrapper removes it
+ * from the log, and undoes its consequences for `nextIndex`, the commit index and the effects.
+ *
+ * Projects 5 and 7 leave that entry to the student's choice, but the tests name entries by their indexes. Chapters 4
+ * and 5 require the entry, so their tests do not use this wrapper.
  */
 export function withoutNoOpEntry(step: FullStep): FullStep {
   return (before, event) => {

@@ -15,7 +15,7 @@ import type { FullCluster } from "../clusters/full-cluster.ts"
 /** The fields that project 11 adds to the Figure 2 messages. */
 type Added = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
 
-/** The properties of a cluster that a row may refer to. */
+/** What the parser needs to know about a cluster in order to fill in an event's default values. */
 interface Context extends Pick<FullCluster, "node"> {
   readonly rounds: ReadonlySet<number>
   readonly machines: Pick<FullCluster["machines"], "writtenElsewhere">
@@ -53,6 +53,7 @@ export function handleText(cluster: FullCluster, id: ServerId, text: string): re
   return parseEvents(text, cluster, id).flatMap((event) => cluster.handle(id, event))
 }
 
+/** Adds project 11's fields (`conflict`, `leadershipTransfer` and `refusedIndex`) to a message of Figure 2. */
 function withAddedFields(basic: RaftEvent, { given, from, node }: Words): FullEvent {
   const [conflict] = given.get("conflict") ?? []
   let added: Added = {}
@@ -69,8 +70,9 @@ function withAddedFields(basic: RaftEvent, { given, from, node }: Words): FullEv
 
 /** An event's text, split into words, and what is needed to interpret it. */
 interface Words {
-  /** The words after the event name, and after each field name. */
+  /** The words after the event's name: `["7/4"]` in `InstallSnapshot 7/4, term 6`. */
   readonly values: readonly string[]
+  /** The words after each field's name: `term` has `["6"]` in the same example. */
   readonly given: ReadonlyMap<string, readonly string[]>
   readonly from: ServerId
   readonly node: FullNode
@@ -124,8 +126,9 @@ function chunkOf({ values, given, from, node, cluster }: Words) {
 }
 
 /**
- * Returns the configuration for a snapshot whose row names no voters: the receiver's own, if that is a joint one, or
- * else three voters. A new server, which knows of no voters, is not among those.
+ * Returns the configuration for a snapshot whose row names no voters. If the receiver's configuration is joint, the
+ * snapshot has the same. Otherwise the voters are n1 to n3, or n2 to n4 if the receiver is a new server that knows of
+ * no voters.
  */
 function usualConfiguration({ snapshot: { configuration } }: FullNode): Configuration {
   if (configuration.oldVoters.length > 0) return configuration
@@ -154,7 +157,8 @@ const spaceBeforeFieldName = / (?=[a-z][A-Za-z]+\b)(?!true|false|null)/
 const jsonLiteral = /^(\d+|true|false|null)$/
 
 /**
- * The fields of an expected message or effect: `to n2 n3 term 5 lastLog 4/2`. A field without a value must be absent.
+ * Parses the fields of an expected message or effect, such as `to n2 n3 term 5 lastLog 4/2`. If a field is named
+ * without a value, the message or effect must not have that field.
  */
 export function parseFields(
   words: readonly string[],

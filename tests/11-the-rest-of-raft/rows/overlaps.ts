@@ -1,8 +1,8 @@
 /**
- * Tests the interleavings of two activities that overlap in time. An *activity* is something that a leader does in
- * several phases, such as a change of the voters. A test lets each activity begin and end between any two phases of
- * another, while a model compares every step with the spec. Random walks (`../random-walks/walk.ts`) reach most of
- * these orders too rarely.
+ * Tests the interleavings of two activities of a leader. An *activity* is something that a leader does in several
+ * phases, such as a change of the voters or sending a snapshot. A test lets one activity begin and end between any two
+ * phases of another, while a model compares every step with the spec. Random walks (`../random-walks/walk.ts`) reach
+ * most of these orders too rarely.
  */
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
@@ -15,13 +15,17 @@ import { savedAs } from "./initial-states.ts"
 import { RandomWalk } from "../random-walks/walk.ts"
 import type { FullStepped } from "./configurations.ts"
 
-/** The other servers. They reply only when they are told to, and only to what n1 has really sent. */
+/**
+ * Simulates n1's followers. A follower replies only when the test calls a method, and only to a message that n1 has
+ * sent.
+ */
 class Followers {
   readonly #walk: RandomWalk
   /** How much of n1's log each server has. */
   readonly #logLengths = new Map<ServerId, Index>(["n2", "n4"].map((id) => [id, 2]))
-  /** For each server, the last AppendEntries or snapshot chunk, and the last Confirm, that it has not answered. */
+  /** For each server, the last AppendEntries or snapshot chunk that it was sent, until it has replied. */
   readonly #unanswered = new Map<ServerId, FullMessage>()
+  /** For each server, the last Confirm that it was sent. */
   readonly #confirms = new Map<ServerId, FullMessage>()
 
   constructor(walk: RandomWalk) {
@@ -45,13 +49,13 @@ class Followers {
     }
   }
 
-  /** The servers reply until they have the log as it is now. */
+  /** Lets the given servers reply until they have acknowledged all entries that n1 has now. */
   catchUp(...ids: readonly ServerId[]): void {
     const end = lastIndex(this.#walk.node.log)
     for (const id of ids) this.#replyUntil(id, () => (this.#walk.node.matchIndex[id] ?? 0) >= end)
   }
 
-  /** The server replies until it is sent a chunk of the snapshot. */
+  /** Lets the server reply until n1 sends it a chunk of the snapshot. */
   askForSnapshot(id: ServerId): void {
     this.#replyUntil(id, () => this.#unanswered.get(id)?.type === "InstallSnapshot")
   }
@@ -77,7 +81,10 @@ class Followers {
     this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, ...fields })
   }
 
-  /** Gives up silently if the leader makes no progress: other tests report that. */
+  /**
+   * Lets the server reply, with heartbeats in between, until `isDone` returns true. If the leader makes no progress,
+   * this gives up without failing, because other tests report that bug.
+   */
   #replyUntil(id: ServerId, isDone: () => boolean): void {
     const walk = this.#walk
     const isFollower = (): boolean => walk.node.role === "leader" && id in walk.node.nextIndex
@@ -112,10 +119,15 @@ const transferTo = (to: ServerId): Activity => ({
   },
 })
 
+/** A snapshot of at least two chunks. */
 const snapshotData = "x".repeat(maxChunk + 1)
+/** A command that fills a batch (65,536 characters) on its own, and so is sent at once. */
 const longCommand = "x".repeat(70_000)
 
-/** At first n1 leads n1 to n4. n2 and n4 lack only its last entry, and n3 has an empty log. */
+/**
+ * The activities, by name. Before the first phase, n1 leads the voters n1 to n4. n2 and n4 lack only n1's last entry,
+ * and n3 has an empty log. n5 is a new server that a change can add.
+ */
 const activities = {
   round: {
     chapters: ["reads"],
@@ -128,7 +140,7 @@ const activities = {
   change: changeTo(["n1", "n2", "n5"]),
   removal: changeTo(["n2", "n5"]),
   transfer: transferTo("n2"),
-  // n3 may need the snapshot first, and both changes remove it.
+  // This transfer takes longer, because n3 may need the snapshot first. Also, `change` and `removal` both remove n3.
   slowTransfer: transferTo("n3"),
   snapshot: {
     chapters: ["snapshots"],
@@ -184,7 +196,7 @@ function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readon
  */
 type AddModels = (walk: RandomWalk, chapters: readonly Chapter[]) => (() => void) | undefined
 
-/** Plays the named activity together with each one from another chapter. */
+/** Plays the named activity together with each activity from another chapter, in all the orders of `ordersOf`. */
 export function checkOverlaps(name: keyof typeof activities, addModels: AddModels): void {
   const own: Activity = activities[name]
   for (const other of Object.values<Activity>(activities)) {

@@ -11,7 +11,11 @@
  *
  * After the first cell, events and results alternate, so a phrase's position says which it is: `success false` is a
  * reply that n1 receives in a cell of events, and one that n1 must send in a result. An empty result checks nothing.
- * A comma binds tightest, then `then`, then `or`. `or` means "each of": the row must pass with every alternative.
+ * A comma binds tightest, then `then`, then `or`. `or` means "each of": the row runs once for each alternative, and
+ * every run must pass. A line that starts with `|` continues the row above, and `"` repeats the cell above it.
+ *
+ * Events go to n1, and results are about n1, unless they begin with another server's id. A message comes from n2, in
+ * its receiver's current term, unless it says `from n3` or `term 6`. A pair such as `7/4` means index 7, term 4.
  *
  * The first cell (`initial-states.ts`) may set fields such as `log 1 3`, `lease 100` or `snapshotLength 500`, and may
  * say:
@@ -21,23 +25,33 @@
  *     n1               the default: n1 is on its own in term 5, and nothing that it sends arrives
  *     leaderSilent     like `n1`, and it has not heard from a leader for the minimum election timeout
  *     inPreVote        like `leaderSilent`, and it has sent its PreVotes
- *     elected          like `n1`, and all others have voted for it
+ *     elected          like `n1`, and all others have voted for it, so it leads in the next term (6 by default)
  *     replicating n2   like `elected`, and n2 is in the replicate state, has n1's log, and was sent one more entry
+ *
+ * So after `log 1 2, replicating n2`, n1's log ends at index 3, entry 3 is in flight to n2, and the next command that
+ * is proposed becomes entry 4.
  *
  * Events (`notation.ts`) and actions such as `partition` and `heartbeat` (`actions.ts`) are separated by `then`:
  *
  *     n2 electionTimeout            an event on n2 instead of n1; `all` means every server
- *     3x propose                    three times; `3x:` at the start repeats the whole cell
+ *     3x propose then settle        three proposals, and then one `settle`
+ *     3x: propose then settle       with a colon, the whole cell is played three times
  *     propose 500                   a command whose entry has 500 characters as JSON
  *     success all, from n2 n3       two messages, each of which acknowledges n1's whole log
- *     success false, conflict 3/2   a refusal with index 3 and term 2; `4/null` has no term
+ *     success false, conflict 3/2   a refusal whose `conflict` has index 3 and term 2; `4/null`: index 4, term null
+ *     success false, refusedIndex 4 a refusal of the AppendEntries with prevLogIndex 4 (default: nextIndex - 1)
+ *     changeMembership n1 n2        an operator asks for these voters; likewise `transferLeadership to n2`
+ *     PreVote, lastLog 3/2          a PreVote; its `proposedTerm` is its term plus one, unless the row gives it
+ *     PreVoteResponse               a pre-vote is granted; or `PreVoteResponse false`
+ *     Confirm, round 8              a Confirm (default: round 1); likewise `TimeoutNow`, which has no fields
  *     InstallSnapshot 7/4           a whole snapshot, whose last entry is entry 7 of term 4
  *     InstallSnapshot 7/4 0-100     the first 100 of its 300 characters; `0-0 of 0` is an empty snapshot
- *     received 100                  an InstallSnapshotResponse; or `installed`
+ *     received 100                  an InstallSnapshotResponse that reports 100 characters; or `installed`
  *     ConfirmResponse, round #2     a reply to n1's second round; by default, to its latest
  *     timeout                       a minimumElectionTimeout, then an electionTimeout
  *     settle                        messages are delivered until none is in flight
  *     heartbeat                     a heartbeatTimeout, then `settle`
+ *     answered heartbeat            a heartbeatTimeout; each AppendEntries without entries gets a successful reply
  *     elect                         n1 times out, and messages are delivered, until it leads
  *     restart                       n1 crashes, and restarts from its persistent state
  *     partition n2 n3               a network partition separates n2 and n3 from the others, until `heal`
@@ -47,7 +61,8 @@
  *     until 2 configurations        messages are delivered until n1's log has two configuration entries
  *     deposed                       n1 learns of a newer term
  *     compact 3                     n1 compacts its log up to index 3; by default, up to lastApplied
- *     n2 has 5                      n2 replies as if it had n1's log up to index 5
+ *     n2 has 5                      the test replies for n2, as if n2 had n1's log up to index 5, until n1 sends
+ *                                   an AppendEntries that matches, or a snapshot chunk
  *     n2 acksChunks                 n2 acknowledges all chunks of n1's snapshot but the last
  *     remainingChunks 7/4           n1 receives the remaining chunks of that snapshot
  *     read 50                       a read, at the time 50 ms
@@ -67,6 +82,11 @@
  *     campaigns                 it has started an election; or `no election`
  *     would vote                it grants a PreVote; or `would refuse`
  *     grants votes              it would vote for an up-to-date candidate; or `ignores candidates`
+ *     still leads               it is still the leader of term 1; or `steps down`
+ *     declined                  the operator's last membership change or transfer is declined; or `not declined`
+ *     takes proposals           it accepts a command that is proposed now; or `refuses proposals`
+ *     snapshot 4/1              its snapshot ends with entry 4 of term 1; or `same snapshot`, if that has not changed
+ *     restore 7                 it returns a `restore` effect with the snapshot that ends at index 7
  *     redirects elsewhere       it refuses a proposal, and does not name itself as the leader
  *     eventualTimeoutNow n2     n2, and no other server, is sent TimeoutNow within two more heartbeats
  *
@@ -101,7 +121,8 @@ export const rowWith = (chapters: readonly Chapter[]) =>
   withCells((cells) => {
     for (const [start = "", ...steps] of alternatives(cells)) {
       play(clusterFromCell(chapters, start), steps)
-      if (chapters.includes("membership")) continue // with it, a leader would not stay in a joint configuration
+      // With the membership chapter, a leader would end a joint configuration, which could change the row's results.
+      if (chapters.includes("membership")) continue
 
       const eventCells = steps.filter((_, i) => i % 2 === 0)
       const row = [start, ...eventCells].join(" | ")
@@ -109,6 +130,7 @@ export const rowWith = (chapters: readonly Chapter[]) =>
     }
   })
 
+/** Plays the rest of a row, after its first cell. In `cells`, events and expected results alternate. */
 function play(cluster: FullCluster, steps: readonly string[]): void {
   cluster.beginTrace()
 

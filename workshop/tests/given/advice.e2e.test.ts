@@ -1,6 +1,6 @@
 /**
- * After an operator's mistake, a server's data is unchanged, and following the first advice in its error message loses
- * nothing.
+ * Tests the advice in a server's error messages. After an operator's mistake, the server's data must be unchanged, and
+ * following the first advice in the message must lose nothing.
  */
 import { once } from "node:events"
 import { readdirSync } from "node:fs"
@@ -92,7 +92,7 @@ test("a restore that forgets the other folders does not lead to two clusters", l
   hideFiles(cluster, "n1")
   expect(await expectRefusal(cluster, "n1", "--restore", file)).toContain("n2 still has its folder")
 
-  // On other machines, the folders would be out of sight.
+  // Hide the folders of n2 and n3. In a real cluster they would be on other machines, where n1 cannot see them.
   const bringBack = ["n2", "n3"].map((id) => hideFiles(cluster, id))
   cluster.start("n1", ["--restore", file])
   await cluster.leader(["n1"])

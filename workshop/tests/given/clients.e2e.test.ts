@@ -23,7 +23,7 @@ beforeAll(async () => {
   local = await LocalCluster.open(after, server, makeTempFolder("clients-data"))
 })
 
-// One test kills a server.
+// Restart any server that is down, since one of the tests kills a server.
 beforeEach(async () => {
   local.heal()
   await local.leader()
@@ -68,7 +68,10 @@ async function runExamples(name: string, request: SendRequest): Promise<void> {
   await expect(request(["NOPE", name])).rejects.toThrow("unknown command 'NOPE'")
 }
 
-/** Retries with new keys after an election, which some clients report as an error. */
+/**
+ * Runs `work` with a fresh key and the leader's port. If it fails and there has been an election meanwhile, runs it
+ * again, because some clients report an election as an error.
+ */
 async function retryAfterElection(work: (key: string, leader: number) => Promise<void>): Promise<void> {
   for (let tries = 1; ; tries++) {
     const port = local.port(await local.leader())
@@ -165,7 +168,7 @@ async function overcrowd(port: number): Promise<string> {
     for (const socket of crowd) {
       socket.on("error", () => undefined)
       socket.on("data", resolve)
-      // Happens if connecting takes so long that the first connections are considered idle.
+      // The server closes a connection if connecting takes so long that it considers the first connections idle.
       socket.on("close", () => resolve("closed to make room"))
     }
   })
@@ -186,7 +189,8 @@ test("malformed and huge requests are rejected and servers keep running", async 
     expect(await request("SET", key, "x".repeat(1_100_000))).toMatch(/^-ERR a command must not exceed/)
     expect(await request("KEYS", "*a".repeat(51))).toMatch(/^-ERR a pattern/)
 
-    // In upper case, these two bytes are characters that no reply can hold.
+    // Send the bytes 255 and 181. In upper case they become characters above 255, which a server that echoes them in
+    // its reply could not encode.
     for (const name of ["CLIENT", "CLUSTER", "COMMAND", "HELLO", "SELECT", "SESSION", "RAFT", "\u00ff"]) {
       expect(await request(name, "\u00ff\u00b5")).toMatch(/^[-*$]/)
     }

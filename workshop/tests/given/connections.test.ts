@@ -1,3 +1,4 @@
+/** Tests project 10's provided code for connections: `Connections` on the client's side, and the server's listener. */
 import { once } from "node:events"
 import { createRequire } from "node:module"
 import { connect, Socket } from "node:net"
@@ -12,8 +13,8 @@ import { bundleText } from "../../run/bundle.ts"
 import { referenceSource } from "../../run/code-source.ts"
 
 /**
- * A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every
- * laptop.
+ * Returns `Connections` whose attempts to connect hang until the test calls `accept`. This imitates a machine that is
+ * switched off, which neither accepts nor refuses a connection. No real address behaves like that on every laptop.
  */
 function switchedOff(): { readonly connections: Connections; readonly accept: (client: Client) => void } {
   const attempts: ((client: Client) => void)[] = []
@@ -106,7 +107,7 @@ test("a client that falls idle a second time can still make room for a new one",
   clients.push(first)
   await sendGet(first)
 
-  // Waiting for the real timeout would take 30 seconds.
+  // Fire the idle timeout of the server's first socket by hand. Waiting for it would take 30 seconds.
   const fallIdle = () => timeouts.mock.contexts.find((socket) => socket instanceof Socket)?.emit("timeout")
   fallIdle()
   await sendGet(first)

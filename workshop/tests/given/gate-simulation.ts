@@ -22,7 +22,10 @@ const names = ["n1", "n2", "n3"]
 const address = { host: "127.0.0.1", port: 1 }
 const clusterFile = Object.fromEntries(names.map((name) => [name, { raft: address, client: address }]))
 
-/** In ticks. The faults end at `faultsEnd`, and the cluster must have recovered by `end`. */
+/**
+ * Times in ticks. `heartbeat` and `hello` are intervals, and `election` is the minimum election timeout. The faults end
+ * at `faultsEnd`, and the cluster must have recovered by `end`.
+ */
 const time = { heartbeat: 5, hello: 20, election: 15, faultsEnd: 1_000, end: 3_000 }
 
 /** The most ticks that the operator spends on each activity. */
@@ -43,7 +46,10 @@ const chances = {
   write: 0.05,
 }
 
-/** In each tick, a random number selects the first of these events whose limit is above it. */
+/**
+ * Cumulative probabilities of the faults. In each tick, a random number from 0 to 1 selects the first of these whose
+ * limit is above it. For example, `start` has a probability of 0.045 - 0.012.
+ */
 const faultLimits = { stop: 0.012, start: 0.045, partition: 0.055, reconnect: 0.085 }
 
 /** When a packet is sent, its link keeps this many of the earlier ones. */
@@ -90,7 +96,10 @@ export class GateSimulation {
   #now = 0
   #lastFolderId = 0
 
-  /** @param reusesIds  a fault: a new folder gets the id of the one that it replaces */
+  /**
+   * @param reusesIds  plants a bug that the simulation must find: a new folder gets the id of the folder that it
+   * replaces
+   */
   constructor(code: Project, seed: number, { reusesIds = false } = {}) {
     this.#code = code
     this.#random = random(seed)
@@ -140,7 +149,8 @@ export class GateSimulation {
         yield* this.#repair(operatorTicks.withForeignFolder)
       }
 
-      // With reused ids, a former folder would be an older copy, against which there is no defence.
+      // Do not bring back a former folder if ids are reused. It would look like an outdated copy of the current folder,
+      // which no server can detect.
       const isFormer = roll > 1 - chances.formerFolder && before !== undefined && !this.#reusesIds
       if (isFormer) {
         this.#replace(name, before)
@@ -158,7 +168,7 @@ export class GateSimulation {
           former.clear()
           this.#startOver() // a folder was lost before the cluster had begun
         } else if (isFormer) {
-          this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody joined
+          this.#replace(name, this.#newFolder(name, [])) // the former folder may have founded a cluster of its own
         }
       }
     } while (this.#now < time.faultsEnd)
@@ -191,6 +201,7 @@ export class GateSimulation {
     return false
   }
 
+  /** Gives every server a new folder, so that they bootstrap a new cluster. */
   #startOver(): void {
     for (const name of names) {
       this.#stop(name)
@@ -199,7 +210,7 @@ export class GateSimulation {
     }
   }
 
-  /** What `--new` makes or, without founders, `--join`. */
+  /** Returns a folder as `--new` creates it, or as `--join` does if `founders` is empty. */
   #newFolder(name: string, founders: readonly string[]): Folder {
     if (!this.#reusesIds) this.#lastFolderId++
 

@@ -48,7 +48,10 @@ test("the same runs lose an entry if a new folder keeps the old id", () => {
 const names = ["n1", "n2", "n3"]
 const ownCluster = { founder: "n2@b" }
 
-/** Creates the member `name@a`. With `hear`, it receives a Hello from the member `from@b`. */
+/**
+ * Creates the gate and the directory of a server whose member id is `<name>@a`. The returned function `hear` delivers a
+ * Hello to it from the member `<from>@b`.
+ */
 function createServer(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
   const sent: Stamped[] = []
   const lines: string[] = []

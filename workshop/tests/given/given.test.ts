@@ -1,6 +1,6 @@
 /**
- * Tests for the provided code. The projects' suites cannot test it, since it works before a student has written
- * anything.
+ * Tests small parts of the provided code. The projects' suites cannot contain these tests, because they would pass
+ * before a student has written anything.
  */
 import { once } from "node:events"
 import fc from "fast-check"
@@ -37,7 +37,8 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   const toN2 = (nonce: number): FullPacket => ({ type: "Pong", from: "n1", to: "n2", nonce })
   const toN1 = (nonce: number): FullPacket => ({ type: "Pong", from: "n2", to: "n1", nonce })
 
-  // A packet is decoded as a mere Ping until its sender has heard from the receiving process.
+  // Until the sender has heard from the receiving process, the receiver discards a packet's content and decodes it as a
+  // Ping.
   const ping = { type: "Ping", nonce: 0 }
   expect(n2.decode(n1.encode(toN2(1)))).toMatchObject(ping)
   expect(n1.decode(n2.encode(toN1(2)))).toMatchObject({ nonce: 2 })
@@ -81,7 +82,7 @@ test.each(["n1.journal", ""])(
       await unlock?.() // the lock's file remains, as after a crash
     }
 
-    expect(readdirSync(folder).join()).not.toContain("lock") // a container may see nothing but its own folder
+    expect(readdirSync(folder).join()).not.toContain("lock") // the lock must be inside the data folder, which may be all that a container sees
   },
 )
 
@@ -147,12 +148,12 @@ test("a log is compacted when it is as large as the snapshot, or too large for m
 
   expect(maxEntries({ snapshot: 0, entry: 100 })).toBe(2_000)
   expect(maxEntries({ snapshot: 1_500_000, entry: 100 })).toBeGreaterThan(10_000)
-  expect(maxEntries({ snapshot: 10_000_000, entry: 100 })).toBe(20_000) // adding an entry copies the list
+  expect(maxEntries({ snapshot: 10_000_000, entry: 100 })).toBe(20_000) // a cap, as each append copies the log
   expect(maxEntries({ snapshot: 0, entry: 1_000_000 })).toBeLessThan(150)
 })
 
 test("when capacity becomes available, only as many clients are woken as will fit", async () => {
-  // The limit shrinks if replies are slow, as they would be on a busy machine.
+  // Stop the clock. `AdmissionControl` lowers its limit if replies are slow, as they would be on a busy machine.
   const now = vi.spyOn(performance, "now").mockReturnValue(0)
   onTestFinished(() => now.mockRestore())
 

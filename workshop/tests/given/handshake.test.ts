@@ -44,7 +44,10 @@ async function startListener(): Promise<Listening> {
   return { port, close: () => listener.close() }
 }
 
-/** Commands, separated by `|`, and the replies, with a space for each line break. Errors are shortened to `-ERR`. */
+/**
+ * Each example has inline commands, separated by `|`, and the expected replies in RESP, with a space for each line
+ * break. Errors are shortened to `-ERR`.
+ */
 const examples: readonly (readonly [commands: string, replies: string | RegExp])[] = [
   ["QUIT|$x", "+OK"],
   ["MULTI|PING|QUIT|PING", "-ERR -ERR +OK"],

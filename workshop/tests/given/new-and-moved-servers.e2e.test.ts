@@ -26,7 +26,10 @@ import {
 
 const longTimeout = { timeout: 600_000 }
 
-/** Rewrites the cluster file. The servers that are running belong to the old object, and have not read it. */
+/**
+ * Rewrites the cluster file with other ports, and returns a `LocalCluster` that starts servers with it. Servers that
+ * are already running still belong to `old`, and have not read the new file.
+ */
 function withPorts(old: LocalCluster, ports: readonly Ports[]): LocalCluster {
   const cluster = new LocalCluster({ ...old.options, ports, ids: serverNames(ports.length), fresh: false })
   afterTest(() => cluster.close())

@@ -44,7 +44,9 @@ const longTimeout = { timeout: 600_000 }
 
 const pathIn = ({ options }: LocalCluster, ...names: readonly string[]): string => join(options.folder, ...names)
 
-/** n2 leads. It and n1 have 20 acknowledged writes that n3, which is stopped, lacks. */
+/**
+ * Starts a cluster in which n2 leads, n1 and n2 have 20 acknowledged writes, and n3 is stopped and lacks those writes.
+ */
 async function startWithOneBehind(): Promise<LocalCluster> {
   const cluster = await startCluster(11)
   await makeLeader(cluster, "n2")
@@ -60,7 +62,7 @@ test(
   longTimeout,
   async () => {
     const cluster = await startWithOneBehind()
-    // With the leader down, n1's vote would elect n3.
+    // Leave only n3 running. If n1 now started without its writes and voted for n3, the writes would be lost.
     for (const id of ["n2", "n1"]) await stop(cluster, id)
     cluster.start("n3")
 

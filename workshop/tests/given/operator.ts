@@ -103,8 +103,9 @@ export async function catchUp(cluster: LocalCluster, id: string): Promise<void> 
 }
 
 /**
- * Starts a server that must exit with code 1. It gets ports of its own if `id` is running.
- * @returns what it printed
+ * Starts the server `id`, and checks that it refuses to run: it must exit with code 1. If a server with that id is
+ * running already, the new one gets other ports.
+ * @returns what the new server printed
  */
 export async function expectRefusal(cluster: LocalCluster, id: string, ...flags: readonly string[]): Promise<string> {
   const { server, folder } = cluster.options

@@ -1,4 +1,4 @@
-/** A server's option that cannot take effect is an error, which names it. */
+/** Tests that a server refuses a command-line option that cannot take effect, and names the option in its error. */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { backUp, stop } from "../../maintenance/soak/recipes.ts"

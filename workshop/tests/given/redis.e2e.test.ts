@@ -54,8 +54,8 @@ const hugeIntegers = [2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), -
 const value = fc.oneof(fc.integer({ min: -2, max: 2 }).map(String), fc.constantFrom(...nonIntegers, ...hugeIntegers))
 
 /**
- * Left out, because Redis differs: `[` and `\`, which project 1 takes literally, and `**`, which matches the empty key
- * in project 1.
+ * Patterns for KEYS. Those in which Redis differs are left out: `[` and `\`, which project 1 takes literally, and `**`,
+ * which matches the empty key in project 1.
  */
 const pattern = fc.constantFrom("*", "?", "a*", "*b", "a?", "??", "a*b", "*?", "", "_*_", "a")
 
@@ -82,13 +82,16 @@ const pipelines = fc
   .sample(fc.array(command, { minLength: 2, maxLength: 30, size: "max" }), { seed: 56, numRuns: 100 })
   .map((commands) => [["DEL", ...keys], ...commands])
 
-/** A difference: Redis has no CAS. A script does the same. */
+/** A Lua script that does what CAS does. This is one of the differences: Redis has no CAS command. */
 const cas = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1"
 
 const forRedis = ([name = "", ...args]: Command): Command =>
   name.toUpperCase() === "CAS" ? ["EVAL", cas, "1", ...args] : [name, ...args]
 
-/** A difference: Redis returns keys in any order. This sorts an array of bulk strings, and keeps other replies. */
+/**
+ * Sorts a reply that is an array of bulk strings, and returns other replies unchanged. This is one of the differences:
+ * Redis returns keys in any order.
+ */
 function sortKeys(reply: string): string {
   const [, head, items] = /^(\*\d+\r\n)([^]*)$/.exec(reply) ?? []
   if (items === undefined) return reply
@@ -98,7 +101,7 @@ function sortKeys(reply: string): string {
   return [head, ...sorted].join("")
 }
 
-/** A difference: Redis has more to say about an unknown command. */
+/** Shortens the error for an unknown command to its first words. This is one of the differences: Redis adds details. */
 const shortened = (reply: string): string => reply.replace(/^(-ERR unknown command).*/, "$1")
 
 /** Pairs each command with its reply, except the first, which only empties the store. */
@@ -129,6 +132,7 @@ function clusterStarter(serverArgv: () => Promise<Argv> | Argv, ids?: readonly s
   }
 }
 
+/** The argument of `bundleReference` that selects no planted bug. */
 const noBug = undefined
 
 function referenceStarter(project: number, ...flags: Argv): Start {

@@ -1,11 +1,12 @@
-// A correct journal in another format than the reference solution's. `../../variants.diff` uses it as a variant, to
-// check that the tests accept any format.
+// A correct journal in another format than the reference solution's: each line has only the fields that have changed.
+// `../../variants.diff` uses it as a variant, to check that the tests accept any format.
 import { initialNode } from "#03-planning"
 import * as z from "zod"
 import type { Entry, Json, RaftNode } from "../../../../../projects/03-planning/contract.ts"
 import type { Folder, Journal, JournalOptions } from "../../../../../projects/10-the-system/contract.ts"
 
 const natural = z.int().nonnegative()
+/** One save. `drop` is the number of entries removed from the end of the log, and `add` has the new entries. */
 const line = z.strictObject({
   term: natural.optional(),
   vote: z.string().nullable().optional(),
@@ -13,7 +14,10 @@ const line = z.strictObject({
   add: z.array(z.tuple([natural, z.custom<Json>((value) => value !== undefined)])).optional(),
 })
 
-/** Finds out that the file is missing by trying to read it. */
+/**
+ * Reads the file, or creates it if it is missing. Unlike the reference solution, this tries to read before it lists the
+ * folder.
+ */
 function read(folder: Folder, name: string): Buffer {
   try {
     return folder.read(name)

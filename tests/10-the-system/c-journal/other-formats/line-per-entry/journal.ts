@@ -5,10 +5,10 @@ import * as z from "zod"
 import type { Entry, Json, RaftNode } from "../../../../../projects/03-planning/contract.ts"
 import type { Journal, JournalOptions } from "../../../../../projects/10-the-system/contract.ts"
 
-/** A save is a line `entry INDEX TERM COMMAND` for each new entry, then `end TERM LENGTH VOTE.` */
 
 const json = (text = ""): Json => z.custom<Json>().parse(JSON.parse(text))
 
+/** Formats a save: a line `entry INDEX TERM COMMAND` for each new entry, then `end TERM LENGTH [VOTE].` */
 function toLines(before: RaftNode, { currentTerm, votedFor, log: { entries } }: RaftNode): string {
   let same = Math.min(before.log.entries.length, entries.length)
   while (same > 0 && before.log.entries[same - 1]?.term !== entries[same - 1]?.term) same--
@@ -57,6 +57,7 @@ export function openJournal({ folder, where, id, voters }: JournalOptions): Jour
   const lines = bytes.toString().split("\n")
   const tail = lines.pop() ?? ""
   if (lines.length === 0 && !/^(e|$)/.test(tail)) throw new Error(`line 1 of ${where}/${name}: this is not a journal`)
+  // Keep a last `end` line that lacks only its line break.
   const isWhole = /^end \d+ \d+ \[(null|"([^"\\]|\\.)*")\]\.$/.test(tail)
   const [node, end] = replay(isWhole ? [...lines, tail] : lines, initialNode(id, voters), `${where}/${name}`)
   if (isWhole) folder.append(name, Buffer.from("\n"))
