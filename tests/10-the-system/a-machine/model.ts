@@ -25,7 +25,7 @@ const writes = ["INCR n", "INCR n", "INCRBY n -1", "SET k 5", "SET k x", "INCR k
 const lines = [...writes, "GET k", "GET n", "EXISTS k", "KEYS *", "PING", "SESSION OPEN", longEcho]
 
 /** The amounts by which a session's sequence number can grow. The large ones add digits, and go beyond 32 bits. */
-const sequenceSteps = [1, 1, 1, 1, 2, 8, 90, 2 ** 31, 10 ** 12]
+const sequenceIncrements = [1, 1, 1, 1, 2, 8, 90, 2 ** 31, 10 ** 12]
 
 const abbreviate = (line: string): string => (line === longEcho ? "ECHO with 1,500 bytes" : line)
 
@@ -43,7 +43,7 @@ export class ComparedMachine {
    * How much the machine's `used` is below the model's: 0 or 1. The contract lets `used` be the value of `applied`
    * before or after the entry, so the first comparison finds out which the student has chosen.
    */
-  #lag: number | undefined
+  #usedOffset: number | undefined
 
   /** Opens sessions until there is no room for another. */
   fill(): void {
@@ -57,8 +57,8 @@ export class ComparedMachine {
   applyAny(random: Random): void {
     const [oldest, second, third, fourth] = this.#sessions.keys()
     const newest = String(this.#opened)
-    const candidates = [oldest, oldest, second, third, fourth, newest].filter((name) => name !== undefined)
-    const name = random.pick(candidates)
+    const sessionChoices = [oldest, oldest, second, third, fourth, newest].filter((name) => name !== undefined)
+    const name = random.pick(sessionChoices)
     const { sequence = 0, line: last = "", reply = null } = this.#sessions.get(name) ?? {}
     const line = random.pick(lines)
 
@@ -78,7 +78,7 @@ export class ComparedMachine {
     } else if (kind === "lower" && sequence > 1) {
       this.#sendInSession(name, random.pick([1, sequence - 1]), line)
     } else {
-      this.#sendInSession(name, sequence + random.pick(sequenceSteps), line)
+      this.#sendInSession(name, sequence + random.pick(sequenceIncrements), line)
     }
 
     this.#compare(name)
@@ -152,12 +152,12 @@ export class ComparedMachine {
     if (known.reply === null) same(got.reply, null, `${scenario}: its \`reply\``)
     else requireReply(got.reply ?? bulk("(no reply is stored)"), known.reply, `${scenario}: its \`reply\``)
 
-    this.#lag ??= got.used === known.used ? 0 : 1
-    const expected = `${known.used - this.#lag}, because entry ${known.used} was the last to use it`
-    holds(got.used === known.used - this.#lag, `${scenario}: its \`used\``, expected, show(got.used))
+    this.#usedOffset ??= got.used === known.used ? 0 : 1
+    const expected = `${known.used - this.#usedOffset}, because entry ${known.used} was the last to use it`
+    holds(got.used === known.used - this.#usedOffset, `${scenario}: its \`used\``, expected, show(got.used))
   }
 
-  #scenario(what: string): string {
-    return [...this.#history.slice(-40), what].join("\n")
+  #scenario(description: string): string {
+    return [...this.#history.slice(-40), description].join("\n")
   }
 }

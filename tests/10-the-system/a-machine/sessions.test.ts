@@ -323,35 +323,35 @@ group("10a", "The machine, with sessions", () => {
     const y = "y".repeat(750)
     const keys = Array.from({ length: 150 }, (_, i) => String(1e9 + i))
     const cases = [
-      { what: "GET of 1,500 bytes", before: [`SET k ${x}${y}`], read: "GET k", reply: bulk(x + y) },
-      { what: "ECHO of 1,500 bytes", before: [], read: `ECHO ${x}${y}`, reply: bulk(x + y) },
+      { description: "GET of 1,500 bytes", before: [`SET k ${x}${y}`], read: "GET k", reply: bulk(x + y) },
+      { description: "ECHO of 1,500 bytes", before: [], read: `ECHO ${x}${y}`, reply: bulk(x + y) },
       {
-        what: "KEYS * with two keys of 750 bytes",
+        description: "KEYS * with two keys of 750 bytes",
         before: [`SET ${x} 1`, `SET ${y} 1`],
         read: "KEYS *",
         reply: array(bulk(x), bulk(y)),
       },
       {
-        what: "KEYS * with 150 keys of 10 bytes",
+        description: "KEYS * with 150 keys of 10 bytes",
         before: keys.map((key) => `SET ${key} 1`),
         read: "KEYS *",
         reply: array(...keys.map(bulk)),
       },
     ]
 
-    for (const { what, before, read, reply } of cases) {
+    for (const { description, before, read, reply } of cases) {
       const machine = machineWithSession()
       for (const line of before) machine.apply(plain(line))
       machine.apply(once("1", 1, "EXISTS n"))
 
-      for (const scenario of [`session 1, number 2: ${what}`, `session 1, number 2, twice: ${what}`]) {
+      for (const scenario of [`session 1, number 2: ${description}`, `session 1, number 2, twice: ${description}`]) {
         machine.expectReply(once("1", 2, read), reply, scenario)
         requireNotStored(machine, scenario)
         matches(machine.state.sessions["1"], { sequence: 2, reply: null }, `${scenario}\nsession 1 in the state`)
       }
 
       machine.apply(once("1", 3, "INCR n"))
-      machine.expectReply(once("1", 3, "INCR n"), integer(1), `${what}; then INCR n, twice with the same number`)
+      machine.expectReply(once("1", 3, "INCR n"), integer(1), `${description}; then INCR n, twice with the same number`)
     }
 
     const machine = machineWithSession()

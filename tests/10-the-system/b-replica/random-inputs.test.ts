@@ -244,8 +244,8 @@ function requireSameResults(
     "the messages": ({ outputs }) => sent(outputs).filter(({ type }) => !mayJoin || type !== "AppendEntries"),
     "whether the timer is restarted": ({ outputs }) => outputs.some(({ type }) => type === "resetElectionTimer"),
   }
-  for (const [what, select] of Object.entries(aspects)) {
-    same(select(together), select(oneByOne), `${scenario}\n${what}, compared with calling handle for each input`)
+  for (const [description, select] of Object.entries(aspects)) {
+    same(select(together), select(oneByOne), `${scenario}\n${description}, compared with calling handle for each input`)
   }
 
   const { currentTerm, log } = together.replica.node

@@ -43,7 +43,7 @@ const [before = server("n1"), after = before] = saved.slice(-3)
 const crashes = crashesOf(saved)
 
 /** The number of the save that changes the term, the vote and the log at once. One more save follows it. */
-const fullSave = 12
+const saveOfAllFields = 12
 
 const diskWith = (text: string): Disk => crashes.disk(new Map([[fileName, Buffer.from(text)]]))
 const textOn = (disk: Disk): string => Buffer.from(disk.files.get(fileName) ?? []).toString()
@@ -92,11 +92,11 @@ function requireRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scena
 /** Opens the journal with `other` in place of one line. `node` is null if the journal is refused. */
 type OpenWithLine = (other: string) => { readonly node: RaftNode | null; readonly scenario: string }
 
-/** Calls `body` for each line of the save that changes every field (`fullSave`). */
+/** Calls `body` for each line of the save that changes every field (`saveOfAllFields`). */
 function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
-  const start = linesOf(textAfter(fullSave - 1)).length
-  const lines = linesOf(textAfter(fullSave))
-  const nextSave = textOf(linesOf(textAfter(fullSave + 1)).slice(lines.length))
+  const start = linesOf(textAfter(saveOfAllFields - 1)).length
+  const lines = linesOf(textAfter(saveOfAllFields))
+  const nextSave = textOf(linesOf(textAfter(saveOfAllFields + 1)).slice(lines.length))
 
   for (const [at, line] of lines.entries()) {
     if (at < start) continue
@@ -140,7 +140,7 @@ function* corruptedCopies(value: unknown): Generator<{ readonly value: unknown; 
  */
 function omits(field: string, node: RaftNode): boolean {
   const count = (state: RaftNode): number => {
-    const disk = diskWith(textAfter(fullSave - 1))
+    const disk = diskWith(textAfter(saveOfAllFields - 1))
     openIn(disk.open(), "n1", voters).save(before, state)
     return textOn(disk).split(JSON.stringify(field)).length
   }
@@ -166,7 +166,7 @@ function tryParseJson(line: string): unknown {
 
 group("10c", "The journal", { timeFactor: 3 }, () => {
   test("10c.9", [25], "a line that is not in the journal's format is an error; the file is left unchanged", () => {
-    const lines = linesOf(textAfter(fullSave + 1))
+    const lines = linesOf(textAfter(saveOfAllFields + 1))
     for (const at of [0, lines.length - 3, lines.length - 1]) {
       const line = lines[at] ?? ""
       const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]

@@ -118,7 +118,7 @@ export function randomNext(random: Random, node: RaftNode): RaftNode {
 }
 
 /** Runs three replicas on a network that loses and reorders messages. Returns the states that each of them saves. */
-export function realHistories(random: Random): readonly (readonly RaftNode[])[] {
+export function statesSavedInCluster(random: Random): readonly (readonly RaftNode[])[] {
   const all = servers(3).map((id) => ({ id, replica: project.startReplica<number>(server(id)), saved: [server(id)] }))
   const inFlight: Message[] = []
 
@@ -127,18 +127,18 @@ export function realHistories(random: Random): readonly (readonly RaftNode[])[] 
     const isLost = message && random.chance(0.15)
     if (isLost) continue
 
-    const one = all.find(({ id }) => id === message?.to) ?? random.pick(all)
+    const receiver = all.find(({ id }) => id === message?.to) ?? random.pick(all)
     const request = { type: "plain", command: { name: "SET", args: ["name", `Zoë ${client}`] } } as const
     const localInput: Input<number> =
-      one.replica.node.role === "leader" ? { type: "request", client, request } : { type: "electionTimeout" }
+      receiver.replica.node.role === "leader" ? { type: "request", client, request } : { type: "electionTimeout" }
     const wouldDisrupt = !message && localInput.type === "electionTimeout" && inFlight.length > 0
     if (wouldDisrupt && random.chance(0.8)) continue
 
-    const { replica, outputs } = project.handle(addresses, one.replica, message ?? localInput)
-    one.replica = replica
+    const { replica, outputs } = project.handle(addresses, receiver.replica, message ?? localInput)
+    receiver.replica = replica
     for (const output of outputs) {
       if (output.type === "send") inFlight.push(output.message)
-      if (output.type === "save") one.saved.push(output.after)
+      if (output.type === "save") receiver.saved.push(output.after)
     }
   }
   return all.map(({ saved }) => saved)

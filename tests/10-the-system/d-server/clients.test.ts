@@ -13,7 +13,7 @@ import {
 } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { addresses, project } from "../project.ts"
-import { requirePrefix, requireFreePorts, startFirst, fetchStatus } from "./servers.ts"
+import { requirePrefix, requireFreePorts, startOneServer, fetchStatus } from "./servers.ts"
 import { passesInputsTogether } from "./watched-engine.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
@@ -76,7 +76,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   test("10d.4", [15, 27], "a lone server has no known leader but replies to PING", async ({ after }) => {
     const cluster = await freeAddresses(3)
-    await startFirst(after, { cluster })
+    await startOneServer(after, { cluster })
     const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
     same(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
     const down = await wire.command("SET", "k", "v")
@@ -219,7 +219,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
     const cluster = await freeAddresses(1)
     const disk = new Disk()
-    const server = await startFirst(after, { cluster }, disk.open())
+    const server = await startOneServer(after, { cluster }, disk.open())
     const idle = await Wire.open(cluster.n1?.client.port ?? 0, after)
     await idle.command("GET", "k")
     const state = await Promise.race([server.ended, turns().then(() => "pending")])
@@ -244,7 +244,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const disk = new Disk()
       const timing = { election: [10, 20] } as const
       const options = { cluster: await freeAddresses(1), data: tempFolder(after), timing }
-      const server = await startFirst(after, options, disk.open())
+      const server = await startOneServer(after, options, disk.open())
       const wire = await Wire.open(options.cluster.n1?.client.port ?? 0, after)
       await pollUntil("SET k 1 to succeed", async () => (await wire.command("SET", "k", "1")) === "+OK\r\n")
 
@@ -259,34 +259,34 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await requireFreePorts(options.cluster, `${scenario}; the server has ended`)
 
       disk.isFull = false
-      await startFirst(after, { ...options, isNew: false }, disk.open())
+      await startOneServer(after, { ...options, isNew: false }, disk.open())
     },
   )
 
   test("10d.34", [26], "a server uses the timing that it is given, and defaults for the rest", async ({ after }) => {
     const withLongTimeout = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
-    const spread = await TestCluster.start(after, 1, { election: [1, 2e9] })
-    const usual = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
-    const silent = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
+    const withWideRange = await TestCluster.start(after, 1, { election: [1, 2e9] })
+    const withDefaults = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
+    const withoutHeartbeats = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
 
     let firstLeadersTerm = Infinity
     const replaced = pollUntil(
       "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
       async () => {
-        const { currentTerm, leader } = await fetchStatus(silent, "n1")
+        const { currentTerm, leader } = await fetchStatus(withoutHeartbeats, "n1")
         if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
         return currentTerm > firstLeadersTerm
       },
     )
     // Wait until the server with default timeouts leads, and then 160 ms more. Default timeouts differ by at most 150
     // ms, so by then any server that wrongly uses them has started an election.
-    const defaultTimeoutsPassed = usual.leader().then(() => wait(160))
+    const defaultTimeoutsPassed = withDefaults.leader().then(() => wait(160))
     await Promise.all([replaced, defaultTimeoutsPassed])
 
     const scenario = "a single server whose election timeout is ten minutes: its role"
     same((await fetchStatus(withLongTimeout, "n1")).role, "follower", scenario)
     same(
-      (await fetchStatus(spread, "n1")).role,
+      (await fetchStatus(withWideRange, "n1")).role,
       "follower",
       "the election timeout is between 1 ms and three weeks: its role",
     )

@@ -86,7 +86,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
 
     for (const order of orders) {
       const watched = new WatchedEngine(after)
-      watched.arrange = (outputs) => {
+      watched.changeOutputs = (outputs) => {
         const available = [...outputs, ...more]
         return order.map((i) => available[i]).filter((output) => output !== undefined)
       }
@@ -99,7 +99,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
       const { replica, node } = watched.engine
       same([replica.node, node], [{ calls: 1 }, { calls: 1 }], `${scenario}\n\`replica.node\` and \`node\` afterwards`)
 
-      watched.arrange = () => []
+      watched.changeOutputs = () => []
       watched.put("m")
       await watched.settle()
       same(watched.engine.node, { calls: 2 }, `${scenario}; then a message has no outputs\n\`node\` afterwards`)
@@ -227,12 +227,12 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     "if handleAll or save throws, the engine closes and acknowledges nothing",
     async ({ after }) => {
       const cases = [
-        { atEvent: "handle m", what: "handleAll" },
-        { atEvent: "handle b", what: "handleAll" },
-        { atEvent: "save", what: "save" },
+        { atEvent: "handle m", throwingCall: "handleAll" },
+        { atEvent: "handle b", throwingCall: "handleAll" },
+        { atEvent: "save", throwingCall: "save" },
       ] as const
 
-      for (const { atEvent, what } of cases) {
+      for (const { atEvent, throwingCall } of cases) {
         const watched = new WatchedEngine(after)
         watched.request("slow-a")
         await watched.settle()
@@ -247,7 +247,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
           if (event.startsWith(atEvent) && executedBeforeError === undefined) {
             nodeDuringError = watched.engine.node
             executedBeforeError = watched.executed.length
-            watched.breakWith(error, `${what} throws`)
+            watched.breakWith(error, `${throwingCall} throws`)
           }
           if (event.startsWith("save")) saved = { calls: saved.calls + 1 }
         }

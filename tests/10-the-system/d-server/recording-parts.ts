@@ -22,7 +22,7 @@ interface Options {
 }
 
 /** Starts a server with `startWith`, whose argument `parts` (the disk, the engine and so on) only records its calls. */
-export async function startParts(
+export async function startWithFakeParts(
   after: After,
   cluster: Cluster,
   id: string,

@@ -9,7 +9,7 @@ import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/wire.
 import { appendEntries, leader, logOf, requestVote, vote } from "../../raft/build.ts"
 import { freeAddresses } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
-import { startFirst } from "./servers.ts"
+import { startOneServer } from "./servers.ts"
 
 type Packet = Message | Ping
 
@@ -18,7 +18,7 @@ async function startPair(after: After, election: Timing["election"]) {
   const cluster = await freeAddresses(2)
   const disk = new Disk()
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
-  const server = await startFirst(after, { cluster, timing: { election } }, disk.open())
+  const server = await startOneServer(after, { cluster, timing: { election } }, disk.open())
   const sender = await RawSender.open(after, portOf(cluster, "n1"))
 
   const send = (packet: Packet): void => sender.send(frame(JSON.stringify({ v: 1, ...packet })))
@@ -55,11 +55,15 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   test("10d.44", [43], "a whole server sends no vote and no success that it could not save", async ({ after }) => {
     const entry = appendEntries(leader("n2", { currentTerm: 5, log: logOf(5) }), "n1", 0)
     const cases = [
-      { message: requestVote("n2", "n1", 5), reply: "RequestVoteResponse", what: "n2 asks for its vote in that term" },
-      { message: entry, reply: "AppendEntriesResponse", what: "n2 sends it an entry in that term" },
+      {
+        message: requestVote("n2", "n1", 5),
+        reply: "RequestVoteResponse",
+        description: "n2 asks for its vote in that term",
+      },
+      { message: entry, reply: "AppendEntriesResponse", description: "n2 sends it an entry in that term" },
     ] as const
 
-    for (const { message, reply, what } of cases) {
+    for (const { message, reply, description } of cases) {
       const { disk, send, requireSilence } = await startPair(after, never)
       const { fsyncs } = disk
       // A refused vote tells n1 of term 5. Once that is saved, only the vote or the entry is left to save.
@@ -67,7 +71,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await until("n1 to save term 5, which it has learned from a message", () => disk.fsyncs > fsyncs)
       await turns()
 
-      await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${what}`)
+      await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${description}`)
     }
 
     // With an election timeout of 20 to 40 ms, n1 soon asks for votes.

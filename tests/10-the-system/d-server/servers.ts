@@ -16,7 +16,7 @@ export async function fetchStatus(testCluster: TestCluster, id: string): Promise
 }
 
 /** Starts the first server of a cluster (a single-server one by default). The server is closed when the test ends. */
-export async function startFirst(
+export async function startOneServer(
   after: After,
   overrides: Partial<ServerOptions> = {},
   disk?: Folder,
@@ -34,9 +34,9 @@ export async function startFirst(
   return server
 }
 
-/** Starts a server as `startFirst` does, and closes it at once. */
+/** Starts a server as `startOneServer` does, and closes it at once. */
 export async function startAndClose(after: After, options: Partial<ServerOptions>, disk?: Folder): Promise<void> {
-  const server = await startFirst(after, options, disk)
+  const server = await startOneServer(after, options, disk)
   await server.close()
 }
 

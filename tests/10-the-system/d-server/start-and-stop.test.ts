@@ -7,8 +7,8 @@ import { listen } from "../../01-kv-server/sockets.ts"
 import { tempFolder, freeAddresses, pollFor } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { fileName, openIn } from "../c-journal/journals.ts"
-import { startParts } from "./recording-parts.ts"
-import { requireFreePorts, startFirst } from "./servers.ts"
+import { startWithFakeParts } from "./recording-parts.ts"
+import { requireFreePorts, startOneServer } from "./servers.ts"
 
 const statusShape = z.object({ currentTerm: z.number(), role: z.string() })
 
@@ -38,14 +38,14 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const close = (): void => {
         closedAt = disk.changes
       }
-      const starting = startFirst(after, { ...options, ...more }, { ...disk.open(), close })
+      const starting = startOneServer(after, { ...options, ...more }, { ...disk.open(), close })
       await rejects(starting, "Error", words, scenario)
       failedStarts.push({ scenario, disk, changes: disk.changes })
       same(closedAt === disk.changes, true, `${scenario}: whether the folder is closed after its last change`)
 
       await free?.()
       await requireFreePorts(cluster, `${scenario}; afterwards`)
-      const restarted = await startFirst(after, options, new Disk().open()).catch((error: unknown) =>
+      const restarted = await startOneServer(after, options, new Disk().open()).catch((error: unknown) =>
         rethrow(error, `${scenario}; then that is put right, and it is started again`),
       )
       await restarted.close()
@@ -83,7 +83,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const cluster = await freeAddresses(1)
     const seen: string[] = []
     const unknown = "startWith with the id n7, which is not in the cluster"
-    await rejects(startParts(after, cluster, "n7", { calls: seen }), "Error", ["n7"], unknown)
+    await rejects(startWithFakeParts(after, cluster, "n7", { calls: seen }), "Error", ["n7"], unknown)
     same(seen.includes("open") && !seen.includes("unlock"), false, `${unknown}: whether the disk is left locked`)
 
     const cases = [
@@ -97,7 +97,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const calls: string[] = []
       const [part, outcome] = fails.split(" ")
       const scenario = `startWith, when \`parts.${part}\` ${outcome} (the message is "injected failure")`
-      await rejects(startParts(after, cluster, "n1", { calls, fails }), "Error", ["injected failure"], scenario)
+      await rejects(startWithFakeParts(after, cluster, "n1", { calls, fails }), "Error", ["injected failure"], scenario)
       same([...new Set(calls)], expected, `${scenario}: the calls of its parts`)
       await requireFreePorts(cluster, scenario)
     }
@@ -106,7 +106,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   test("10d.41", [25], "a server with a damaged journal says where it is, even if it is new", async ({ after }) => {
     const data = tempFolder(after)
     for (const isNew of [true, false]) {
-      const starting = startFirst(after, { data, isNew }, diskWith("#\n").open())
+      const starting = startOneServer(after, { data, isNew }, diskWith("#\n").open())
       await rejects(starting, "Error", [data, fileName], `the journal is "#\\n"; startServer with ${show({ isNew })}`)
     }
   })
@@ -114,7 +114,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   test("10d.43", [28, 43], "the last of five servers, alone, saves its terms and does not lead", async ({ after }) => {
     const cluster = await freeAddresses(5)
     const disk = new Disk()
-    const { commands } = await startFirst(after, { cluster, id: "n5", timing: { election: [5, 10] } }, disk.open())
+    const { commands } = await startOneServer(after, { cluster, id: "n5", timing: { election: [5, 10] } }, disk.open())
     const { currentTerm, role } = await pollFor("n5 to start three elections", async () => {
       const json = (await commands.status?.run([])) ?? ""
       const now = statusShape.parse(JSON.parse(json))
@@ -130,13 +130,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.42", [26], "no message reaches `parts.receive` before there is an engine", async ({ after }) => {
-    await startFirst(after) // fails with "not written" if the student has not written the server
+    await startOneServer(after) // fails with "not written" if the student has not written the server
     const cluster = await freeAddresses(2)
-    const n1 = await startParts(after, cluster, "n1")
+    const n1 = await startWithFakeParts(after, cluster, "n1")
     const sending = setInterval(() => n1.send({ type: "Note", from: "n1", to: "n2" }), 5)
     after(() => clearInterval(sending))
 
-    const { calls } = await startParts(after, cluster, "n2", { isSlow: true })
+    const { calls } = await startWithFakeParts(after, cluster, "n2", { isSlow: true })
     const early = calls.filter((call) => call === "receive without the engine")
     same(early, [], "startWith; messages arrive before the promise from `parts.start` has resolved: the wrong calls")
   })
@@ -146,13 +146,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [32],
     "an engine that breaks while the server is starting leaves nothing in use",
     async ({ after }) => {
-      await startFirst(after) // fails with "not written" if the student has not written the server
+      await startOneServer(after) // fails with "not written" if the student has not written the server
       const cluster = await freeAddresses(1)
       const calls: string[] = []
       const scenario = "startWith; onBroken is called right after `parts.start` has resolved"
 
       // The server may fail to start, or start and then end.
-      const why = await startParts(after, cluster, "n1", { calls, breaksAtOnce: true }).then(
+      const why = await startWithFakeParts(after, cluster, "n1", { calls, breaksAtOnce: true }).then(
         ({ server }) => awaiting("`ended`", server.ended),
         (error: unknown) => error,
       )
@@ -164,8 +164,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   )
 
   test("10d.46", [32], "a server ends, and releases its lock, even if closing its disk throws", async ({ after }) => {
-    await startFirst(after) // fails with "not written" if the student has not written the server
-    const { server, calls } = await startParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
+    await startOneServer(after) // fails with "not written" if the student has not written the server
+    const { server, calls } = await startWithFakeParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
     const scenario =
       'startWith; the server is closed, and the disk\'s `close` throws (the message is "injected failure")'
 
@@ -174,7 +174,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const ended = await awaiting("`ended`", server.ended)
     holds(String(ended).includes("injected failure"), `${scenario}: the result of \`ended\``, "that error", show(ended))
 
-    const broken = await startParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
+    const broken = await startWithFakeParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
     broken.breakWith(new Error("disk full"))
     const cause = await awaiting("`ended`", broken.server.ended)
     const twice =
@@ -187,10 +187,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [32],
     "whatever `onBroken` is given, the server closes its parts before `ended` resolves",
     async ({ after }) => {
-      await startFirst(after) // fails with "not written" if the student has not written the server
+      await startOneServer(after) // fails with "not written" if the student has not written the server
       const cluster = await freeAddresses(1)
       for (const thrown of [new Error("injected failure"), "injected failure"]) {
-        const { server, calls, breakWith } = await startParts(after, cluster, "n1")
+        const { server, calls, breakWith } = await startWithFakeParts(after, cluster, "n1")
         const scenario = `startWith; onBroken is called with ${show(thrown)}, and then the server is closed`
         breakWith(thrown)
         void server.close()

@@ -9,9 +9,9 @@ import { server } from "../../raft/build.ts"
 import { relaxedTiming, tempFolder, freeAddresses, pollUntil, TestCluster } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { append, both, newTerm, openIn } from "../c-journal/journals.ts"
-import { startParts } from "./recording-parts.ts"
+import { startWithFakeParts } from "./recording-parts.ts"
 import { project } from "../project.ts"
-import { requirePrefix, startAndClose, startFirst, fetchStatus } from "./servers.ts"
+import { requirePrefix, startAndClose, startOneServer, fetchStatus } from "./servers.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
 /** Timing for a server that starts no election, and so saves nothing, during a test. */
@@ -24,7 +24,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     "even a paused server answers PING, ECHO, CLUSTER and RAFT, and nothing else",
     async ({ after }) => {
       const cluster = await freeAddresses(3)
-      const { commands } = await startFirst(after, { cluster, timing: noElections })
+      const { commands } = await startOneServer(after, { cluster, timing: noElections })
       const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
       for (const line of ["GET k", "KEYS *", "EXISTS k", "SESSION OPEN"]) {
         requirePrefix(await wire.command(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
@@ -96,7 +96,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       return reply.includes("is alive")
     })
 
-    const { commands } = await startFirst(after)
+    const { commands } = await startOneServer(after)
     const required = ["leader", "log", "pause", "peers", "ping", "resume", "state", "status", "stepdown"]
     const missing = required.filter((name) => !Object.keys(commands).includes(name))
     same(missing, [], "names missing from a server's `commands`")
@@ -104,21 +104,21 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   test("10d.14", [41], "a second server on the same journal fails to start and changes nothing", async ({ after }) => {
     const data = tempFolder(after)
-    const first = await startFirst(after, { cluster: await freeAddresses(3), data, timing: noElections })
+    const first = await startOneServer(after, { cluster: await freeAddresses(3), data, timing: noElections })
     const journal = join(data, "n1.journal")
     const torn = readFileSync(journal, "utf8") + '{"currentTerm":' // as if the first server were still writing
     writeFileSync(journal, torn)
 
     const scenario = "startServer, while n1 is running in the same folder on different ports"
     for (const isNew of [true, false]) {
-      await rejects(startFirst(after, { cluster: await freeAddresses(3), data, isNew }), "Error", [], scenario)
+      await rejects(startOneServer(after, { cluster: await freeAddresses(3), data, isNew }), "Error", [], scenario)
     }
     const now = readFileSync(journal, "utf8")
     holds(now === torn, scenario, "an unchanged journal", show(now.slice(-80)))
 
-    await startFirst(after, { cluster: await freeAddresses(3), data, id: "n2" }) // its journal is another file
+    await startOneServer(after, { cluster: await freeAddresses(3), data, id: "n2" }) // its journal is another file
     await first.close()
-    await startFirst(after, { cluster: await freeAddresses(3), data })
+    await startOneServer(after, { cluster: await freeAddresses(3), data })
   })
 
   test("10d.16", [42], "a server that has lost its journal does not start; a new server does", async ({ after }) => {
@@ -209,7 +209,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
     const journal = join(options.data, "n1.journal")
     writeFileSync(journal, readFileSync(journal).subarray(0, 3))
-    await startFirst(after, options)
+    await startOneServer(after, options)
     same(reports(), 3, `a new server's journal has only three bytes of its first save: ${mentions}`)
 
     const disk = new Disk()
@@ -224,8 +224,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   test("10d.36", [27, 29], "startWith uses the parts that it is given", async ({ after }) => {
     const cluster = await freeAddresses(2)
-    const n1 = await startParts(after, cluster, "n1")
-    const n2 = await startParts(after, cluster, "n2")
+    const n1 = await startWithFakeParts(after, cluster, "n1")
+    const n2 = await startWithFakeParts(after, cluster, "n2")
     await pollUntil("a message from n1 to reach n2's `receive`, through the provided codec", () => {
       n1.send({ type: "Note", from: "n1", to: "n2" })
       return n2.calls.includes("receive Note from n1")

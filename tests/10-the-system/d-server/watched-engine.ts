@@ -54,7 +54,7 @@ export class WatchedEngine {
   /** Called with each addition to `executed`, and with `handle <name>` for each input. */
   onEvent: (event: string, input?: RaftInput | ClientInput) => void = () => undefined
   /** A test can set this to change the outputs that the fake replica returns for a batch. */
-  arrange: (outputs: readonly FakeOutput[]) => readonly FakeOutput[] = (outputs) => outputs
+  changeOutputs: (outputs: readonly FakeOutput[]) => readonly FakeOutput[] = (outputs) => outputs
   /** What the engine's option `isBusy` returns. */
   isBusy = false
 
@@ -247,7 +247,7 @@ export class WatchedEngine {
     const node = { calls: ++this.#calls }
     return {
       replica: { node },
-      outputs: this.arrange([{ type: "save", before: replica.node, after: node }, ...outputs]),
+      outputs: this.changeOutputs([{ type: "save", before: replica.node, after: node }, ...outputs]),
     }
   }
 

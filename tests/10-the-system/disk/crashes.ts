@@ -27,9 +27,9 @@ export class Crashes<S extends TermAndVote> {
     this.#store = store
 
     const saves: Save<S>[] = []
-    for (const [count, after] of store.states.entries()) {
-      const before = store.states[count - 1]
-      if (before) saves.push({ before, after, count })
+    for (const [saveNumber, after] of store.states.entries()) {
+      const before = store.states[saveNumber - 1]
+      if (before) saves.push({ before, after, saveNumber })
     }
     this.saves = saves
   }
@@ -60,7 +60,9 @@ export class Crashes<S extends TermAndVote> {
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */
   checkDurable(disk: Disk, allowed: readonly S[], scenario: string): void {
-    for (const { files, what } of disk.outcomes()) this.#reopen(this.disk(files), allowed, `${scenario}: ${what}`)
+    for (const { files, description } of disk.outcomes()) {
+      this.#reopen(this.disk(files), allowed, `${scenario}: ${description}`)
+    }
   }
 
   /** Checks that another process restores a state in `allowed`, and can save. */
@@ -70,10 +72,10 @@ export class Crashes<S extends TermAndVote> {
   }
 
   /** Returns the files after a process has made all saves up to `saveNumber`, and has exited. */
-  filesAfter(count: number): Files {
+  filesAfter(saveNumber: number): Files {
     const disk = this.disk()
     const opened = this.#store.open(disk)
-    for (const { before, after } of this.saves.slice(0, count)) opened.save(before, after)
+    for (const { before, after } of this.saves.slice(0, saveNumber)) opened.save(before, after)
     return disk.durable
   }
 
@@ -84,9 +86,9 @@ export class Crashes<S extends TermAndVote> {
   *everyCrashIn(files: Files, body: (disk: Disk) => void): Generator<CrashOutcome> {
     const seen = new Set<string>()
     for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
-      for (const { files, what } of disk.outcomes()) {
+      for (const { files, description } of disk.outcomes()) {
         const key = [...files].map(([name, bytes]) => `${name} ${Buffer.from(bytes).toString("base64")}`).join()
-        if (!seen.has(key)) yield { files, what: `the power fails ${when}: ${what}` }
+        if (!seen.has(key)) yield { files, description: `the power fails ${when}: ${description}` }
         seen.add(key)
       }
     }
@@ -102,8 +104,8 @@ export class Crashes<S extends TermAndVote> {
   /** For the given saves, yields each file that was only appended to, with its new bytes and its previous length. */
   *appendedFiles(saveNumbers: readonly number[]) {
     for (const save of this.#selectSaves(saveNumbers)) {
-      const files = this.filesAfter(save.count)
-      for (const [name, old] of this.filesAfter(save.count - 1)) {
+      const files = this.filesAfter(save.saveNumber)
+      for (const [name, old] of this.filesAfter(save.saveNumber - 1)) {
         const bytes = files.get(name)
         const { length } = old
         const isAppendedTo = bytes && Buffer.compare(old, bytes.subarray(0, length)) === 0
@@ -118,9 +120,9 @@ export class Crashes<S extends TermAndVote> {
   afterEachSave(how: "killed" | "the power fails", copy = (state: S): S => state): void {
     const disk = this.disk()
     const opened = this.#store.open(disk)
-    for (const { before, after, count } of this.saves) {
+    for (const { before, after, saveNumber } of this.saves) {
       opened.save(copy(before), copy(after))
-      const scenario = `${formatSaves(count)}; save has returned, then`
+      const scenario = `${formatSaves(saveNumber)}; save has returned, then`
       if (how === "killed") this.#reopen(this.disk(disk.files), [after], `${scenario} the process is killed`)
       else this.checkDurable(disk, [after], `${scenario} ${how}`)
     }
@@ -129,15 +131,15 @@ export class Crashes<S extends TermAndVote> {
   /** Each state is saved by a new process. After each save, another process opens the store without saving anything. */
   restartEachTime(): void {
     const disk = this.disk()
-    for (const { before, after, count } of this.saves) {
+    for (const { before, after, saveNumber } of this.saves) {
       const opened = this.#reopen(
         disk,
         [before],
-        `${formatSaves(count - 1)}, each by a separate process; reopened twice`,
+        `${formatSaves(saveNumber - 1)}, each by a separate process; reopened twice`,
       )
       opened.save(opened.saved, after)
 
-      const scenario = `${formatSaves(count)}, each by a separate process`
+      const scenario = `${formatSaves(saveNumber)}, each by a separate process`
       this.checkDurable(disk, [after], `${scenario}; the power fails`)
       this.#reopen(disk, [after], `${scenario}; reopened`)
     }
@@ -145,30 +147,30 @@ export class Crashes<S extends TermAndVote> {
 
   /** The power fails while an empty folder is opened. */
   crashInFirstOpen(): void {
-    for (const { files, what } of this.everyCrashIn(new Map(), this.#store.open)) {
-      this.#resumeSaving(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${what}`)
+    for (const { files, description } of this.everyCrashIn(new Map(), this.#store.open)) {
+      this.#resumeSaving(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${description}`)
     }
   }
 
   /** The power fails during a save. */
   crashInSave(): void {
-    for (const { before, after, files, what } of this.#crashedSaves()) {
-      this.#reopen(this.disk(files), [before, after], what)
+    for (const { before, after, files, description } of this.#crashedSaves()) {
+      this.#reopen(this.disk(files), [before, after], description)
     }
   }
 
   /** The power fails during a save, and the next process saves the following states. */
   saveAfterCrash(): void {
-    for (const { before, after, count, files, what } of this.#crashedSaves()) {
-      this.#resumeSaving(files, [before, after], count - 1, what)
+    for (const { before, after, saveNumber, files, description } of this.#crashedSaves()) {
+      this.#resumeSaving(files, [before, after], saveNumber - 1, description)
     }
   }
 
   /** The power fails during one of the given saves, and again while the next process opens the folder. */
   crashInRecovery(saveNumbers: readonly number[]): void {
-    for (const { before, after, files, what } of this.#crashedSaves(saveNumbers)) {
+    for (const { before, after, files, description } of this.#crashedSaves(saveNumbers)) {
       for (const again of this.everyCrashIn(files, this.#store.open)) {
-        this.#reopen(this.disk(again.files), [before, after], `${what}; while reopening, ${again.what}`)
+        this.#reopen(this.disk(again.files), [before, after], `${description}; while reopening, ${again.description}`)
       }
     }
   }
@@ -176,11 +178,11 @@ export class Crashes<S extends TermAndVote> {
   /** Each of the given saves is truncated at every byte. */
   truncateAtEveryByte(saveNumbers: readonly number[]): void {
     const endings = this.#store.crashEffects.zeros ? ["nothing", "zeros"] : ["nothing"]
-    for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {
+    for (const { before, after, saveNumber, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {
       for (let size = length; size < bytes.length; size++) {
         for (const rest of endings) {
           const left = rest === "zeros" ? Uint8Array.from(bytes).fill(0, size) : bytes.subarray(0, size)
-          const scenario = `${formatSaves(count)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
+          const scenario = `${formatSaves(saveNumber)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
           const disk = this.disk(new Map(files).set(name, left))
           this.checkCanContinue(disk, [before, after], scenario)
         }
@@ -211,7 +213,7 @@ export class Crashes<S extends TermAndVote> {
 
       const outcome = disk.randomOutcome(random)
       files = outcome.files
-      scenario = `${scenario}\nthe power fails ${when}: ${outcome.what}`
+      scenario = `${scenario}\nthe power fails ${when}: ${outcome.description}`
     }
   }
 
@@ -220,7 +222,7 @@ export class Crashes<S extends TermAndVote> {
     const disk = this.disk()
     const opened = this.#store.open(disk)
     let { saved } = opened
-    for (let count = 1; count <= 1_100; count++) {
+    for (let saveNumber = 1; saveNumber <= 1_100; saveNumber++) {
       const after = next(random, saved)
       opened.save(saved, after)
       saved = after
@@ -235,10 +237,10 @@ export class Crashes<S extends TermAndVote> {
    * saves, must both survive a power failure.
    */
   killThenCrash(): void {
-    const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
+    const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], description: string): void => {
       for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
         disk.keepPowerOn()
-        const scenario = `${what}; the process is killed ${when}; the next process reads a state`
+        const scenario = `${description}; the process is killed ${when}; the next process reads a state`
         const opened = this.#reopen(disk, allowed, scenario)
         this.checkDurable(disk, [opened.saved], `${scenario}; then the power fails`)
         this.#saveNewerTerm(disk, opened, scenario)
@@ -246,8 +248,13 @@ export class Crashes<S extends TermAndVote> {
     }
 
     check(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
-    for (const { before, after, count } of this.saves) {
-      check(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
+    for (const { before, after, saveNumber } of this.saves) {
+      check(
+        this.filesAfter(saveNumber - 1),
+        this.saveOn(before, after),
+        [before, after],
+        `save ${saveNumber} of the sequence`,
+      )
     }
   }
 
@@ -257,8 +264,8 @@ export class Crashes<S extends TermAndVote> {
    */
   failInSave(onThrow?: (opened: OpenStore<S>, save: Save<S>, scenario: string) => void): void {
     for (const save of this.saves) {
-      const { before, after, count } = save
-      const files = this.filesAfter(count - 1)
+      const { before, after, saveNumber } = save
+      const files = this.filesAfter(saveNumber - 1)
       for (let fails = 0; ; fails++) {
         const disk = this.disk(files)
         const opened = this.#store.open(disk)
@@ -269,7 +276,7 @@ export class Crashes<S extends TermAndVote> {
         })
         if (!disk.hasFailed) break
 
-        const failure = `save ${count} of the sequence; change ${fails + 1} to the folder fails once`
+        const failure = `save ${saveNumber} of the sequence; change ${fails + 1} to the folder fails once`
         const scenario = `${failure}; the save ${isSaved ? "returns anyway" : "throws"}`
         if (!isSaved) onThrow?.(opened, save, scenario)
 
@@ -290,7 +297,7 @@ export class Crashes<S extends TermAndVote> {
       { field: "failAt", call: "change to the folder" },
     ] as const
 
-    for (const { before, after, files, what } of this.#crashedSaves(saveNumbers)) {
+    for (const { before, after, files, description } of this.#crashedSaves(saveNumbers)) {
       for (const { field, call } of faults) {
         for (let fails = 0; ; fails++) {
           const disk = this.disk(files)
@@ -298,7 +305,7 @@ export class Crashes<S extends TermAndVote> {
           const opened = tryIfDiskFails(disk, () => this.#store.open(disk))
           if (!disk.hasFailed) break
 
-          const scenario = `${what}; while reopening, ${call} number ${fails + 1} fails; opening ${opened ? "returns anyway" : "throws"}`
+          const scenario = `${description}; while reopening, ${call} number ${fails + 1} fails; opening ${opened ? "returns anyway" : "throws"}`
           if (opened) this.checkRestored(opened.saved, [before, after], scenario)
           const recovered = opened ?? this.#reopen(disk, [before, after], `${scenario}; reopened`)
           this.#saveNewerTerm(disk, recovered, scenario)
@@ -337,9 +344,9 @@ export class Crashes<S extends TermAndVote> {
     const opened = this.#reopen(disk, allowed, scenario)
 
     const reached = first + allowed.findLastIndex((state) => this.#store.isSame(opened.saved, state))
-    for (const { before, after, count } of this.saves.slice(reached, first + 2)) {
+    for (const { before, after, saveNumber } of this.saves.slice(reached, first + 2)) {
       opened.save(before, after)
-      this.#reopen(this.disk(disk.durable), [after], `${scenario}; reopened; saved up to state ${count}`)
+      this.#reopen(this.disk(disk.durable), [after], `${scenario}; reopened; saved up to state ${saveNumber}`)
     }
   }
 
@@ -364,14 +371,14 @@ export class Crashes<S extends TermAndVote> {
    */
   *#crashedSaves(saveNumbers?: readonly number[]) {
     for (const save of this.#selectSaves(saveNumbers)) {
-      const start = this.filesAfter(save.count - 1)
-      for (const { files, what } of this.everyCrashIn(start, this.saveOn(save.before, save.after))) {
-        yield { ...save, files, what: `save ${save.count} of the sequence; ${what}` }
+      const start = this.filesAfter(save.saveNumber - 1)
+      for (const { files, description } of this.everyCrashIn(start, this.saveOn(save.before, save.after))) {
+        yield { ...save, files, description: `save ${save.saveNumber} of the sequence; ${description}` }
       }
     }
   }
 
-  #selectSaves(counts?: readonly number[]): readonly Save<S>[] {
-    return this.saves.filter(({ count }) => counts?.includes(count) ?? true)
+  #selectSaves(saveNumbers?: readonly number[]): readonly Save<S>[] {
+    return this.saves.filter(({ saveNumber }) => saveNumbers?.includes(saveNumber) ?? true)
   }
 }

@@ -11,7 +11,7 @@ export type Files = ReadonlyMap<string, Uint8Array>
 /** One possible result of a crash, with a description. */
 export interface CrashOutcome {
   readonly files: Files
-  readonly what: string
+  readonly description: string
 }
 
 /** What a crash can do, besides losing unsynced data from the end of a file. */
@@ -152,8 +152,8 @@ export class Disk {
     for (const [at, names] of this.#nameVersions.entries()) {
       const lost = this.#nameVersions.length - 1 - at
       for (const outcome of combinations([...names], this.#crashEffects)) {
-        const losses = [...formatLostNames(lost), ...outcome.what]
-        yield { files: outcome.files, what: losses.join(", ") || "all writes survive" }
+        const losses = [...formatLostNames(lost), ...outcome.fileLosses]
+        yield { files: outcome.files, description: losses.join(", ") || "all writes survive" }
       }
     }
   }
@@ -284,19 +284,19 @@ function formatLostNames(lost: number): readonly string[] {
 function* combinations(
   names: readonly (readonly [string, Inode])[],
   crashEffects: CrashEffects,
-): Generator<{ readonly files: Files; readonly what: readonly string[] }> {
+): Generator<{ readonly files: Files; readonly fileLosses: readonly string[] }> {
   const [first, ...rest] = names
   if (!first) {
-    yield { files: new Map(), what: [] }
+    yield { files: new Map(), fileLosses: [] }
     return
   }
 
   const [name, inode] = first
   for (const others of combinations(rest, crashEffects)) {
-    for (const { bytes, what } of crashStates(inode, crashEffects)) {
+    for (const { bytes, description } of crashStates(inode, crashEffects)) {
       yield {
         files: new Map([[name, bytes], ...others.files]),
-        what: what === "" ? others.what : [`${name}: ${what}`, ...others.what],
+        fileLosses: description === "" ? others.fileLosses : [`${name}: ${description}`, ...others.fileLosses],
       }
     }
   }
@@ -306,10 +306,10 @@ function* combinations(
 function* crashStates(
   { states }: Inode,
   crashEffects: CrashEffects,
-): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+): Generator<{ readonly bytes: Uint8Array; readonly description: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
-    yield { bytes, what: lost === 0 ? "" : `recent changes lost: ${lost}` }
+    yield { bytes, description: lost === 0 ? "" : `recent changes lost: ${lost}` }
     const next = states[i + 1]
     if (next && next.length > bytes.length) yield* tornWrites(bytes, next, crashEffects)
   }
@@ -323,7 +323,7 @@ function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,
   { zeros }: CrashEffects,
-): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+): Generator<{ readonly bytes: Uint8Array; readonly description: string }> {
   const length = after.length - before.length
   const tearPoints = new Set(
     [1, 7, Math.floor(length / 2), length - 1].filter((tearAt) => tearAt > 0 && tearAt < length),
@@ -331,14 +331,14 @@ function* tornWrites(
   for (const tearAt of tearPoints) {
     const prefix = `of ${length} bytes appended, `
     const start = after.subarray(0, before.length + tearAt)
-    yield { bytes: start, what: `${prefix}the first ${tearAt} are on disk` }
+    yield { bytes: start, description: `${prefix}the first ${tearAt} are on disk` }
     if (!zeros) continue
 
-    yield { bytes: resized(start, after.length), what: `${prefix}all but the first ${tearAt} are zeros` }
+    yield { bytes: resized(start, after.length), description: `${prefix}all but the first ${tearAt} are zeros` }
     const hole = Uint8Array.from(after)
     hole.fill(0, before.length, before.length + tearAt)
-    yield { bytes: hole, what: `${prefix}the first ${tearAt} are zeros` }
+    yield { bytes: hole, description: `${prefix}the first ${tearAt} are zeros` }
   }
 
-  if (zeros) yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }
+  if (zeros) yield { bytes: resized(before, after.length), description: `the ${length} bytes appended are zeros` }
 }

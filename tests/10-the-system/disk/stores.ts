@@ -13,7 +13,7 @@ export interface OpenStore<S> {
 export interface Save<S> {
   readonly before: S
   readonly after: S
-  readonly count: number
+  readonly saveNumber: number
 }
 
 /** @typeParam S  the saved state */

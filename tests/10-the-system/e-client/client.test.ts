@@ -10,7 +10,7 @@ import { freePort } from "../../../workshop/lib/ports.ts"
 import {
   connectClient,
   commandsSentTo,
-  everyCommand,
+  sampleCommands,
   failures,
   increment,
   replyInOrder,
@@ -46,24 +46,26 @@ async function sendMany(after: After): Promise<void> {
 const withTimeToSendMany = { timeFactor: 4 }
 
 /** The indexes of the session and the number among the words of `SESSION ONCE <session> <number> …`. */
-const sessionPosition = 2
-const numberPosition = 3
+const sessionIndex = 2
+const numberIndex = 3
 
 group("10e", "The client", () => {
   test("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
     const server = await startLeader(after, () => "+OK\r\n")
     const client = connectClient(after, { addresses: [server.address] })
-    for (const line of everyCommand) matches(await awaiting("a command", client.command(...line.split(" "))), ok, line)
+    for (const line of sampleCommands) {
+      matches(await awaiting("a command", client.command(...line.split(" "))), ok, line)
+    }
 
     same(
-      server.received.map((words) => words.toSpliced(numberPosition, 1).join(" ")),
-      ["SESSION OPEN", ...everyCommand.map((line) => `SESSION ONCE 7 ${line}`)],
-      `${everyCommand.length} commands: what was sent, without the numbers`,
+      server.received.map((words) => words.toSpliced(numberIndex, 1).join(" ")),
+      ["SESSION OPEN", ...sampleCommands.map((line) => `SESSION ONCE 7 ${line}`)],
+      `${sampleCommands.length} commands: what was sent, without the numbers`,
     )
 
-    const numbers = server.received.slice(1).map((words) => Number(words[numberPosition]))
+    const numbers = server.received.slice(1).map((words) => Number(words[numberIndex]))
     const isIncreasing = numbers.every((number, i) => number > (numbers[i - 1] ?? 0))
-    holds(isIncreasing, `${everyCommand.length} commands`, "positive, increasing numbers", numbers.join(", "))
+    holds(isIncreasing, `${sampleCommands.length} commands`, "positive, increasing numbers", numbers.join(", "))
   })
 
   test("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
@@ -198,11 +200,11 @@ group("10e", "The client", () => {
 
   test("10e.9", [36], "without a session, a lost reply causes OutcomeUnknown, not a retry", async ({ after }) => {
     for (const lost of ["hang up", "-UNKNOWN not in time\r\n"]) {
-      const server = await ScriptedServer.start(after, replyInOrder(...everyCommand.map(() => lost), ":1\r\n"))
+      const server = await ScriptedServer.start(after, replyInOrder(...sampleCommands.map(() => lost), ":1\r\n"))
       const client = connectClient(after, { addresses: [server.address], once: false })
-      for (const [i, line] of everyCommand.entries()) {
+      for (const [i, line] of sampleCommands.entries()) {
         await rejects(client.command(...line.split(" ")), "OutcomeUnknown", [], `the reply to ${line} is ${show(lost)}`)
-        same(commandsSentTo(server), everyCommand.slice(0, i + 1), `each reply is ${show(lost)}: the commands sent`)
+        same(commandsSentTo(server), sampleCommands.slice(0, i + 1), `each reply is ${show(lost)}: the commands sent`)
       }
       matches(await increment(client), integer(1), "the next command")
     }
@@ -227,8 +229,8 @@ group("10e", "The client", () => {
           return null
         })
 
-      const losses = failures.filter(({ mayBeDone }) => mayBeDone)
-      const refusals = [...failures.filter(({ mayBeDone }) => !mayBeDone), { name: "MOVED", answer: "MOVED" }]
+      const losses = failures.filter(({ mayHaveRun }) => mayHaveRun)
+      const refusals = [...failures.filter(({ mayHaveRun }) => !mayHaveRun), { name: "MOVED", answer: "MOVED" }]
       const runs: Promise<void>[] = []
       for (const lost of losses) {
         for (const { name, answer } of refusals) {
@@ -247,7 +249,7 @@ group("10e", "The client", () => {
       let sessions = 0
       let attempts = 0
       const server = await ScriptedServer.start(after, (words) => {
-        if (words[1] !== "OPEN") return Number(words[sessionPosition]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
+        if (words[1] !== "OPEN") return Number(words[sessionIndex]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
 
         attempts++
         if (attempts % 2 === 1) return "-UNKNOWN not in time\r\n"

@@ -69,7 +69,7 @@ group("10e", "The client", () => {
         return scriptForKey?.(words) ?? "silence"
       })
       const servers = [await ScriptedServer.start(after, script), await ScriptedServer.start(after, script)] as const
-      const kinds = [...failures, { name: "MOVED", answer: moved(servers[1].address), mayBeDone: false }]
+      const kinds = [...failures, { name: "MOVED", answer: moved(servers[1].address), mayHaveRun: false }]
 
       const run = async (once: boolean, both: typeof kinds): Promise<void> => {
         const key = `k${scripts.size}`
@@ -78,7 +78,7 @@ group("10e", "The client", () => {
         const client = connectClient(after, { addresses: servers.map(({ address }) => address), once })
 
         // Without a session, the client must stop at the first failure after which the command may have run.
-        const lostAt = once ? -1 : both.findIndex(({ mayBeDone }) => mayBeDone)
+        const lostAt = once ? -1 : both.findIndex(({ mayHaveRun }) => mayHaveRun)
         const begin = performance.now()
         const result = client.command("INCR", key)
         const following = once ? client.command("GET", key).catch(errorNameOf) : undefined // it must wait for its turn
@@ -189,9 +189,9 @@ group("10e", "The client", () => {
     "when all servers are gone, the error says whether this command may have run",
     withTimeForRepeats,
     async ({ after }) => {
-      const run = (once: boolean, { name, answer, mayBeDone }: (typeof failures)[number]): Promise<void> => {
+      const run = (once: boolean, { name, answer, mayHaveRun }: (typeof failures)[number]): Promise<void> => {
         const scenario = `once: ${once}; INCR n gets ${name}, then MOVED; after that, no server is listening`
-        const expected = mayBeDone ? "OutcomeUnknown" : "NotDone"
+        const expected = mayHaveRun ? "OutcomeUnknown" : "NotDone"
         const both = `${expected}, and NotDone for the next command, which cannot be sent`
         return withLongEnoughTimeout(scenario, both, async (timeoutMs) => {
           const dead = await deadAddress()
@@ -213,7 +213,7 @@ group("10e", "The client", () => {
         })
       }
 
-      const withoutSession = failures.filter(({ mayBeDone }) => !mayBeDone).map((failure) => run(false, failure))
+      const withoutSession = failures.filter(({ mayHaveRun }) => !mayHaveRun).map((failure) => run(false, failure))
       const inSession = failures.map((failure) => run(true, failure))
       await Promise.all([...inSession, ...withoutSession])
     },

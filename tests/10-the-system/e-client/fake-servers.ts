@@ -11,7 +11,16 @@ export function connectClient(after: After, options: ClusterClientOptions): Clus
 }
 
 /** A sample of reading and writing commands. The client must treat them all alike. */
-export const everyCommand = ["SET a 1", "GET a", "EXISTS a", "KEYS *", "DEL a", "CAS a 1 2", "INCR n", "PING"] as const
+export const sampleCommands = [
+  "SET a 1",
+  "GET a",
+  "EXISTS a",
+  "KEYS *",
+  "DEL a",
+  "CAS a 1 2",
+  "INCR n",
+  "PING",
+] as const
 
 export const increment = (client: ClusterClient) => awaiting("the reply to INCR n", client.command("INCR", "n"))
 
@@ -67,10 +76,10 @@ export const noLeader = "-CLUSTERDOWN no leader\r\n"
  * been executed all the same.
  */
 export const failures = [
-  { name: "CLUSTERDOWN", answer: noLeader, mayBeDone: false },
-  { name: "TRYAGAIN", answer: "-TRYAGAIN overwritten\r\n", mayBeDone: false },
-  { name: "UNKNOWN", answer: "-UNKNOWN not in time\r\n", mayBeDone: true },
-  { name: "a broken connection", answer: "hang up", mayBeDone: true },
+  { name: "CLUSTERDOWN", answer: noLeader, mayHaveRun: false },
+  { name: "TRYAGAIN", answer: "-TRYAGAIN overwritten\r\n", mayHaveRun: false },
+  { name: "UNKNOWN", answer: "-UNKNOWN not in time\r\n", mayHaveRun: true },
+  { name: "a broken connection", answer: "hang up", mayHaveRun: true },
 ] as const
 
 /**

@@ -36,15 +36,15 @@ group("10e", "The client", () => {
   test("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
     // Plays `leaderSequence` with a client that knows only the first `knownCount` addresses. With `once`, the client
     // uses a session, and so can resend a command.
-    const run = async (given: number, once: boolean): Promise<void> => {
+    const run = async (knownCount: number, once: boolean): Promise<void> => {
       const addresses = await similarAddresses()
-      const client = connectClient(after, { addresses: addresses.slice(0, given), once })
+      const client = connectClient(after, { addresses: addresses.slice(0, knownCount), once })
       const running = new Map<number, ScriptedServer>()
       let answer = ""
       const leading = withSessions(() => answer)
 
       const list = addresses.map(({ host, port }) => `${host}:${port}`).join(", ")
-      let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${given}`
+      let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${knownCount}`
       for (const { leader, others } of leaderSequence) {
         if (!once && others === "are down") continue // without a session, a broken connection may end the command
 

@@ -87,7 +87,7 @@ function requireShortFirstPause(attempts: readonly number[], scenario: string): 
 
 interface SilentServerCase {
   /** The command that makes its receiver fall silent. */
-  readonly what: "the command" | "SESSION OPEN"
+  readonly description: "the command" | "SESSION OPEN"
   /** If not 0, the very first attempt is redirected to the server that comes this many positions later in the list. */
   readonly jump: number
   /** How many attempts end without a result before a server falls silent. */
@@ -95,10 +95,14 @@ interface SilentServerCase {
 }
 
 /** Of three servers, the first to receive the chosen command never replies again. The client must try another. */
-async function requireRetryElsewhere(after: After, time: VirtualTime, { what, jump, losses = 0 }: SilentServerCase) {
+async function requireRetryElsewhere(
+  after: After,
+  time: VirtualTime,
+  { description, jump, losses = 0 }: SilentServerCase,
+) {
   const isChosen = (words: readonly string[]) =>
-    what === "SESSION OPEN" ? isSessionOpen(words) : !isSessionOpen(words)
-  const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
+    description === "SESSION OPEN" ? isSessionOpen(words) : !isSessionOpen(words)
+  const earlier = failures.filter(({ mayHaveRun }) => mayHaveRun).slice(0, losses)
   const leading = withSessions(() => ":1\r\n")
   const sent: string[] = []
   let silent: number | undefined
@@ -123,7 +127,7 @@ async function requireRetryElsewhere(after: After, time: VirtualTime, { what, ju
 
   const first = jump > 0 ? "the first server redirects to another of the three; " : ""
   const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
-  const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
+  const scenario = `INCR n; ${first}${lost}the server that receives ${description} never replies; any other would reply`
 
   const { outcome, end } = await timeIncrement(time, connectClient(after, { addresses }), "n")
   const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
@@ -164,8 +168,8 @@ group("10e", "The client", () => {
       const lost = [await startLost(), await startLost(), await startLost()] as const
 
       await inVirtualTime(after, async (time) => {
-        const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
-          const scenario = `INCR n, with a \`timeoutMs\` of 1,200 ms; ${what}`
+        const run = async (description: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
+          const scenario = `INCR n, with a \`timeoutMs\` of 1,200 ms; ${description}`
           const result = await timeIncrement(time, connectClient(after, { ...options, timeoutMs }), "n", count)
           const { outcome, end } = result
           if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
@@ -213,10 +217,10 @@ group("10e", "The client", () => {
     ({ after }) =>
       inVirtualTime(after, async (time) => {
         for (const jump of [0, 1, 2]) {
-          await requireRetryElsewhere(after, time, { what: "the command", jump })
-          await requireRetryElsewhere(after, time, { what: "SESSION OPEN", jump })
+          await requireRetryElsewhere(after, time, { description: "the command", jump })
+          await requireRetryElsewhere(after, time, { description: "SESSION OPEN", jump })
         }
-        await requireRetryElsewhere(after, time, { what: "the command", jump: 0, losses: 2 })
+        await requireRetryElsewhere(after, time, { description: "the command", jump: 0, losses: 2 })
 
         const server = await ScriptedServer.start(after, () => "silence")
         const { outcome, end } = await timeIncrement(
@@ -238,7 +242,11 @@ group("10e", "The client", () => {
     { timeFactor: 4 },
     async ({ after }) => {
       speedUpTimers(after, 500)
-      const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
+      const run = async (
+        description: string,
+        once: boolean,
+        answer: (server: ScriptedServer) => string,
+      ): Promise<void> => {
         const end = performance.now() + 300 // a client may pause in another way
         const server: ScriptedServer = await startLeader(after, () => {
           const keepsFailing = commandsSentTo(server).length <= 35 && performance.now() < end
@@ -246,8 +254,11 @@ group("10e", "The client", () => {
         })
 
         const client = connectClient(after, { addresses: [server.address], once, timeoutMs: 60_000 })
-        const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(client.command("INCR", "n")))
-        const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${what} ${commandsSentTo(server).length} times`
+        const outcome = await awaiting(
+          `the reply to INCR n, after ${description}`,
+          outcomeOf(client.command("INCR", "n")),
+        )
+        const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${description} ${commandsSentTo(server).length} times`
         same(outcome, "a result", scenario)
       }
 

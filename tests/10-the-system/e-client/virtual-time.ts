@@ -13,7 +13,7 @@ import { turn, type After } from "#suite"
 const oneHourMs = 3_600_000
 
 /** The clocks advance by at most this many milliseconds at a time, for a client that polls them. */
-const longestStep = 10
+const maxAdvanceMs = 10
 
 interface HeldTimer {
   readonly timer: NodeJS.Timeout
@@ -92,7 +92,7 @@ export class VirtualTime {
   /** Moves the clocks forwards, and fires the first timer if it is due by then. */
   #advance(): void {
     this.#timers = this.#timers.filter(isPending)
-    this.now = Math.min(this.now + longestStep, ...this.#timers.map(({ due }) => due))
+    this.now = Math.min(this.now + maxAdvanceMs, ...this.#timers.map(({ due }) => due))
     const first = this.#timers.find(({ due }) => due === this.now)
     if (!first) return
 

@@ -6,7 +6,7 @@ import { awaitOrFail } from "./processes.ts"
 import { project } from "../project.ts"
 
 /** The pause between a client's commands, in milliseconds: about as long as a command takes. */
-const usualPause = 50
+const defaultPauseMs = 50
 
 /**
  * Clients that send commands until `stopAndCheck` is called. They do not pause while a test is waiting for their
@@ -24,14 +24,14 @@ export class TestLoad {
     addresses: readonly Address[],
     connect: Connect = (options) => project.connectCluster(options),
   ) {
-    this.#load = new LoadGenerator(after, { connect, addresses, pause: usualPause })
+    this.#load = new LoadGenerator(after, { connect, addresses, pause: defaultPauseMs })
   }
 
   /** Waits until the clients have received `more` additional replies. */
   async waitForReplies(more: number): Promise<void> {
     this.#load.pause = 0
     await awaitOrFail(`${more} more replies`, this.#load.progress(more))
-    this.#load.pause = usualPause
+    this.#load.pause = defaultPauseMs
   }
 
   /** Stops the clients, then checks that their history is linearizable and that no INCR was lost or applied twice. */

@@ -52,9 +52,9 @@ export function requireWritten(lines: readonly string[]): void {
 }
 
 /** Waits for a promise. A `ClusterViolation` becomes a test failure. */
-export async function awaitOrFail<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
+export async function awaitOrFail<T>(awaited: string, promise: Promise<T>, scenario?: string): Promise<T> {
   try {
-    return await awaiting(what, promise)
+    return await awaiting(awaited, promise)
   } catch (error) {
     if (!(error instanceof ClusterViolation)) throw error
 

@@ -31,7 +31,7 @@ export function tempFolder(after: After): string {
 export const freeAddresses = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
 /** Calls `probe` until it returns a value other than undefined. Fails if the test times out first. */
-export async function pollFor<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
+export async function pollFor<T>(awaited: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
   const waiting = async (): Promise<T> => {
     for (;;) {
       const seen = await probe()
@@ -39,12 +39,12 @@ export async function pollFor<T>(what: string, probe: () => Promise<T | undefine
       await wait(25)
     }
   }
-  return await awaiting(what, waiting())
+  return await awaiting(awaited, waiting())
 }
 
 /** Calls `condition` until it is true. Fails if the test times out first. */
-export async function pollUntil(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
-  await pollFor(what, async () => ((await condition()) ? true : undefined))
+export async function pollUntil(awaited: string, condition: () => Promise<boolean> | boolean): Promise<void> {
+  await pollFor(awaited, async () => ((await condition()) ? true : undefined))
 }
 
 /** Starts one server in this process. */

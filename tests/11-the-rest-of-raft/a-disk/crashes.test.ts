@@ -38,7 +38,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     const long = saved("long ".repeat(400))
     const short = saved("short")
 
-    for (const { files, what } of crashes.everyCrashIn(crashes.filesAfter(2), crashes.saveOn(before, long))) {
+    for (const { files, description } of crashes.everyCrashIn(crashes.filesAfter(2), crashes.saveOn(before, long))) {
       const disk = new Disk(files)
       const storage = openOn(disk)
       if (isSame(storage.saved, long)) continue
@@ -47,7 +47,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       crashes.checkRestored(
         crashes.restoredFrom(disk.durable),
         [short],
-        `a long snapshot is saved; ${what}; after reopening, a short one is saved`,
+        `a long snapshot is saved; ${description}; after reopening, a short one is saved`,
       )
     }
   })

@@ -13,24 +13,24 @@ const stride = (length: number): number => (length > 300 ? 4 : 1)
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   test("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
-    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
+    for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
       for (let at = 0; at < length; at += stride(length)) {
         const mask = [0x01, 0x80, 0xff][at % 3] ?? 1
         const damaged = withFlippedBits(bytes, at, mask)
-        const scenario = `${formatSaves(count)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
+        const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
         checkDamaged(withFile(files, name, damaged), [after], name, scenario)
       }
     }
   })
 
   test("11a.19", [5], "if bytes from an earlier save are overwritten, the storage refuses to open", () => {
-    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13])) {
+    for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13])) {
       for (const size of [12, 64, length]) {
         for (let at = 0; at + size <= length; at += size) {
           for (const fill of [0, "#".charCodeAt(0)]) {
             const damaged = Uint8Array.from(bytes).fill(fill, at, at + size)
             const where = `bytes ${at} to ${at + size} of ${name} (size ${length} before the last save)`
-            const scenario = `${formatSaves(count)}; ${where} are all ${fill}`
+            const scenario = `${formatSaves(saveNumber)}; ${where} are all ${fill}`
             checkDamaged(withFile(files, name, damaged), [after], name, scenario)
           }
         }
@@ -60,8 +60,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
       for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
         const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
-        const refuses = (damaged: Uint8Array, what: string) =>
-          checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${what}`)
+        const refuses = (damaged: Uint8Array, description: string) =>
+          checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${description}`)
 
         refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
         if (at + 32 < lastSaveStart) {
@@ -72,11 +72,13 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   test("11a.20", [5], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
-    for (const { before, after, count } of crashes.saves.filter(({ count }) => [1, 5, 7, 8].includes(count))) {
-      const now = crashes.filesAfter(count)
+    for (const { before, after, saveNumber } of crashes.saves.filter(({ saveNumber }) =>
+      [1, 5, 7, 8].includes(saveNumber),
+    )) {
+      const now = crashes.filesAfter(saveNumber)
       for (const [name, bytes] of now) {
         for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
-          const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} in ${name} has changed`
+          const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${bytes.length} in ${name} has changed`
           checkDamaged(withFile(now, name, withFlippedBits(bytes, at, 0x81)), [before, after], name, scenario)
         }
       }
@@ -85,11 +87,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
 
   test("11a.27", [5], "if two bytes of an earlier save have changed places, the storage refuses to open", () => {
     const messages: string[] = []
-    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6])) {
+    for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([6])) {
       for (let at = 0; at + 1 < length; at += 17) {
         const damaged = Uint8Array.from(bytes)
         damaged.subarray(at, at + 2).reverse()
-        const scenario = `${formatSaves(count)}; bytes ${at} and ${at + 1} of ${name} have changed places`
+        const scenario = `${formatSaves(saveNumber)}; bytes ${at} and ${at + 1} of ${name} have changed places`
         const message = checkDamaged(withFile(files, name, damaged), [after], name, scenario)
         if (message !== null) messages.push(message)
       }
@@ -100,14 +102,14 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   test("11a.28", [5], "a storage that refuses to open does not tidy up after a crash either", () => {
-    for (const { before, after, count } of crashes.saves.filter(({ count }) => [6, 7].includes(count))) {
-      const old = crashes.filesAfter(count - 1)
-      for (const { files, what } of crashes.everyCrashIn(old, crashes.saveOn(before, after))) {
+    for (const { before, after, saveNumber } of crashes.saves.filter(({ saveNumber }) => [6, 7].includes(saveNumber))) {
+      const old = crashes.filesAfter(saveNumber - 1)
+      for (const { files, description } of crashes.everyCrashIn(old, crashes.saveOn(before, after))) {
         for (const [name, bytes] of files) {
           const fsynced = old.get(name)
           if (!fsynced || fsynced.length <= 20 || !startsWith(bytes, fsynced)) continue
 
-          const scenario = `save ${count} of the sequence; ${what}; byte 20 of ${name} has changed`
+          const scenario = `save ${saveNumber} of the sequence; ${description}; byte 20 of ${name} has changed`
           checkDamaged(withFile(files, name, withFlippedBits(bytes, 20, 1)), [before, after], name, scenario)
         }
       }

@@ -80,7 +80,7 @@ function crashOnce(
   const sent = cluster.inFlight
   cluster.boot("n1")
 
-  const description = `a crash ${where}: ${diskStates[outcome]?.what ?? ""}\n${cluster.trace()}`
+  const description = `a crash ${where}: ${diskStates[outcome]?.description ?? ""}\n${cluster.trace()}`
   return {
     sent,
     replies,

@@ -11,15 +11,15 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   test("11a.22", [4], "after a save throws, all later saves throw; once reopened, the storage works", () => {
-    crashes.failInSave((storage, { before, after, count }, scenario) => {
-      const next = savedStates[count + 1] ?? after
+    crashes.failInSave((storage, { before, after, saveNumber }, scenario) => {
+      const next = savedStates[saveNumber + 1] ?? after
       const cases = [
-        { from: after, to: next, what: "the next state is saved" },
-        { from: before, to: after, what: "the same state is saved again" },
+        { from: after, to: next, description: "the next state is saved" },
+        { from: before, to: after, description: "the same state is saved again" },
       ] as const
 
-      for (const { from, to, what } of cases) {
-        refuses(() => storage.save(from, to), "Error", [], `${scenario}; ${what}`)
+      for (const { from, to, description } of cases) {
+        refuses(() => storage.save(from, to), "Error", [], `${scenario}; ${description}`)
       }
     })
   })

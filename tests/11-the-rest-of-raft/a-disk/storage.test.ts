@@ -87,10 +87,10 @@ group("11a", "The disk", () => {
       return { ...saved, log: { base, entries } }
     }
     const changes = [
-      { what: "a new entry", change: (saved: Saved) => withEntry(saved, 1_000) },
-      { what: "a new term", change: (saved: Saved) => ({ ...saved, currentTerm: 2 }) },
-      { what: "a vote", change: (saved: Saved) => ({ ...saved, votedFor: "n2" }) },
-      { what: "an entry that replaces the last two", change: (saved: Saved) => withEntry(saved, 999) },
+      { description: "a new entry", change: (saved: Saved) => withEntry(saved, 1_000) },
+      { description: "a new term", change: (saved: Saved) => ({ ...saved, currentTerm: 2 }) },
+      { description: "a vote", change: (saved: Saved) => ({ ...saved, votedFor: "n2" }) },
+      { description: "an entry that replaces the last two", change: (saved: Saved) => withEntry(saved, 999) },
     ]
 
     for (const how of ["by the same process", "after reopening"]) {
@@ -103,9 +103,15 @@ group("11a", "The disk", () => {
         saved = storage.saved
       }
 
-      for (const { change, what } of changes) {
+      for (const { change, description } of changes) {
         const next = change(saved)
-        checkCost(disk, storage, saved, next, `a long snapshot and 1,000 entries are saved; then ${what}, ${how}`)
+        checkCost(
+          disk,
+          storage,
+          saved,
+          next,
+          `a long snapshot and 1,000 entries are saved; then ${description}, ${how}`,
+        )
         saved = next
       }
       crashes.checkRestored(crashes.restoredFrom(disk.durable), [saved], `1,000 entries, then four saves ${how}`)
@@ -164,9 +170,9 @@ group("11a", "The disk", () => {
     const path = newRealPath(cleanUp)
     const open = (): Storage => openFrom(project.openFolder(path), servers(3), path)
 
-    for (const { before, after, count } of crashes.saves) {
+    for (const { before, after, saveNumber } of crashes.saves) {
       const storage = open()
-      crashes.checkRestored(storage.saved, [before], `a real folder; ${formatSaves(count - 1)}`)
+      crashes.checkRestored(storage.saved, [before], `a real folder; ${formatSaves(saveNumber - 1)}`)
       storage.save(before, after)
       storage.close()
     }

@@ -136,10 +136,15 @@ group("11b", "Fast backtracking", () => {
       limit: number,
       leaderTerms: readonly Term[],
       followerTerms: readonly Term[],
-      what: string,
+      description: string,
     ): void => {
       const count = countRefusals(leaderTerms, followerTerms)
-      holds(count <= limit, `${what}: refusals before the first success`, `at most ${limit} refusals`, String(count))
+      holds(
+        count <= limit,
+        `${description}: refusals before the first success`,
+        `at most ${limit} refusals`,
+        String(count),
+      )
     }
 
     const far = [...times(1, 10), ...times(4, 2990)]

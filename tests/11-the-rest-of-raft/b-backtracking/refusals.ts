@@ -4,7 +4,7 @@ import type { AppendEntries, Conflict, Term } from "../../../projects/03-plannin
 import { logOf, vote } from "../../raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { stepWith } from "../project.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 
 /**
  * Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks
@@ -12,8 +12,8 @@ import { savedAs } from "../rows/initial-states.ts"
  */
 export function countRefusals(leaderTerms: readonly Term[], followerTerms: readonly Term[]): number {
   const saved = {
-    n1: savedAs({ currentTerm: 99, log: logOf(...leaderTerms) }),
-    n2: savedAs({ currentTerm: 99, log: logOf(...followerTerms) }),
+    n1: savedStateWith({ currentTerm: 99, log: logOf(...leaderTerms) }),
+    n2: savedStateWith({ currentTerm: 99, log: logOf(...followerTerms) }),
   }
   const cluster = new FullCluster(["n1", "n2"], { step: stepWith(["backtracking"]), saved })
   cluster.timeout("n1")
@@ -25,16 +25,16 @@ export function countRefusals(leaderTerms: readonly Term[], followerTerms: reado
     cluster.deliverWhere((message) => message === attempt)
     cluster.loseWhere(({ type }) => type === "AppendEntries")
 
-    const answer = cluster.inFlight.find((message) => message.type === "AppendEntriesResponse")
-    if (!attempt || !answer) break
-    if (answer.success) return refused
+    const reply = cluster.inFlight.find((message) => message.type === "AppendEntriesResponse")
+    if (!attempt || !reply) break
+    if (reply.success) return refused
 
-    cluster.deliverWhere((message) => message === answer)
+    cluster.deliverWhere((message) => message === reply)
     const conflict = conflictAt(followerTerms, attempt.prevLogIndex)
     const lastOfTerm = conflict.term === null ? 0 : leaderTerms.lastIndexOf(conflict.term) + 1
     const expectedPrevLogIndex = lastOfTerm > 0 ? lastOfTerm : conflict.index - 1
     try {
-      matches(answer.conflict, conflict, "the conflict in n2's last refusal")
+      matches(reply.conflict, conflict, "the conflict in n2's last refusal")
       const [next] = attemptsIn(cluster) // a trigger of project 5 may send more
       same(next?.prevLogIndex, expectedPrevLogIndex, "prevLogIndex in n1's attempt after that refusal")
     } catch (failure) {

@@ -6,10 +6,10 @@ import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../
 import { sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { failProperty } from "../../raft/safety-monitor.ts"
-import type { FullStepped } from "../rows/configurations.ts"
+import type { ObservedStep } from "../rows/configurations.ts"
 
 /** Fails if the step violates rule 7, 8 or 9. */
-export function checkBacktracking(step: FullStepped): void {
+export function checkBacktracking(step: ObservedStep): void {
   const { before, event } = step
   if (event.type === "AppendEntries" && event.term >= before.currentTerm) checkConflict(step, event)
 
@@ -23,7 +23,7 @@ export function checkBacktracking(step: FullStepped): void {
 }
 
 /** Checks the `conflict` in a follower's reply to an AppendEntries (rules 7 and 8). */
-function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogIndex }: AppendEntries): void {
+function checkConflict({ before: { id, log }, effects }: ObservedStep, { prevLogIndex }: AppendEntries): void {
   for (const { success, conflict } of sentOf(effects, "AppendEntriesResponse")) {
     const got = `${id}'s reply has ${conflict ? formatConflict(conflict) : "no conflict"}`
     if (success && conflict) failProperty("A success has no conflict (rule 8)", got)
@@ -45,12 +45,12 @@ const firstIndexOfTerm = ({ base, entries }: Log, term: Term): Index =>
   base.index + 1 + entries.findIndex((entry) => entry.term === term)
 
 /** Checks where the leader's next AppendEntries to `peer` starts, after a refusal with this conflict (rule 9). */
-function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, index }: Conflict): void {
+function checkAttempt({ before, effects }: ObservedStep, peer: ServerId, { term, index }: Conflict): void {
   const { id, log, nextIndex, matchIndex } = before
-  const lastPosition = log.entries.findLastIndex((entry) => entry.term === term)
-  const hasTerm = lastPosition >= 0 || term === log.base.term
+  const lastArrayIndex = log.entries.findLastIndex((entry) => entry.term === term)
+  const hasTerm = lastArrayIndex >= 0 || term === log.base.term
   // If no entry in the log has the term, `lastArrayIndex` is -1, so `lastOfTerm` is the index of the log's base.
-  const lastOfTerm = log.base.index + lastPosition + 1
+  const lastOfTerm = log.base.index + lastArrayIndex + 1
   const start = hasTerm ? lastOfTerm + 1 : index
 
   const isLateRefusal = start >= (nextIndex[peer] ?? 0) || start <= (matchIndex[peer] ?? 0)

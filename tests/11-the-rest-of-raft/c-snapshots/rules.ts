@@ -8,10 +8,10 @@ import type { FullNode, InstallSnapshot } from "../../../projects/11-the-rest-of
 import { sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { failProperty } from "../../raft/safety-monitor.ts"
-import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
+import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
 
 /** The chunks of a snapshot that a follower has collected so far. */
-interface Collected {
+interface PartialSnapshot {
   readonly term: Term
   readonly lastIncludedIndex: Index
   readonly data: string
@@ -21,7 +21,7 @@ interface Collected {
  * The offset of the chunk that a leader is sending to a follower, which the spec calls the position. It is "unknown"
  * where the rules allow the leader both to keep the offset and to forget it.
  */
-type Position = number | "unknown"
+type SendOffset = number | "unknown"
 
 /** How far a server has come in receiving a snapshot, and in sending its own. */
 interface Progress {
@@ -29,8 +29,8 @@ interface Progress {
    * Every partial snapshot that the server may be holding, where null stands for none. There can be several, because
    * the rules sometimes let a follower either keep or drop its chunks.
    */
-  readonly collected: readonly (Collected | null)[]
-  readonly positions: ReadonlyMap<ServerId, Position>
+  readonly collected: readonly (PartialSnapshot | null)[]
+  readonly sendOffsets: ReadonlyMap<ServerId, SendOffset>
 }
 
 /**
@@ -38,9 +38,9 @@ interface Progress {
  * and effects, because each student stores it in different fields. A server that has just started has no record.
  */
 const progressOf = new WeakMap<FullNode, Progress>()
-const atStart: Progress = { collected: [null], positions: new Map() }
+const atStart: Progress = { collected: [null], sendOffsets: new Map() }
 
-export function checkSnapshots(step: FullStepped): void {
+export function checkSnapshots(step: ObservedStep): void {
   const { before, event, after } = step
   const previous = progressOf.get(before) ?? atStart
   if (event.type === "compact") checkCompaction(step, event.index)
@@ -48,10 +48,10 @@ export function checkSnapshots(step: FullStepped): void {
 
   const collected =
     event.type === "InstallSnapshot" ? checkReceiver(step, event, previous.collected) : previous.collected
-  progressOf.set(after, { collected, positions: checkSender(step, previous.positions) })
+  progressOf.set(after, { collected, sendOffsets: checkSender(step, previous.sendOffsets) })
 }
 
-function checkCompaction({ before, event, after }: FullStepped, index: Index): void {
+function checkCompaction({ before, event, after }: ObservedStep, index: Index): void {
   if (index <= before.log.base.index || index > before.lastApplied) {
     same([after.log, after.snapshot], [before.log, before.snapshot], "the log and the snapshot (rule 11)")
     return
@@ -59,16 +59,20 @@ function checkCompaction({ before, event, after }: FullStepped, index: Index): v
 
   const { lastIncludedIndex, lastIncludedTerm, configuration, data } = after.snapshot
   const { voters, oldVoters } = configuration
-  const what = `${after.id}'s new snapshot`
-  same([lastIncludedIndex, lastIncludedTerm], [index, termAt(before.log, index)], `the last entry in ${what} (rule 10)`)
-  same({ voters, oldVoters }, configurationUpTo(before, index).configuration, `the configuration in ${what} (rule 10)`)
-  same(data, "data" in event && event.data, `the data in ${what} (rule 10)`)
+  const label = `${after.id}'s new snapshot`
+  same(
+    [lastIncludedIndex, lastIncludedTerm],
+    [index, termAt(before.log, index)],
+    `the last entry in ${label} (rule 10)`,
+  )
+  same({ voters, oldVoters }, configurationUpTo(before, index).configuration, `the configuration in ${label} (rule 10)`)
+  same(data, "data" in event && event.data, `the data in ${label} (rule 10)`)
   same(lastIndex(after.log), lastIndex(before.log), "the end of the log after compacting (rule 10)")
 }
 
 /** Checks how a server handles a chunk. Returns the partial snapshots that the server may be holding afterwards. */
 function checkReceiver(
-  step: FullStepped,
+  step: ObservedStep,
   chunk: InstallSnapshot,
   previous: Progress["collected"],
 ): Progress["collected"] {
@@ -109,17 +113,17 @@ function checkReceiver(
  * holding afterwards.
  */
 function checkCollecting(
-  step: FullStepped,
+  step: ObservedStep,
   chunk: InstallSnapshot,
-  got: ChunkOutcome["answer"],
+  got: ChunkOutcome["reported"],
   previous: Progress["collected"],
 ): Progress["collected"] {
   const allowed = previous.flatMap((collected) => outcomesOf(chunk, collected))
-  const fitting = allowed.filter(({ answer }) => answer === got)
+  const fitting = allowed.filter(({ reported }) => reported === got)
   if (fitting.length === 0) {
-    const answers = new Set(allowed.map(({ answer }) => formatReply(answer)))
+    const allowedReplies = new Set(allowed.map(({ reported }) => formatReply(reported)))
     failProperty(
-      `The reply says ${[...answers].join(" or ")} (rules 13 and 17)`,
+      `The reply says ${[...allowedReplies].join(" or ")} (rules 13 and 17)`,
       `${step.after.id} answers the chunk at offset ${chunk.offset} with ${formatReply(got)}`,
     )
   }
@@ -129,49 +133,50 @@ function checkCollecting(
   return [null]
 }
 
-const formatReply = (answer: ChunkOutcome["answer"]): string => (answer === "installed" ? answer : `received ${answer}`)
+const formatReply = (reported: ChunkOutcome["reported"]): string =>
+  reported === "installed" ? reported : `received ${reported}`
 
 interface ChunkOutcome {
   /** What the reply reports: the number of characters received, or that the snapshot is installed. */
-  readonly answer: number | "installed"
-  readonly collected: Collected | null
+  readonly reported: number | "installed"
+  readonly collected: PartialSnapshot | null
 }
 
 /**
  * Lists the reactions to `chunk` that the rules allow, for a follower that needs the snapshot and holds `collected`.
  */
-function outcomesOf(chunk: InstallSnapshot, collected: Collected | null): readonly ChunkOutcome[] {
+function outcomesOf(chunk: InstallSnapshot, collected: PartialSnapshot | null): readonly ChunkOutcome[] {
   const { term, lastIncludedIndex, offset, done } = chunk
   const appendedTo = (start: string): ChunkOutcome => {
     const data = start + chunk.data
-    return { answer: done ? "installed" : data.length, collected: { term, lastIncludedIndex, data } }
+    return { reported: done ? "installed" : data.length, collected: { term, lastIncludedIndex, data } }
   }
 
   const isSameSnapshot = collected?.term === term && collected.lastIncludedIndex === lastIncludedIndex
   if (isSameSnapshot) {
     if (offset === collected.data.length) return [appendedTo(collected.data)]
 
-    const ignored = { answer: collected.data.length, collected }
+    const ignored = { reported: collected.data.length, collected }
     return offset === 0 ? [ignored, appendedTo("")] : [ignored]
   }
 
-  const ignored = { answer: 0, collected }
-  if (offset > 0) return [ignored, { answer: 0, collected: null }]
+  const ignored = { reported: 0, collected }
+  if (offset > 0) return [ignored, { reported: 0, collected: null }]
 
   const isLate = collected?.term === term && collected.lastIncludedIndex > lastIncludedIndex
   return isLate ? [appendedTo(""), ignored] : [appendedTo("")]
 }
 
-function checkInstalled({ before, after, effects }: FullStepped, chunk: InstallSnapshot, data?: string): void {
+function checkInstalled({ before, after, effects }: ObservedStep, chunk: InstallSnapshot, data?: string): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term, configuration } = after.snapshot
-  const what = `${after.id}'s new snapshot`
-  same([index, term], [chunk.lastIncludedIndex, chunk.lastIncludedTerm], `the last entry in ${what} (rule 13)`)
+  const label = `${after.id}'s new snapshot`
+  same([index, term], [chunk.lastIncludedIndex, chunk.lastIncludedTerm], `the last entry in ${label} (rule 13)`)
   same(
     [configuration.voters, configuration.oldVoters],
     [chunk.configuration.voters, chunk.configuration.oldVoters],
-    `the lists in ${what} (rule 13)`,
+    `the lists in ${label} (rule 13)`,
   )
-  same(after.snapshot.data, data, `the data in ${what} (rules 13 and 17)`)
+  same(after.snapshot.data, data, `the data in ${label} (rules 13 and 17)`)
 
   const restored = effects.filter((effect) => effect.type === "restore").map(({ snapshot }) => snapshot)
   same(restored, [after.snapshot], "the snapshots in `restore` effects (rule 13)")
@@ -185,7 +190,7 @@ function checkInstalled({ before, after, effects }: FullStepped, chunk: InstallS
  * Checks the leader's matchIndex after an InstallSnapshotResponse.
  * @param installed  the snapshot's last index if the reply says `installed`, and otherwise 0
  */
-function checkMatchIndex({ before, event, after }: FullStepped, installed: Index): void {
+function checkMatchIndex({ before, event, after }: ObservedStep, installed: Index): void {
   if (after.role !== "leader" || !("from" in event)) return
 
   const previous = before.matchIndex[event.from] ?? 0
@@ -205,32 +210,37 @@ const needsSnapshot = ({ role, nextIndex, log }: FullNode, peer: ServerId): bool
  * Checks the chunks that a server sends. Returns the send offset for each follower that has been sent a chunk of the
  * current snapshot.
  */
-function checkSender(step: FullStepped, previous: Progress["positions"]): Progress["positions"] {
+function checkSender(step: ObservedStep, previous: Progress["sendOffsets"]): Progress["sendOffsets"] {
   const { before, after, effects } = step
   const chunks = sentOf(effects, "InstallSnapshot")
   if (after.role !== "leader" || after.log.base.index === 0) {
     if (chunks.length > 0 && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
       failProperty("Only a leader sends its snapshot (rule 12)", `${after.id} sends a chunk`)
     }
-    return atStart.positions
+    return atStart.sendOffsets
   }
 
   const isSameSnapshot = after.currentTerm === before.currentTerm && after.log.base.index === before.log.base.index
-  const positions = new Map<ServerId, Position>()
+  const sendOffsets = new Map<ServerId, SendOffset>()
   const peers = new Set([...Object.keys(after.nextIndex), ...previous.keys(), ...chunks.map(({ to }) => to)])
   for (const peer of peers) {
     const offsets = chunks.filter(({ to }) => to === peer).map(({ offset }) => offset)
-    const position = checkTransfer(step, peer, isSameSnapshot ? previous.get(peer) : undefined, offsets)
-    if (position !== undefined) positions.set(peer, position)
+    const sendOffset = checkTransfer(step, peer, isSameSnapshot ? previous.get(peer) : undefined, offsets)
+    if (sendOffset !== undefined) sendOffsets.set(peer, sendOffset)
   }
-  return positions
+  return sendOffsets
 }
 
 /**
  * Checks the `offsets` of the chunks that this step sends to one follower, and returns that follower's new send offset.
  * The send offset is undefined if no transfer to the follower has started.
  */
-function checkTransfer(step: FullStepped, peer: ServerId, position: Position | undefined, offsets: readonly number[]) {
+function checkTransfer(
+  step: ObservedStep,
+  peer: ServerId,
+  sendOffset: SendOffset | undefined,
+  offsets: readonly number[],
+) {
   const { before, event, after } = step
   const { index } = after.log.base
   const isReply = event.type === "InstallSnapshotResponse" && event.from === peer && event.term === after.currentTerm
@@ -244,7 +254,7 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
     )
   }
 
-  if (reply?.installed && typeof position === "number" && peer in after.nextIndex) {
+  if (reply?.installed && typeof sendOffset === "number" && peer in after.nextIndex) {
     if ((after.matchIndex[peer] ?? 0) < index || needsSnapshot(after, peer)) {
       failProperty(`matchIndex for ${peer} is at least ${index}, and nextIndex is above that (rule 12)`, "they are not")
     }
@@ -252,28 +262,28 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
     return undefined
   }
 
-  const uncertainPosition = position === undefined ? undefined : "unknown"
+  const uncertainOffset = sendOffset === undefined ? undefined : "unknown"
   if (!needsSnapshot(after, peer)) {
-    const wasSending = position !== undefined && peer in before.nextIndex
+    const wasSending = sendOffset !== undefined && peer in before.nextIndex
     if (!wasSending && !needsSnapshot(before, peer)) expectChunks([], "it does not need the snapshot (rule 12)")
-    return uncertainPosition
+    return uncertainOffset
   }
 
   const isDue = event.type === "heartbeatTimeout" && needsSnapshot(before, peer)
-  const isStarting = position === undefined && !reply && (isDue || offsets.length > 0)
+  const isStarting = sendOffset === undefined && !reply && (isDue || offsets.length > 0)
   const lacksProperStart = offsets.length === 0 || offsets.some((offset) => offset > 0)
   if (isStarting && lacksProperStart) expectChunks([0], "the transfer starts (rules 12 and 17)")
 
   // This `installed` reply is late. The leader may act on it, and may then restart the transfer, so any chunk is
   // allowed.
-  if (isReply && event.installed) return offsets.at(-1) ?? uncertainPosition
+  if (isReply && event.installed) return offsets.at(-1) ?? uncertainOffset
   // The reply to a probe falls under rule 76, which is not checked here.
-  if (typeof position !== "number" || reply?.probe !== undefined) return offsets.at(-1) ?? position
+  if (typeof sendOffset !== "number" || reply?.probe !== undefined) return offsets.at(-1) ?? sendOffset
 
-  if (reply && reply.received !== position) expectChunks([reply.received], "its reply changes the position (rule 17)")
-  else if (isDue) expectChunks([position], "every heartbeat resends the chunk in progress (rule 17)")
+  if (reply && reply.received !== sendOffset) expectChunks([reply.received], "its reply changes the position (rule 17)")
+  else if (isDue) expectChunks([sendOffset], "every heartbeat resends the chunk in progress (rule 17)")
   else expectChunks([], "this is neither a heartbeat nor a reply that changes its position (rule 17)")
-  return offsets.at(-1) ?? position
+  return offsets.at(-1) ?? sendOffset
 }
 
 const formatChunks = (offsets: readonly number[]): string =>

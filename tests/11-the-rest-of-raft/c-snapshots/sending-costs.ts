@@ -3,15 +3,15 @@ import { same } from "#suite"
 import { compacted, vote } from "../../raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { maxChunk } from "../clusters/machines.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 /** Measures what it costs to send a long snapshot over a network that delivers every message twice. */
 export function measureSending(): { scenario: string; offsets: readonly number[]; heartbeats: number } {
-  const compactedState = savedAs({ log: compacted(5, 3) })
+  const compactedState = savedStateWith({ log: compacted(5, 3) })
   // Each of these emojis is two characters long, so some chunks end in the middle of one.
   const data = Array.from({ length: 12 }, (_, i) => `${i % 10}${"😀".repeat(maxChunk / 2)}`).join("")
-  const saved = { n1: { ...compactedState, snapshot: { ...compactedState.snapshot, data } }, n2: savedAs() }
+  const saved = { n1: { ...compactedState, snapshot: { ...compactedState.snapshot, data } }, n2: savedStateWith() }
 
   const cluster = new FullCluster(["n1", "n2"], { step: checkedStepWith(["snapshots"]), saved })
   cluster.timeout("n1")

@@ -7,7 +7,7 @@
  */
 import { test, group, holds, same } from "#suite"
 import { maxChunk } from "../clusters/machines.ts"
-import { checkOverlaps } from "../rows/overlaps.ts"
+import { checkInterleavings } from "../rows/interleavings.ts"
 import { project } from "../project.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../random-walks/replication-walk.ts"
 import { rowsWith, rowWith } from "../rows/rows.ts"
@@ -224,9 +224,15 @@ group("11c", "Catching up from a snapshot", () => {
     runRandomReplicationWalks(["snapshots", "membership"], 10)
   })
 
-  test("11c.61", [10, 11, 12, 17], "sending a snapshot is interleaved with the leader's other work", { timeFactor: 3 }, () => {
-    checkOverlaps("snapshot", addReplicationModels)
-  })
+  test(
+    "11c.61",
+    [10, 11, 12, 17],
+    "sending a snapshot is interleaved with the leader's other work",
+    { timeFactor: 3 },
+    () => {
+      checkInterleavings("snapshot", addReplicationModels)
+    },
+  )
 
   schedules(`
     11c.43 [12 13 17] random schedules in which chunks of several leaders' snapshots are lost, duplicated or delayed

@@ -11,7 +11,11 @@ const data = "x".repeat(600_000)
  * Checks the time and traffic that it takes to send n3 a snapshot. Flow control is switched on, because the student's
  * project 5 may take many heartbeats to find out that n3 needs the snapshot.
  */
-function checkTransfer(variation: string, speed: number, copies: SlowLinks["copies"] = () => [0]): void {
+function checkTransfer(
+  variation: string,
+  speed: number,
+  deliveryDelays: SlowLinks["deliveryDelays"] = () => [0],
+): void {
   const cluster = new SlowLinks(["snapshots", "flow"])
   // n3 is cut off, and misses two entries and the first chunk. Then its link is stopped for 40 heartbeats.
   cluster.write("n1", ["a"], ["n3"])
@@ -23,7 +27,7 @@ function checkTransfer(variation: string, speed: number, copies: SlowLinks["copi
   cluster.run(2_000)
 
   cluster.speed = speed
-  cluster.copies = copies
+  cluster.deliveryDelays = deliveryDelays
   const scenario = `the first chunk of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${variation}`
   cluster.requireCatchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
 }
@@ -41,6 +45,8 @@ group("11c", "A slow link", { timeFactor: 3 }, () => {
       return chunks % 4 === 0 ? [] : [0]
     })
 
-    for (const [fate, copies] of Object.entries(unreliableReplies())) checkTransfer(`; ${fate}`, 200_000, copies)
+    for (const [description, deliveryDelays] of Object.entries(unreliableReplies())) {
+      checkTransfer(`; ${description}`, 200_000, deliveryDelays)
+    }
   })
 })

@@ -74,7 +74,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.#acted.set(id, because)
       this.set(state)
 
-      if (isBasicEvent(event)) requireAnswers(event, state, effects)
+      if (isBasicEvent(event)) checkProposalReplies(event, state, effects)
       this.monitor.step({ before, after: state, effects: effects.flatMap(toMonitorEffects) })
       this.machines.step(before, state, effects)
 
@@ -163,13 +163,13 @@ type MonitorEffect = Stepped["effects"][number]
  * Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log
  * (project 5).
  */
-function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
-  const answers = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
-  same(answers.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
+function checkProposalReplies(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
+  const replies = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
+  same(replies.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
 
-  for (const answer of answers) {
-    if (event.type === "propose" && answer.type === "accepted") {
-      same(entryAt(log, answer.index)?.command, event.command, `entry ${answer.index}, which was accepted`)
+  for (const reply of replies) {
+    if (event.type === "propose" && reply.type === "accepted") {
+      same(entryAt(log, reply.index)?.command, event.command, `entry ${reply.index}, which was accepted`)
     }
   }
 }

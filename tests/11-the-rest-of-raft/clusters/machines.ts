@@ -57,7 +57,7 @@ export class Machines {
    * Returns the `data` of a snapshot from a server that the test only pretends to run, such as the sender of a row's
    * `InstallSnapshot`. The same arguments always give the same data.
    */
-  writtenElsewhere(id: ServerId, index: Index, term: Term, length: number): string {
+  externalSnapshotData(id: ServerId, index: Index, term: Term, length: number): string {
     const data = uniqueText(`${id} up to ${index}/${term}`, length)
     if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#commandsUpTo(index, term))
     return data

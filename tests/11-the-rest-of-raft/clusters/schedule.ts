@@ -22,7 +22,7 @@ import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
 import { configurationFor } from "../rows/every-configuration.ts"
 import { project } from "../project.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 export interface FullSchedule {
@@ -51,16 +51,16 @@ export interface FullSchedule {
 export const schedules = testsOf(
   withCells(([seeds = "", settings = ""]) => {
     const [first = 0, last = first] = seeds.split("-").map(natural)
-    const given = valuesByName(phrasesOf(settings))
-    const number = (name: string) => natural(given.get(name)?.[0] ?? "0")
+    const valuesOf = valuesByName(phrasesOf(settings))
+    const numberOf = (name: string) => natural(valuesOf.get(name)?.[0] ?? "0")
 
-    const chapters = project.chapters.filter((chapter) => given.get("chapters")?.includes(chapter) ?? true)
+    const chapters = project.chapters.filter((chapter) => valuesOf.get("chapters")?.includes(chapter) ?? true)
     const schedule = {
-      voters: number("voters"),
-      spare: number("spare"),
-      steps: number("steps"),
+      voters: numberOf("voters"),
+      spare: numberOf("spare"),
+      steps: numberOf("steps"),
       chapters,
-      snapshotLength: given.has("snapshotLength") ? number("snapshotLength") : undefined,
+      snapshotLength: valuesOf.has("snapshotLength") ? numberOf("snapshotLength") : undefined,
     }
     forSeeds(first, last - first + 1, (seed) => runFullSchedule({ seed, ...schedule }))
   }),
@@ -92,7 +92,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
   recover(
     cluster,
     (id) => timeOutFirst(cluster, id),
-    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && completesWork(cluster, id, chapters),
+    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && catchesUpAndServesRead(cluster, id, chapters),
     "one leader, its whole log committed on every voter, and a read served",
   )
 }
@@ -102,7 +102,7 @@ function savedAtStart(
   voters: readonly ServerId[],
   all: readonly ServerId[],
 ): Readonly<Record<ServerId, Saved>> {
-  const saved = savedAs({ currentTerm: 0, ...configurationFor(seed, voters) })
+  const saved = savedStateWith({ currentTerm: 0, ...configurationFor(seed, voters) })
   return Object.fromEntries(all.map((id) => [id, saved]))
 }
 
@@ -174,7 +174,7 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
 }
 
 /** Whether the leader `id` can bring all voters up to date, and then serve a read. */
-function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
+function catchesUpAndServesRead(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
   let maxRounds = 60
   let lowestSum = Infinity
   for (let round = 0; round < maxRounds; round++) {
@@ -195,7 +195,7 @@ function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Ch
 
     const isChanging = chapters.includes("membership") && cluster.node(id).oldVoters.length > 0
     if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id))) {
-      return !chapters.includes("reads") || answersRead(cluster, id)
+      return !chapters.includes("reads") || servesRead(cluster, id)
     }
   }
   return false
@@ -214,7 +214,7 @@ function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role
   return role === "leader" && haveCommittedAll && configurations.size === 1
 }
 
-function answersRead(cluster: FullCluster, id: ServerId): boolean {
+function servesRead(cluster: FullCluster, id: ServerId): boolean {
   cluster.read(id)
   const read = cluster.reads
   cluster.settleOrFail()

@@ -47,7 +47,7 @@ export class SlowLinks {
    * Decides a message's fate. Returns one extra delay, in milliseconds, for each copy that arrives: `[]` loses the
    * message, and `[0, 1]` duplicates it.
    */
-  copies: (message: FullMessage) => readonly number[] = () => [0]
+  deliveryDelays: (message: FullMessage) => readonly number[] = () => [0]
   readonly #clock = createClock()
   readonly #step: FullStep
   readonly #nodes = new Map<ServerId, FullNode>()
@@ -91,7 +91,7 @@ export class SlowLinks {
 
   /** Proposes commands, while the servers in `cutOff` can neither send nor receive. */
   write(id: ServerId, commands: readonly Json[], cutOff: readonly ServerId[] = []): void {
-    this.copies = ({ from, to }) => (cutOff.includes(from) || cutOff.includes(to) ? [] : [0])
+    this.deliveryDelays = ({ from, to }) => (cutOff.includes(from) || cutOff.includes(to) ? [] : [0])
     this.handle(id, { type: "proposeAll", commands })
     this.run(10 * heartbeatMs)
   }
@@ -145,7 +145,9 @@ export class SlowLinks {
     link.isBusy = true
     const transmissionMs = (1_000 * messageLength(message)) / this.speed
     this.#after(transmissionMs, () => {
-      for (const delay of this.copies(message)) this.#after(latencyMs + delay, () => this.handle(message.to, message))
+      for (const delay of this.deliveryDelays(message)) {
+        this.#after(latencyMs + delay, () => this.handle(message.to, message))
+      }
       link.isBusy = false
       this.#transmitNext(link)
     })
@@ -158,8 +160,8 @@ export class SlowLinks {
     this.#after(heartbeatMs, () => this.#sendHeartbeat())
   }
 
-  #after(delay: number, what: () => void): void {
-    this.#clock.at(this.#clock.now + delay, what)
+  #after(delay: number, callback: () => void): void {
+    this.#clock.at(this.#clock.now + delay, callback)
   }
 }
 
@@ -177,10 +179,10 @@ const formatSize = (characters: number): string => `${Math.round(characters / 1_
  * Returns several `deliveryDelays` functions that delay or duplicate replies, by their description. The functions count
  * the replies that they have seen, so each call creates new ones.
  */
-export function unreliableReplies(): Readonly<Record<string, SlowLinks["copies"]>> {
-  const forReplies = (copies: (count: number) => readonly number[]): SlowLinks["copies"] => {
+export function unreliableReplies(): Readonly<Record<string, SlowLinks["deliveryDelays"]>> {
+  const forReplies = (deliveryDelays: (count: number) => readonly number[]): SlowLinks["deliveryDelays"] => {
     let count = 0
-    return ({ type }) => (type.endsWith("Response") ? copies(++count) : [0])
+    return ({ type }) => (type.endsWith("Response") ? deliveryDelays(++count) : [0])
   }
   return {
     "every reply arrives twice": forReplies(() => [0, 1]),

@@ -9,11 +9,11 @@ import { test, group, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, leader, logOf, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
-import { checkOverlaps } from "../rows/overlaps.ts"
+import { checkInterleavings } from "../rows/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../random-walks/replication-walk.ts"
 import { rowsWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
-import { clusterWithLeader, clusterFromCell } from "../rows/initial-states.ts"
+import { clusterWithLeader, clusterFromText } from "../rows/initial-states.ts"
 
 // In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.
 
@@ -105,7 +105,7 @@ group("11d", "Every kind of change", () => {
     const filler = Array.from({ length: 1_500 }, (_, i) => lookalikes[i % lookalikes.length] ?? null)
     const commands = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
     const entries = commands.map((command) => ({ term: 5, command }))
-    const cluster = clusterFromCell(["membership"], "n1")
+    const cluster = clusterFromText(["membership"], "n1")
 
     /**
      * Sends n1 the log of the leader of `term`, which consists of the first `kept` entries and a no-op entry. Checks
@@ -164,7 +164,7 @@ group("11d", "Every kind of change", () => {
     "a membership change is interleaved with the leader's other work",
     { timeFactor: 3 },
     () => {
-      for (const name of ["change", "removal"] as const) checkOverlaps(name, addReplicationModels)
+      for (const name of ["change", "removal"] as const) checkInterleavings(name, addReplicationModels)
     },
   )
 

@@ -11,7 +11,7 @@ import {
   configurationUpTo,
   isConfiguration,
   type IndexedConfiguration,
-  type FullStepped,
+  type ObservedStep,
 } from "../rows/configurations.ts"
 
 /** A change that a leader has accepted, but not yet appended. */
@@ -30,7 +30,7 @@ const records = new WeakMap<
   { readonly latest: IndexedConfiguration; readonly waiting: WaitingChange | undefined }
 >()
 
-export function checkMembership(step: FullStepped): void {
+export function checkMembership(step: ObservedStep): void {
   const { before, after } = step
   const record = records.get(before)
   const previous = record?.latest ?? configurationUpTo(before)
@@ -42,7 +42,7 @@ export function checkMembership(step: FullStepped): void {
     )
   }
 
-  const request = requestIn(step, previous, record?.waiting)
+  const request = expectedAfterRequest(step, previous, record?.waiting)
   const notAppended = checkAppended(step, previous, request.waiting)
   const isGivenUp = notAppended !== undefined && after.role !== "leader"
   const whyGivenUp = isGivenUp ? "it stepped down while a change was waiting (rule 21)" : undefined
@@ -58,7 +58,7 @@ export function checkMembership(step: FullStepped): void {
 }
 
 /** Checks that a leader sends entries and snapshots only to voters, and to servers that a waiting change adds. */
-function checkReceivers({ before, event, after, effects }: FullStepped, futureVoters: readonly ServerId[]): void {
+function checkReceivers({ before, event, after, effects }: ObservedStep, futureVoters: readonly ServerId[]): void {
   const allowed = [...membersOf(before), ...membersOf(after), ...futureVoters]
   // One exception is allowed: the snapshot chapter does not look at the configuration, so it may answer a removed
   // server's reply with the next chunk.
@@ -89,7 +89,7 @@ const hasCommittedInItsTerm = ({ log, commitIndex, currentTerm }: FullNode): boo
  * Works out what a `changeMembership` event must lead to. In the result, `waiting` is the change that waits afterwards.
  * `declined` is the reason why a change (the new one, or the one that it replaces) must be declined, if there is one.
  */
-function requestIn(step: FullStepped, latest: IndexedConfiguration, waiting: WaitingChange | undefined) {
+function expectedAfterRequest(step: ObservedStep, latest: IndexedConfiguration, waiting: WaitingChange | undefined) {
   const { before, event } = step
   if (event.type !== "changeMembership") return { waiting }
 
@@ -103,7 +103,7 @@ function requestIn(step: FullStepped, latest: IndexedConfiguration, waiting: Wai
 
 /** Returns why rule 20 forbids a change to `voters`, or undefined if the change may start. */
 function reasonToDecline(
-  { before, after, effects }: FullStepped,
+  { before, after, effects }: ObservedStep,
   latest: IndexedConfiguration,
   voters: readonly ServerId[],
 ): string | undefined {
@@ -124,7 +124,7 @@ function reasonToDecline(
  * Checks the step's `declined` effects for membership changes.
  * @param reason  why exactly one change must be declined, or undefined if no change may be declined
  */
-function checkDeclined({ after, effects }: FullStepped, reason: string | undefined): void {
+function checkDeclined({ after, effects }: ObservedStep, reason: string | undefined): void {
   const got = effects.filter((effect) => effect.type === "declined" && effect.what === "changeMembership" && effect.why)
   if (got.length === (reason === undefined ? 0 : 1)) return
 
@@ -149,7 +149,7 @@ function laggingServers(
 
 /** Checks the configurations that a leader appends. Returns the change that still waits. */
 function checkAppended(
-  step: FullStepped,
+  step: ObservedStep,
   previous: IndexedConfiguration,
   change: WaitingChange | undefined,
 ): WaitingChange | undefined {
@@ -162,28 +162,36 @@ function checkAppended(
     const command = entryAt(after.log, index)?.command ?? null
     if (!isConfiguration(command)) continue
 
-    const what = `${after.id} appends ${formatConfiguration(command)}`
+    const appended = `${after.id} appends ${formatConfiguration(command)}`
     const { voters, oldVoters } = last.configuration
     if (oldVoters.length > 0) {
       if (last.index > after.commitIndex) {
-        failProperty(`Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`, what)
+        failProperty(
+          `Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`,
+          appended,
+        )
       }
       if (formatConfiguration(command) !== formatConfiguration({ voters, oldVoters: [] })) {
-        failProperty(`When entry ${last.index} is committed, voters ${formatIds(voters)} alone follow (rule 23)`, what)
+        failProperty(
+          `When entry ${last.index} is committed, voters ${formatIds(voters)} alone follow (rule 23)`,
+          appended,
+        )
       }
     } else {
       if (!waiting) {
         return failProperty(
           "Only a change that was allowed to start, and is still waiting, is appended (rules 20 and 21)",
-          what,
+          appended,
         )
       }
 
       const joint = formatConfiguration({ voters: waiting.voters, oldVoters: voters })
-      if (formatConfiguration(command) !== joint) failProperty(`The joint configuration is ${joint} (rule 21)`, what)
+      if (formatConfiguration(command) !== joint) {
+        failProperty(`The joint configuration is ${joint} (rule 21)`, appended)
+      }
       const late = laggingServers(after, waiting, voters)
       if (late.length > 0) {
-        failProperty(`First, ${formatIds(late)} must acknowledge entry ${waiting.upTo} (rule 21)`, what)
+        failProperty(`First, ${formatIds(late)} must acknowledge entry ${waiting.upTo} (rule 21)`, appended)
       }
       waiting = undefined
     }
@@ -197,7 +205,7 @@ function checkAppended(
  * down when its removal is committed, but not before.
  */
 function checkLeader(
-  { before, event, after }: FullStepped,
+  { before, event, after }: ObservedStep,
   latest: IndexedConfiguration,
   waiting: WaitingChange | undefined,
 ): void {
@@ -244,7 +252,7 @@ function checkLeader(
 /**
  * Checks that a server starts an election after a timeout if rules 27 and 28 require one, and never if they forbid it.
  */
-function checkElection({ before, event, after, effects }: FullStepped, latest: IndexedConfiguration): void {
+function checkElection({ before, event, after, effects }: ObservedStep, latest: IndexedConfiguration): void {
   if (before.role === "leader" || (event.type !== "electionTimeout" && event.type !== "TimeoutNow")) return
 
   const { id, commitIndex } = before

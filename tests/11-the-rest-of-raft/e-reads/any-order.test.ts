@@ -6,11 +6,11 @@
 import { test, group, same } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./model.ts"
-import { checkOverlaps } from "../rows/overlaps.ts"
+import { checkInterleavings } from "../rows/interleavings.ts"
 import { rowWith } from "../rows/rows.ts"
 import { clusterWithLeader } from "../rows/initial-states.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { runRandomWalks, type BackgroundChapter } from "../random-walks/walk.ts"
+import { runRandomWalks, type InterferingChapter } from "../random-walks/walk.ts"
 
 /** A lease, in milliseconds. It is not a whole number, because a real lease is the result of a division. */
 const fractionalLease = 62.5
@@ -20,16 +20,16 @@ interface ModelOptions {
   readonly count: number
   readonly lease?: number | null
   /** Other chapters, whose events are mixed in and must make no difference. */
-  readonly background?: readonly BackgroundChapter[]
+  readonly interfering?: readonly InterferingChapter[]
 }
 
-function compareWithModel(chapters: readonly Chapter[], { count, lease = null, background = [] }: ModelOptions): void {
+function compareWithModel(chapters: readonly Chapter[], { count, lease = null, interfering = [] }: ModelOptions): void {
   runRandomWalks({
     chapters,
-    background,
+    interfering,
     lease,
     count,
-    begin: (walk) => {
+    setUp: (walk) => {
       const model = new ReadsModel(walk, lease)
       return (random) => model.move(random)
     },
@@ -79,13 +79,13 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   test("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
-    compareWithModel(["reads"], { count: 10, background: ["snapshots"] })
+    compareWithModel(["reads"], { count: 10, interfering: ["snapshots"] })
   })
 
   test("11e.53", [29, 30, 31, 32, 33, 34], "a round of Confirms is interleaved with the leader's other work", () => {
     // Interleaves a round of Confirms with a snapshot, a transfer and so on. The model judges every step. After each
     // phase, it also requires that a round has started if a read needs one.
-    checkOverlaps("round", (walk) => {
+    checkInterleavings("round", (walk) => {
       const model = new ReadsModel(walk, null)
       return () => model.requireRound()
     })

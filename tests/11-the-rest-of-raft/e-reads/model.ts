@@ -5,7 +5,7 @@ import type { Random } from "../../../workshop/lib/random.ts"
 import { sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { isMajority, makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"
-import type { FullStepped } from "../rows/configurations.ts"
+import type { ObservedStep } from "../rows/configurations.ts"
 
 interface WaitingRead extends Read {
   /** The round that must get a majority before the read is served. "no round": a round or a lease has confirmed it. */
@@ -135,7 +135,7 @@ export class ReadsModel {
     return this.#leaseMayHaveEnded || this.#transfer === "requested"
   }
 
-  observe(step: FullStepped): void {
+  observe(step: ObservedStep): void {
     const { before, event, after, effects } = step
     if (event.type === "Confirm") this.#requireReply(step, event)
     if (event.type === "read") {
@@ -172,7 +172,7 @@ export class ReadsModel {
   }
 
   /** Checks the Confirms that the leader sends in this step, and records the rounds that start or end. */
-  #followRounds({ event, after, effects }: FullStepped): void {
+  #followRounds({ event, after, effects }: ObservedStep): void {
     const walk = this.#walk
     const confirms = sentOf(effects, "Confirm")
     const next = confirms.find(({ round }) => !this.#rounds.includes(round))
@@ -218,7 +218,7 @@ export class ReadsModel {
   }
 
   /** Checks that this step serves or refuses exactly the reads that are due. */
-  #requireResults({ event, after, effects }: FullStepped): void {
+  #requireResults({ event, after, effects }: ObservedStep): void {
     const walk = this.#walk
     const reasonToWait = ({ needs }: WaitingRead): string | null => {
       if (needs !== "no round") return `it has no lease, and needs a majority for ${needs} (rules 31 and 35)`
@@ -249,7 +249,7 @@ export class ReadsModel {
     }
   }
 
-  #requireReply({ before, after, effects }: FullStepped, { from, term, round }: Confirm): void {
+  #requireReply({ before, after, effects }: ObservedStep, { from, term, round }: Confirm): void {
     const walk = this.#walk
     const isReset = effects.some(({ type }) => type === "resetElectionTimer")
     if (term < before.currentTerm) {

@@ -8,23 +8,23 @@ import { test, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { PreVoteModel, TransferModel } from "./model.ts"
 import { moveInElections } from "./moves.ts"
-import { checkOverlaps } from "../rows/overlaps.ts"
+import { checkInterleavings } from "../rows/interleavings.ts"
 import { rowWith } from "../rows/rows.ts"
-import { runRandomWalks, type BackgroundChapter } from "../random-walks/walk.ts"
+import { runRandomWalks, type InterferingChapter } from "../random-walks/walk.ts"
 
 /**
  * Gives one server sequences of random events (random walks), while models compare each step with the spec.
- * @param background  other chapters, whose events are mixed in and must make no difference
+ * @param interfering  other chapters, whose events are mixed in and must make no difference
  */
 function compareWithModel(
   chapters: readonly Chapter[],
-  { walks, background = [] }: { walks: number; background?: readonly BackgroundChapter[] },
+  { walks, interfering = [] }: { walks: number; interfering?: readonly InterferingChapter[] },
 ): void {
   runRandomWalks({
     chapters,
-    background,
+    interfering,
     count: walks,
-    begin: (walk) => {
+    setUp: (walk) => {
       if (chapters.includes("prevote")) walk.models.push(new PreVoteModel(walk))
       if (chapters.includes("transfer")) walk.models.push(new TransferModel(walk))
       const transferWeight = chapters.includes("transfer") ? 1 : 0
@@ -45,23 +45,23 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   })
 
   test("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
-    compareWithModel(["prevote", "transfer", "flow"], { walks: 13, background: ["snapshots", "reads"] })
+    compareWithModel(["prevote", "transfer", "flow"], { walks: 13, interfering: ["snapshots", "reads"] })
 
     // The random walks may miss this case: a leader that has served a read still steps down once the replies stop.
     const row = "leads 3 | read then 2x heartbeat then electionTimeout | leader | electionTimeout | follower"
     rowWith(["prevote", "reads"])(row)
   })
 
-  // `checkOverlaps` interleaves the named activity with a snapshot, a read and so on. The model judges every step.
+  // `checkInterleavings` interleaves the named activity with a snapshot, a read and so on. The model judges every step.
   test("11f.70", [36, 37, 38, 39, 40, 41], "check-quorum is interleaved with the leader's other work", () => {
-    checkOverlaps("checkQuorum", (walk): undefined => {
+    checkInterleavings("checkQuorum", (walk): undefined => {
       walk.models.push(new PreVoteModel(walk))
     })
   })
 
   test("11f.71", [42, 43, 44, 46], "a transfer is interleaved with the leader's other work", () => {
     for (const name of ["transfer", "slowTransfer"] as const) {
-      checkOverlaps(name, (walk): undefined => {
+      checkInterleavings(name, (walk): undefined => {
         walk.models.push(new TransferModel(walk))
       })
     }

@@ -7,14 +7,14 @@ import type { FullNode, PreVote } from "../../../projects/11-the-rest-of-raft/co
 import { sent, sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { isMajority, mayStartElection, peersOf, type RandomWalk } from "../random-walks/walk.ts"
-import type { FullStepped } from "../rows/configurations.ts"
+import type { ObservedStep } from "../rows/configurations.ts"
 
 export const lastTermOf = ({ log }: FullNode): number => termAt(log, lastIndex(log)) ?? 0
 
-const resetsTimer = ({ effects }: FullStepped): boolean => effects.some(({ type }) => type === "resetElectionTimer")
+const resetsTimer = ({ effects }: ObservedStep): boolean => effects.some(({ type }) => type === "resetElectionTimer")
 
 /** Requires that n1 has started an election in the term after `term`. */
-function requireElection(walk: RandomWalk, step: FullStepped, term: number, cause: "pre-vote" | "transfer"): void {
+function requireElection(walk: RandomWalk, step: ObservedStep, term: number, cause: "pre-vote" | "transfer"): void {
   const isTransfer = cause === "transfer"
   const rule = isTransfer ? 45 : 38
 
@@ -66,7 +66,7 @@ export class PreVoteModel {
     this.#walk = walk
   }
 
-  observe(step: FullStepped): void {
+  observe(step: ObservedStep): void {
     const { before, event, after } = step
     const isCurrent = "term" in event && event.term >= before.currentTerm
     if (event.type === "minimumElectionTimeout") this.#hearsLeader = false
@@ -94,7 +94,7 @@ export class PreVoteModel {
     this.#checkQuorum(step)
   }
 
-  #checkVoteRequest(step: FullStepped): void {
+  #checkVoteRequest(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const isSame = after.currentTerm === before.currentTerm && after.role === before.role
@@ -112,7 +112,7 @@ export class PreVoteModel {
     }
   }
 
-  #requireReply(step: FullStepped, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
+  #requireReply(step: ObservedStep, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
     const { before, after, effects } = step
     const replyTerm = Math.max(term, before.currentTerm)
     const lastTerm = lastTermOf(before)
@@ -135,7 +135,7 @@ export class PreVoteModel {
     this.#walk.require(isSame && !resetsTimer(step), "nothing changes, except that a newer term is adopted (rule 39)")
   }
 
-  #checkPreVoteStart(step: FullStepped): void {
+  #checkPreVoteStart(step: ObservedStep): void {
     const { before, after, effects } = step
     const { currentTerm, log } = before
     this.#grants.certain.clear()
@@ -161,7 +161,7 @@ export class PreVoteModel {
   }
 
   /** Checks that n1 starts an election when a majority has granted its pre-vote, and not before. */
-  #checkElectionStart(step: FullStepped): void {
+  #checkElectionStart(step: ObservedStep): void {
     const { before, event, after } = step
     const { certain, possible } = this.#grants
     const knownTerm = Math.max(before.currentTerm, "term" in event ? event.term : 0)
@@ -178,7 +178,7 @@ export class PreVoteModel {
     }
   }
 
-  #checkQuorum(step: FullStepped): void {
+  #checkQuorum(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     if (before.role !== "leader") {
@@ -207,7 +207,7 @@ export class PreVoteModel {
   }
 
   /** At its election timeout, a leader steps down unless a majority has replied since the previous one. */
-  #endQuorumPeriod({ before, after, effects }: FullStepped): void {
+  #endQuorumPeriod({ before, after, effects }: ObservedStep): void {
     const walk = this.#walk
     const { certain, possible } = this.#replies
     if (isMajority(before, certain)) {
@@ -237,7 +237,7 @@ export class TransferModel {
     this.#walk = walk
   }
 
-  observe(step: FullStepped): void {
+  observe(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     this.#trackTransfer(step)
@@ -257,7 +257,7 @@ export class TransferModel {
   }
 
   /** Checks that a transfer starts, is declined or times out when it should. */
-  #trackTransfer(step: FullStepped): void {
+  #trackTransfer(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const declined = effects.filter((effect) => effect.type === "declined")
@@ -285,7 +285,7 @@ export class TransferModel {
     }
   }
 
-  #checkTimeoutNow(step: FullStepped): void {
+  #checkTimeoutNow(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const timeoutNows = sentOf(effects, "TimeoutNow")
@@ -320,7 +320,7 @@ export class TransferModel {
     }
   }
 
-  #checkProposals({ before, after, effects }: FullStepped, count: number): void {
+  #checkProposals({ before, after, effects }: ObservedStep, count: number): void {
     const leader = before.role === "leader" ? null : before.leader
     const isRefused = before.role !== "leader" || this.#transfer !== null
 

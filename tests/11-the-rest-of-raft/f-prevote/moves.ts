@@ -8,7 +8,7 @@ import { lastTermOf } from "./model.ts"
  * Gives n1 a random event that concerns elections.
  * @param transferWeight  1 to include the events of leadership transfers, and 0 to leave them out
  */
-export function moveInElections(walk: RandomWalk, random: Random, transfers: number): void {
+export function moveInElections(walk: RandomWalk, random: Random, transferWeight: number): void {
   const { role, currentTerm: term, log } = walk.node
   const isLeader = role === "leader"
   const deliver = (text: string) => () => walk.handle(text)
@@ -45,7 +45,7 @@ export function moveInElections(walk: RandomWalk, random: Random, transfers: num
   makeWeightedMove(random, [
     { weight: isLeader ? 5 : 10, move: () => walk.timeOut() },
     { weight: 4, move: deliver("minimumElectionTimeout") },
-    { weight: isLeader ? 0 : 5 + 10 * transfers, move: () => walk.elect() },
+    { weight: isLeader ? 0 : 5 + 10 * transferWeight, move: () => walk.elect() },
     { weight: isLeader ? 3 : 8, move: deliver(`PreVote, ${from}, term ${anyTerm}, ${lastLog(anyTerm + 1)}`) },
     { weight: isLeader ? 2 : 3, move: deliver(`RequestVote, ${from}, term ${anyTerm}, ${lastLog(anyTerm)}`) },
     { weight: 1, move: deliver(`RequestVote, ${from}, term ${anyTerm}, ${lastLog(anyTerm)}, leadershipTransfer`) },
@@ -60,12 +60,12 @@ export function moveInElections(walk: RandomWalk, random: Random, transfers: num
     { weight: isLeader ? 21 : 1, move: deliver(`${reply}, ${from}, term ${replyTerm}`) },
     { weight: isLeader ? 10 : 0, move: deliver(`success all, ${from}`) },
     { weight: isLeader ? 4 : 1, move: deliver("heartbeatTimeout") },
-    { weight: 1 + 5 * transfers, move: () => walk.handle({ type: "proposeAll", commands }) },
+    { weight: 1 + 5 * transferWeight, move: () => walk.handle({ type: "proposeAll", commands }) },
     {
       weight: isLeader ? 2 : 0,
       move: () => walk.handle({ type: "changeMembership", voters: randomVoters(walk, random) }),
     },
-    { weight: isLeader ? 10 * transfers : transfers, move: deliver(`transferLeadership to ${successor}`) },
-    { weight: isLeader ? 0 : 3 * transfers, move: deliver(`TimeoutNow, term ${leadersTerm}`) },
+    { weight: isLeader ? 10 * transferWeight : transferWeight, move: deliver(`transferLeadership to ${successor}`) },
+    { weight: isLeader ? 0 : 3 * transferWeight, move: deliver(`TimeoutNow, term ${leadersTerm}`) },
   ])
 }

@@ -10,7 +10,7 @@ import { successReply, sentOf } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { commandOfLength, handleText } from "../rows/notation.ts"
 import { rowsWith } from "../rows/rows.ts"
-import { clusterFromCell } from "../rows/initial-states.ts"
+import { clusterFromText } from "../rows/initial-states.ts"
 
 const lastIndexIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
 
@@ -22,7 +22,7 @@ const initialEnd = 3
 
 group("11g", "Backpressure and message sizes", () => {
   test("11g.30", [49], "thousands of tiny entries are also limited by maxInFlight", () => {
-    const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2, replicating n2")
+    const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2, replicating n2")
     const commands = copies(500, commandOfLength(130))
     const effects = Array.from({ length: 19 }, () => cluster.handle("n1", { type: "proposeAll", commands }))
 
@@ -37,7 +37,7 @@ group("11g", "Backpressure and message sizes", () => {
     // Each list of commands is just over a message's limit of 4,194,304 characters: 5 × 839,000 = 4,195,000, and
     // 900,000 + 6 × 549,200 = 4,195,200, since JSON needs six characters for a control character.
     for (const commands of [copies(5, "x".repeat(839_000)), ["x".repeat(900_000), "\u0001".repeat(549_200)]]) {
-      const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
+      const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
       handleText(cluster, "n1", "success all, from n2 n3")
       const effects = [...cluster.handle("n1", { type: "proposeAll", commands })]
       const end = lastIndex(cluster.node("n1").log)
@@ -64,7 +64,7 @@ group("11g", "Backpressure and message sizes", () => {
     [47],
     "if the entries for one follower do not fit in one message, the others are not sent anything twice",
     () => {
-      const cluster = clusterFromCell(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
+      const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
       handleText(cluster, "n1", "success all, from n2")
       const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
       const later = cluster.handle("n1", successReply("n2", "n1", leadersTerm, initialEnd))

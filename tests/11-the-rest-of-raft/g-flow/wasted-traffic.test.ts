@@ -18,13 +18,13 @@ const commands = (count: number, length = 20_000): readonly string[] => Array<st
 function checkCatchUp(
   variation: string,
   prepare: (chapters: readonly Chapter[]) => SlowLinks,
-  { leader = "n1", id = "n3", copies = (): readonly number[] => [0] }: CatchUpOptions = {},
+  { leader = "n1", id = "n3", deliveryDelays = (): readonly number[] => [0] }: CatchUpOptions = {},
 ): void {
   for (const chapters of [["flow"], ["flow", "backtracking"]] as const) {
     for (const speed of [500_000, 20_000_000]) {
       const cluster = prepare(chapters)
       cluster.speed = speed
-      cluster.copies = copies
+      cluster.deliveryDelays = deliveryDelays
 
       const lacking = () =>
         cluster.node(leader).log.entries.filter(({ term }, i) => termAt(cluster.node(id).log, i + 1) !== term)
@@ -38,7 +38,7 @@ interface CatchUpOptions {
   readonly leader?: ServerId
   readonly id?: ServerId
   /** The delay of each copy of a message that arrives. Default: one copy, without delay. */
-  readonly copies?: SlowLinks["copies"]
+  readonly deliveryDelays?: SlowLinks["deliveryDelays"]
 }
 
 /** A cluster whose three servers share 2 MB of entries, so that a leader that goes back too far sends much more. */
@@ -107,8 +107,10 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
   })
 
   test("11g.55", rules, "replies that are duplicated or late waste little", () => {
-    for (const [fate, copies] of Object.entries(unreliableReplies())) {
-      checkCatchUp(`${absence}; ${fate}`, (chapters) => withAbsentN3(chapters, commands(12, 100_000)), { copies })
+    for (const [description, deliveryDelays] of Object.entries(unreliableReplies())) {
+      checkCatchUp(`${absence}; ${description}`, (chapters) => withAbsentN3(chapters, commands(12, 100_000)), {
+        deliveryDelays,
+      })
     }
   })
 })

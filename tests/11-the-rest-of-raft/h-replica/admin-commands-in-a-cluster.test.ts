@@ -147,11 +147,11 @@ group("11h", "Admin commands", () => {
     cluster.up.delete("n2")
     cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
     cluster.heartbeatRounds(30)
-    same(cluster.n1.answers.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
+    same(cluster.n1.replyTexts.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
 
     cluster.n1.handleText(["c: RAFT transfer n2", "c gives up"])
     cluster.heartbeatRounds(20)
-    same(cluster.n1.answers.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
+    same(cluster.n1.replyTexts.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
   })
 
   test("11h.44", [63], "a leader that is not on the list first hands over to a server that responds", () => {
@@ -173,7 +173,7 @@ group("11h", "Admin commands", () => {
 
       cluster.n1.handleText(["a: SET k v"])
       const moved = `a MOVED 0 10.0.0.${leader.slice(1)}:800${leader.slice(1)}`
-      same(cluster.n1.answers.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
+      same(cluster.n1.replyTexts.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
     }
   })
 })

@@ -55,8 +55,8 @@ class Leader {
 
   /** Checks the operator's new replies. */
   expectReply(expected: "not yet" | "ERR" | "a bulk string"): this {
-    const all = this.n1.answers.filter((answer) => answer.startsWith("o "))
-    const newReplies = all.slice(this.#checkedReplies).map((answer) => answer.slice("o ".length))
+    const all = this.n1.replyTexts.filter((replyText) => replyText.startsWith("o "))
+    const newReplies = all.slice(this.#checkedReplies).map((replyText) => replyText.slice("o ".length))
     const kinds = newReplies.map((reply) => (reply.startsWith('"') ? "a bulk string" : reply))
     this.#checkedReplies = all.length
     same(kinds.join(", ") || "not yet", expected, `${this.scenario}\nthe reply to the operator`)
@@ -179,7 +179,7 @@ group("11h", "Admin commands", () => {
       .adminCommand("transfer n3")
       .receives("a: INCR n", "b: INCR n", "b gives up")
       .heartbeats(1, "n2")
-    same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
+    same(leader.n1.replyTexts, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
     leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
   })
 
@@ -220,7 +220,7 @@ group("11h", "Admin commands", () => {
       else leader.receivesTimes(2, "heartbeatTimeout", ...replies)
       leader.expectReply("a bulk string").heartbeats(2, "n2 n3 n4 n5").sentTimeoutNowTo("n3").hasConfigurations(0)
 
-      const reply = leader.n1.answers.find((answer) => answer.startsWith("o ")) ?? ""
+      const reply = leader.n1.replyTexts.find((replyText) => replyText.startsWith("o ")) ?? ""
       holds(reply.includes("n3"), leader.scenario, "a reply that names n3", show(reply))
     }
   })
@@ -284,7 +284,7 @@ group("11h", "Admin commands", () => {
     const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
     n1.handleText(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
     const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
-    same(n1.answers, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
+    same(n1.replyTexts, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
   })
 
   test("11h.82", [52, 67], "an admin command's effects are passed on: a transfer restarts the election timer", () => {
@@ -394,6 +394,6 @@ function requireHandover(leader: Leader, successors: readonly string[], isTransf
   const notified = leader.n1.sent.find(({ type }) => type === "TimeoutNow")?.to ?? "nobody"
   holds(successors.includes(notified), leader.scenario, `TimeoutNow to ${successors.join(" or ")}`, notified)
 
-  const reply = leader.n1.answers[0] ?? ""
+  const reply = leader.n1.replyTexts[0] ?? ""
   if (!isTransfer) holds(reply.includes(notified), leader.scenario, `a reply that names ${notified}`, show(reply))
 }

@@ -14,7 +14,7 @@ import { lastIndex } from "../../raft/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { soleLeader, requestInput, Server } from "./replicas.ts"
 import { leaderOfThree } from "./rows.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 
 /** The number of applied entries that are still in a server's log. */
 const appliedInLog = ({ node }: Server): number => node.lastApplied - node.log.base.index
@@ -62,17 +62,17 @@ class CompactionChecker {
     return server.machine
   }
 
-  note(what: string): void {
-    this.#trace.push(what)
+  note(description: string): void {
+    this.#trace.push(description)
   }
 
-  handle(server: Server, what: string, inputs: readonly FullInput<string>[]): void {
+  handle(server: Server, description: string, inputs: readonly FullInput<string>[]): void {
     const before = server.node.log.base.index
     const wasDue = appliedInLog(server) >= this.#compactAt
     server.handle(...inputs)
 
     const { log, lastApplied, snapshot } = server.node
-    this.note(`${what}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
+    this.note(`${description}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
     const scenario = this.#trace.join("\n")
     if (log.base.index === before) {
       return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")
@@ -97,9 +97,9 @@ class CompactionChecker {
     )
   }
 
-  #compare(json: string, index: number, what: string): void {
+  #compare(json: string, index: number, description: string): void {
     const expected = JSON.stringify(this.machines[index])
-    const scenario = `${this.#trace.join("\n")}\n${what}, compared with that of a server that has applied ${index} entries`
+    const scenario = `${this.#trace.join("\n")}\n${description}, compared with that of a server that has applied ${index} entries`
     if (json !== expected) same(JSON.parse(json), JSON.parse(expected), scenario) // texts are much faster to compare
   }
 
@@ -173,13 +173,13 @@ function runFollower(random: Random, compactAt: number): void {
       inputs.push(snapshotUpTo(end))
     }
 
-    const what = inputs.length > 0 ? `a snapshot up to ${end}, and ` : ""
+    const description = inputs.length > 0 ? `a snapshot up to ${end}, and ` : ""
     const newlyCommitted = random.pick([0, 1, 1, 2, 3, compactAt, 2 * compactAt + 1])
     commitIndex = Math.min(commands.length, commitIndex + newlyCommitted)
     const uncommitted = random.pick([0, 0, 1, compactAt])
     const count = Math.max(0, commitIndex + uncommitted - end)
     inputs.push(appendEntries(leader("n2", { log: checker.log, commitIndex }), "n1", end, count))
-    checker.handle(n1, `${what}entries, committed up to ${commitIndex}`, inputs)
+    checker.handle(n1, `${description}entries, committed up to ${commitIndex}`, inputs)
 
     if (random.chance(0.3)) checker.idle(n1)
     if (round % 8 === 0) {
@@ -210,7 +210,7 @@ class Leader {
     snapshotSource.handleText(["a: SET long x"])
     const padding = "x".repeat(length - JSON.stringify(snapshotSource.machine).length)
     snapshotSource.handleText([`a: SET long x${padding}`])
-    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[roleOfN3] })
+    const saved = savedStateWith({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[roleOfN3] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(snapshotSource.machine) }
 
     // Switch the membership chapter on only where it is needed, since it would end a joint configuration.

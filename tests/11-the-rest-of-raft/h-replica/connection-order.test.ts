@@ -57,7 +57,7 @@ group("11h", "The order of requests on a connection", () => {
     ]
     for (const input of inputs) n1.handleText([input])
 
-    const got = n1.answers.filter((answer) => /^[abc] /.test(answer)).toSorted()
+    const got = n1.replyTexts.filter((replyText) => /^[abc] /.test(replyText)).toSorted()
     const seesOlderStateLater = /"1".*null/.test(got.join())
     const isInOrder = got.length === 3 && !seesOlderStateLater
     holds(isInOrder, inputs.join("\n"), "replies for a, b and c; if one sees the INCR, so do the later ones", show(got))
@@ -81,10 +81,10 @@ group("11h", "Limits", () => {
   test("11h.36", [66], "a write that does not fit is refused, and fits as soon as keys are deleted", () => {
     const n1 = small()
     n1.handleText([`a: SET one ${long}`, `b: SET two ${long}`, "c: EXISTS one two", "heartbeatTimeout"])
-    same(n1.answers, ["a OK", "b ERR", "c 1"], "there is room for one long value; SET one, SET two, EXISTS one two")
+    same(n1.replyTexts, ["a OK", "b ERR", "c 1"], "there is room for one long value; SET one, SET two, EXISTS one two")
 
     n1.handleText([`d: SET one ${long.toUpperCase()}`, "e: DEL one", `f: SET two ${long}`])
-    same(n1.answers.slice(3), ["d OK", "e 1", "f OK"], "then, together: SET one again, DEL one, SET two")
+    same(n1.replyTexts.slice(3), ["d OK", "e 1", "f OK"], "then, together: SET one again, DEL one, SET two")
     same(
       n1.machine.applied,
       n1.node.lastApplied - 1,
@@ -96,11 +96,11 @@ group("11h", "Limits", () => {
     const n1 = small()
     n1.handleText(["a: open", "b: open", `c: 1.1 SET one ${long}`, `d: 2.1 SET two ${long}`, `e: 1.1 SET one ${long}`])
     const scenario = "there is room for one long value; session 1 sets one, session 2 sets two"
-    same(n1.answers.slice(2), ["c OK", "d ERR", "e OK"], `${scenario}, and session 1 repeats its command`)
+    same(n1.replyTexts.slice(2), ["c OK", "d ERR", "e OK"], `${scenario}, and session 1 repeats its command`)
 
     n1.handleText(["f: 1.2 DEL one", `g: 2.1 SET two ${long}`, "h: EXISTS two", "heartbeatTimeout"])
     same(
-      n1.answers.slice(5),
+      n1.replyTexts.slice(5),
       ["f 1", "g ERR", "h 0"],
       `${scenario}; DEL one; session 2 repeats its command; EXISTS two`,
     )
@@ -114,7 +114,7 @@ group("11h", "Limits", () => {
     const n1 = soleLeader({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
     n1.handleText(["a: DEL k0", "b: SET k1 x", "c: SET k1 y", "d: INCR n"])
     const scenario = "a server starts with more than `maxState`; DEL k0, SET k1 x, SET k1 y, INCR n"
-    same(n1.answers, ["a 1", "b OK", "c OK", "d ERR"], scenario)
+    same(n1.replyTexts, ["a 1", "b OK", "c OK", "d ERR"], scenario)
   })
 
   test("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
@@ -129,7 +129,7 @@ group("11h", "Limits", () => {
         n1.handleText([...earlier, `a: ${line}`])
 
         const scenario = `maxState ${maxState}; ${line.slice(0, 20)} would make the store ${size} characters long`
-        same(n1.answers.at(-1), maxState === size ? unlimited.answers.at(-1) : "a ERR", `${scenario}: the reply`)
+        same(n1.replyTexts.at(-1), maxState === size ? unlimited.replyTexts.at(-1) : "a ERR", `${scenario}: the reply`)
         const [got, expected] = [n1, unlimited].map(({ machine }) => ({ ...machine.sessions["1"], reply: null }))
         same(got, expected, `${scenario}: session 1, apart from its reply`)
       }
@@ -145,7 +145,7 @@ group("11h", "Limits", () => {
     for (const line of lines) n1.handleText([`a: ${line}`])
     n1.handleText(["success all"])
     const scenario = `room for one long value, maxKeys 1; committed together: ${lines.join("; ").replaceAll(long, "…")}`
-    same(n1.answers, ["a OK", "a ERR", "a 1", "a OK", "a OK", 'a "1"', "a ERR"], `${scenario}\nthe replies`)
+    same(n1.replyTexts, ["a OK", "a ERR", "a 1", "a OK", "a OK", 'a "1"', "a ERR"], `${scenario}\nthe replies`)
 
     follower.handleText([`n2 leads 1: ${lines.join("; ")} (commit 7)`])
     same(follower.machine, n1.machine, `${scenario}\na follower's machine, compared with the leader's`)
@@ -159,7 +159,7 @@ group("11h", "Limits", () => {
     n1.handleText(["g: KEYS *", "heartbeatTimeout"])
 
     const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
-    same(n1.answers.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
+    same(n1.replyTexts.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
   })
 
   test("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
@@ -181,7 +181,7 @@ group("11h", "Limits", () => {
 
     const scenario = `maxState ${maxState}; … is 1,000 characters\n${inputs.join("\n").replaceAll(key, "…")}\nthe replies`
     // Do not compare the keys in a list, because matching patterns is an optional rule of project 1.
-    const answers = n1.answers.slice(1).map((answer) => answer.replace(/\[.*/, "a list"))
-    same(answers, ["a OK", "b a list", "c 1", "d OK", "e ERR", "f ERR", "g a list"], scenario)
+    const replyTexts = n1.replyTexts.slice(1).map((replyText) => replyText.replace(/\[.*/, "a list"))
+    same(replyTexts, ["a OK", "b a list", "c 1", "d OK", "e ERR", "f ERR", "g a list"], scenario)
   })
 })

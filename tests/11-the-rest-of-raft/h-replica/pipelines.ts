@@ -123,20 +123,20 @@ class Pipelines {
   }
 
   #requireOrder(): void {
-    const { answers } = this.#n1
-    const all = answers.join(", ")
-    this.#require(answers.length === this.#requests.length, "one reply to each request", all)
+    const { replyTexts } = this.#n1
+    const all = replyTexts.join(", ")
+    this.#require(replyTexts.length === this.#requests.length, "one reply to each request", all)
 
     const results = this.#requests.map((request) => {
-      const position = answers.findIndex((answer) => answer.startsWith(`${request.client} `))
-      const value = Number(numericReply.exec(answers[position] ?? "")?.[1])
+      const replyIndex = replyTexts.findIndex((replyText) => replyText.startsWith(`${request.client} `))
+      const value = Number(numericReply.exec(replyTexts[replyIndex] ?? "")?.[1])
       this.#require(value >= 0, `a number for ${request.client}`, all)
-      return { ...request, position, value }
+      return { ...request, replyIndex, value }
     })
 
     for (const [i, later] of results.entries()) {
       for (const earlier of results.slice(0, i)) {
-        const wasAnswered = earlier.position < later.repliesBefore
+        const wasAnswered = earlier.replyIndex < later.repliesBefore
         const isSameConnection = later.connection !== null && later.connection === earlier.connection
         if (!wasAnswered && !isSameConnection) continue
 

@@ -70,12 +70,13 @@ group("11h", "Reads", () => {
     n1.handleText(["a: GET k", "b: GET k"])
     n1.handleText(["n2 leads 2:"])
 
-    const isRefused = n1.answers.length === 2 && n1.answers.every((answer) => /^[ab] (MOVED|CLUSTERDOWN)/.test(answer))
+    const isRefused =
+      n1.replyTexts.length === 2 && n1.replyTexts.every((replyText) => /^[ab] (MOVED|CLUSTERDOWN)/.test(replyText))
     holds(
       isRefused,
       "clients a and b are waiting for their reads; n2 is the leader in term 2",
       "exactly one MOVED or CLUSTERDOWN reply for each client",
-      show(n1.answers),
+      show(n1.replyTexts),
     )
   })
 })

@@ -107,7 +107,7 @@ export class Server {
   }
 
   /** All replies in row notation, such as `a OK`. */
-  get answers(): readonly string[] {
+  get replyTexts(): readonly string[] {
     return this.replies.map(formatReply)
   }
 

@@ -85,7 +85,11 @@ group("11h", "Requests, as in project 10", () => {
         n1.handleText(["a: SET k v"])
         const log = { ...logOf(), entries: [{ term: 2, command }] }
         n1.handle(appendEntries(leader("n2", { currentTerm: 2, log, commitIndex: 1 }), "n1", 0))
-        same(n1.answers, ["a TRYAGAIN"], `a's entry is replaced by a committed one with the command ${show(command)}`)
+        same(
+          n1.replyTexts,
+          ["a TRYAGAIN"],
+          `a's entry is replaced by a committed one with the command ${show(command)}`,
+        )
       }
     },
   )
@@ -95,7 +99,7 @@ group("11h", "Requests, as in project 10", () => {
     const n1 = new Server("n1", { chapters: ["reads"], cluster: { ...addresses, n2 } })
     n1.handleText(["n2 leads 1:", "a: SET k v", "b: GET k"])
     const expected = ["a MOVED 0 [fe80::2]:8002", "b MOVED 0 [fe80::2]:8002"]
-    same(n1.answers, expected, "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1")
+    same(n1.replyTexts, expected, "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1")
   })
 
   test("11h.61", [52], "an entry's command is the request, with nothing added or changed", () => {
@@ -135,15 +139,15 @@ group("11h", "Requests, as in project 10", () => {
           { ...successReply("n2", "n1", 2, 0), success: false },
         ])
 
-        const answeredPositions = ({ outputs }: typeof first) => {
+        const answeredIndexes = ({ outputs }: typeof first) => {
           const replies = outputs.filter((output) => output.type === "reply")
           return replies.map(({ client }) => clients.indexOf(client)).toSorted()
         }
         const scenario = `the clients ${show(clients)} send ${line}, and the one at position ${gone} gives up`
-        same(answeredPositions(first), [gone], `${scenario}: the positions of those that get a reply`)
+        same(answeredIndexes(first), [gone], `${scenario}: the positions of those that get a reply`)
         const rest = [...clients.keys()].filter((i) => i !== gone)
         same(
-          answeredPositions(second),
+          answeredIndexes(second),
           rest,
           `${scenario}; the others reply, and n1 steps down: those that get a reply now`,
         )
@@ -172,7 +176,7 @@ group("11h", "Requests, as in project 10", () => {
         right.length === numbers.length,
         scenario,
         "each gets its number",
-        `${right.length} do: ${show(n1.answers.slice(-3))}`,
+        `${right.length} do: ${show(n1.replyTexts.slice(-3))}`,
       )
     }
   })

@@ -19,21 +19,21 @@ import { servers } from "../../raft/build.ts"
 import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
 import { stepWith } from "../project.ts"
 import { soleLeader, Server, type ServerOptions } from "./replicas.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 
 /** Returns a function that starts the server in a row's first cell. */
 export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
-  const given = valuesByName(phrasesOf(text))
-  const number = (name: string) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
-  const step = stepWith(chapters, number("lease") ?? null)
-  let options: ServerOptions = { step, compactAt: number("compactAt") ?? 1_000_000 }
+  const valuesOf = valuesByName(phrasesOf(text))
+  const numberOf = (name: string) => (valuesOf.has(name) ? natural(valuesOf.get(name)?.[0]) : undefined)
+  const step = stepWith(chapters, numberOf("lease") ?? null)
+  let options: ServerOptions = { step, compactAt: numberOf("compactAt") ?? 1_000_000 }
 
-  const voters = given.get("voters")
-  const oldVoters = given.get("oldVoters") ?? []
-  if (voters) options = { ...options, saved: savedAs({ currentTerm: 0, voters, oldVoters }) }
+  const voters = valuesOf.get("voters")
+  const oldVoters = valuesOf.get("oldVoters") ?? []
+  if (voters) options = { ...options, saved: savedStateWith({ currentTerm: 0, voters, oldVoters }) }
 
-  if (given.has("alone")) return soleLeader(options)
-  return given.has("leads") ? leaderOfThree(options) : new Server("n1", options)
+  if (valuesOf.has("alone")) return soleLeader(options)
+  return valuesOf.has("leads") ? leaderOfThree(options) : new Server("n1", options)
 }
 
 /** Returns n1 as the leader of three servers. The only reply it has received so far is n2's vote. */

@@ -63,7 +63,7 @@ group("11h", "The replica", () => {
     const again = soleLeader({ chapters: ["snapshots"], saved: snapshotSource.saved })
     again.handleText(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
     const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
-    same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
+    same(again.replyTexts, ["a 1", "b 2", 'c "2"'], scenario)
   })
 
   test("11h.24", [55], "the machine is exactly the same with and without snapshots", () => {
@@ -82,7 +82,11 @@ group("11h", "The replica", () => {
 
       n1.request("last", open)
       withoutSnapshots.request("last", open)
-      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "`open` after 50 requests with compactions and restarts")
+      same(
+        n1.replyTexts.at(-1),
+        withoutSnapshots.replyTexts.at(-1),
+        "`open` after 50 requests with compactions and restarts",
+      )
       same(n1.machine, withoutSnapshots.machine, "the machine after 50 requests with compactions and restarts")
     })
   })
@@ -123,14 +127,14 @@ group("11h", "The replica", () => {
     gone.handle(snapshotOf(snapshotSource, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
     same(
-      gone.answers.toSorted(),
+      gone.replyTexts.toSorted(),
       unknown.toSorted(),
       `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
     )
 
     same(gone.handleText(["1 gives up"]), [], "the first client then gives up: the outputs")
     gone.handleText([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
-    same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
+    same(gone.replyTexts[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
 
     kept.handle(snapshotOf(snapshotSource, 1))
     kept.handleText([`n2 leads 2: (commit ${next}, after ${next}/1)`])
@@ -149,7 +153,7 @@ group("11h", "The replica", () => {
     allCovered.handleText(covered.map((client) => `${client}: INCR n`))
     allCovered.handle(snapshotOf(snapshotSource, 1))
     same(
-      allCovered.answers.toSorted(),
+      allCovered.replyTexts.toSorted(),
       unknown.toSorted(),
       `${index} clients are waiting, and a snapshot covering all their entries arrives`,
     )
@@ -161,9 +165,9 @@ group("11h", "The replica", () => {
     const end = String(index + 3)
     noneCovered.handleText([`n2 leads 2: (commit ${end}, after ${end}/1)`])
 
-    const answers = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
+    const replyTexts = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
     const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
-    same(answers, expected, "three clients are waiting for entries after the snapshot: their replies")
+    same(replyTexts, expected, "three clients are waiting for entries after the snapshot: their replies")
   })
 
   test("11h.27", [51, 52, 53], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {

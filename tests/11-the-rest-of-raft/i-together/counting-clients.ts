@@ -86,8 +86,8 @@ export class CountingClients {
     const isInRange = value >= minCount && value <= this.begun
     const isUnique = kind === "read" || (value > minCount && !this.#incrementResults.has(value))
     if (!isInRange || !isUnique) {
-      const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${minCount}; by now, ${this.begun} increments have started`
-      return failWithReply(what, "a valid count that no other client received", reply)
+      const description = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${minCount}; by now, ${this.begun} increments have started`
+      return failWithReply(description, "a valid count that no other client received", reply)
     }
 
     if (kind === "count") this.#incrementResults.add(value)

@@ -4,11 +4,11 @@ import type { Chapter, Configuration, FullMessage } from "../../../projects/11-t
 import type { Random } from "../../../workshop/lib/random.ts"
 import { successReply, refusalReply, sent } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
-import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
+import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
 import { FlowModel } from "../g-flow/model.ts"
 import { checkChunk, maxChunk } from "../clusters/machines.ts"
 import { stepRules } from "./step-rules.ts"
-import { makeWeightedMove, randomVoters, runRandomWalks, type BackgroundChapter, type RandomWalk } from "./walk.ts"
+import { makeWeightedMove, randomVoters, runRandomWalks, type InterferingChapter, type RandomWalk } from "./walk.ts"
 
 /**
  * Runs `count` random walks for snapshots, membership and flow control. In a walk, n1 is sometimes the leader and
@@ -17,13 +17,13 @@ import { makeWeightedMove, randomVoters, runRandomWalks, type BackgroundChapter,
 export function runRandomReplicationWalks(
   chapters: readonly Chapter[],
   count: number,
-  background: readonly BackgroundChapter[] = [],
+  interfering: readonly InterferingChapter[] = [],
 ): void {
   runRandomWalks({
     chapters,
-    background,
+    interfering,
     count,
-    begin: (walk) => {
+    setUp: (walk) => {
       const environment = new Environment(walk, chapters)
       walk.models.push(environment)
       addReplicationModels(walk, chapters)
@@ -96,7 +96,7 @@ class Environment {
     this.#chapters = chapters
   }
 
-  observe({ after, effects }: FullStepped): void {
+  observe({ after, effects }: ObservedStep): void {
     for (const message of sent(effects)) {
       if (message.type === "InstallSnapshot") checkChunk(after.snapshot, message)
       if (message.type === "InstallSnapshotResponse") this.#received = message.received
@@ -139,8 +139,8 @@ class Environment {
    * next. A term has only one leader, so if n1 has led its current term, the next term is used instead of it.
    */
   #leadersTerm(random: Random): Term {
-    const step = random.pick([-1, 0, 0, 0, 0, 0, 0, 0, 1])
-    return this.#walk.node.currentTerm + (step === 0 && this.#walk.hasLed ? 1 : step)
+    const termOffset = random.pick([-1, 0, 0, 0, 0, 0, 0, 0, 1])
+    return this.#walk.node.currentTerm + (termOffset === 0 && this.#walk.hasLed ? 1 : termOffset)
   }
 
   #propose(random: Random): void {

@@ -3,13 +3,13 @@
  */
 import type { Chapter, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { checkBacktracking } from "../b-backtracking/rules.ts"
-import type { FullStepped } from "../rows/configurations.ts"
+import type { ObservedStep } from "../rows/configurations.ts"
 import { checkMembership } from "../d-membership/rules.ts"
 import { stepWith } from "../project.ts"
 import { checkSnapshots } from "../c-snapshots/rules.ts"
 
 /** Returns the functions that compare a step with the rules of chapters 2, 3 and 4, if they are included. */
-export function stepRules(chapters: readonly Chapter[]): readonly ((step: FullStepped) => void)[] {
+export function stepRules(chapters: readonly Chapter[]): readonly ((step: ObservedStep) => void)[] {
   const rules = []
   if (chapters.includes("backtracking")) rules.push(checkBacktracking)
   if (chapters.includes("snapshots")) rules.push(checkSnapshots)

@@ -18,53 +18,53 @@ import { Random } from "../../../workshop/lib/random.ts"
 import { compacted, logOf, sentOf, servers } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { checkInvariants } from "../../raft/safety-monitor.ts"
-import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
+import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
 import { toMonitorEffects } from "../clusters/full-cluster.ts"
 import { uniqueText } from "../clusters/machines.ts"
 import { parseEvents } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 
 /**
  * The names and numbers that a walk uses. `name` maps an id such as n3 to the name that the server has in this walk (n1
  * and n2 are never renamed). `term` and `base` are n1's first term and the base of its log, if it starts with a long
  * log.
  */
-interface Setting {
+interface NamesAndNumbers {
   readonly name: (id: ServerId) => ServerId
   readonly term: Term
   readonly base: Index
 }
 
-const plain: Setting = { name: (id) => id, term: 99_998, base: 70_000 }
+const simpleValues: NamesAndNumbers = { name: (id) => id, term: 99_998, base: 70_000 }
 
 /**
  * Names and numbers that expose careless comparisons. Some names contain others, or differ only in case. The term and
  * the index are about to gain a digit, which matters if they are compared as strings. Neither fits in 32 bits, and they
  * cannot be packed into one number.
  */
-const unusual: Setting = {
+const edgeCaseValues: NamesAndNumbers = {
   name: (id) => ({ n3: "n21", n4: "n12", n5: "n212", n6: "N1", n7: "N2" })[id] ?? id,
   term: 1e15 - 2,
   base: 1e10 - 6,
 }
 
-const writtenElsewhere = (id: ServerId, index: Index, term: Term, length: number): string =>
+const externalSnapshotData = (id: ServerId, index: Index, term: Term, length: number): string =>
   uniqueText(`${id} up to ${index}/${term}`, length)
 
-/** The server of a random walk, and its steps so far. `../rows/overlaps.ts` also uses it, with scripted events. */
+/** The server of a random walk, and its steps so far. `../rows/interleavings.ts` also uses it, with scripted events. */
 export class RandomWalk {
   node: FullNode
-  readonly name: Setting["name"]
+  readonly name: NamesAndNumbers["name"]
   /** The models that see every step. */
-  readonly models: { observe(step: FullStepped): void }[] = []
+  readonly models: { observe(step: ObservedStep): void }[] = []
   readonly #step: FullStep
-  readonly #history: FullStepped[] = []
+  readonly #history: ObservedStep[] = []
   /** A minimal fake of the cluster that `parseEvents` expects. */
-  readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { writtenElsewhere } }
+  readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { externalSnapshotData } }
 
-  constructor(node: FullNode, step: FullStep, { name } = plain) {
+  constructor(node: FullNode, step: FullStep, { name } = simpleValues) {
     this.name = name
     this.node = node
     this.#step = step
@@ -202,20 +202,20 @@ const withoutN1 = [2, 3, 3, 4, 5].map((count) => ({ voters: servers(count).slice
  * Returns a random first state for n1. Its last entry is its configuration, and is not known to be committed. Half of
  * the logs are long and compacted.
  */
-function randomStart(random: Random, chapters: readonly Chapter[], setting: Setting): FullNode {
+function randomStart(random: Random, chapters: readonly Chapter[], values: NamesAndNumbers): FullNode {
   const choices = chapters.includes("membership") ? [...configurations, ...withoutN1] : configurations
   const configuration = random.pick(choices)
-  const voters = configuration.voters.map(setting.name)
-  const oldVoters = configuration.oldVoters.map(setting.name)
+  const voters = configuration.voters.map(values.name)
+  const oldVoters = configuration.oldVoters.map(values.name)
 
   const isShort = random.chance(0.5)
-  const currentTerm = isShort ? 8 : setting.term
-  const { base, entries } = isShort ? logOf(2) : compacted(setting.base, 99_000)
+  const currentTerm = isShort ? 8 : values.term
+  const { base, entries } = isShort ? logOf(2) : compacted(values.base, 99_000)
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const log = { base, entries: [...entries, { term: currentTerm, command }] }
 
   const earlier = oldVoters.length > 0 ? oldVoters : [...new Set(["n1", ...voters])]
-  return project.startNode("n1", savedAs({ currentTerm, log, voters: earlier }))
+  return project.startNode("n1", savedStateWith({ currentTerm, log, voters: earlier }))
 }
 
 export function randomVoters({ name }: RandomWalk, random: Random): readonly ServerId[] {
@@ -227,7 +227,7 @@ export function randomVoters({ name }: RandomWalk, random: Random): readonly Ser
  * For each chapter that can interfere with a walk, a move that starts some work of that chapter and leaves it
  * unfinished: a snapshot that is being sent or received, or a read that waits.
  */
-const backgroundMoves = {
+const interferingMoves = {
   snapshots: (walk: RandomWalk, random: Random): void => {
     const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
     const term = currentTerm + (walk.hasLed ? 1 : 0)
@@ -245,7 +245,7 @@ const backgroundMoves = {
 }
 
 /** A chapter whose events are mixed into a walk that tests another chapter. */
-export type BackgroundChapter = keyof typeof backgroundMoves
+export type InterferingChapter = keyof typeof interferingMoves
 
 interface WalkOptions {
   readonly chapters: readonly Chapter[]
@@ -253,7 +253,7 @@ interface WalkOptions {
    * Chapters that are switched on but not checked. Their events arrive between the moves, and must not disturb the
    * chapters under test.
    */
-  readonly background?: readonly BackgroundChapter[]
+  readonly interfering?: readonly InterferingChapter[]
   readonly lease?: number | null
   /** The number of walks. */
   readonly count: number
@@ -261,12 +261,18 @@ interface WalkOptions {
    * Adds the models to a new walk.
    * @returns a function that makes one random move
    */
-  readonly begin: (walk: RandomWalk) => (random: Random) => void
+  readonly setUp: (walk: RandomWalk) => (random: Random) => void
 }
 
 /** Runs `count` random walks, of up to 100 moves each. */
-export function runRandomWalks({ chapters: modelled, background = [], lease = null, count, begin }: WalkOptions): void {
-  const chapters = [...modelled, ...background]
+export function runRandomWalks({
+  chapters: modelled,
+  interfering = [],
+  lease = null,
+  count,
+  setUp,
+}: WalkOptions): void {
+  const chapters = [...modelled, ...interfering]
   const step = stepWith(chapters, lease)
 
   // Each move has its own seed, so that shrinking can leave one out without changing the others' random numbers.
@@ -274,20 +280,20 @@ export function runRandomWalks({ chapters: modelled, background = [], lease = nu
   const moves = fc.noBias(fc.array(seed, { maxLength: 100, size: "max" }))
   // fast-check shrinks towards the first value, so a failure is reported with the simple names if it happens with them
   // too.
-  const settings = fc.noBias(fc.constantFrom(plain, unusual, unusual, unusual))
+  const valueChoices = fc.noBias(fc.constantFrom(simpleValues, edgeCaseValues, edgeCaseValues, edgeCaseValues))
   const leaseText = lease === null ? "" : ` and a lease of ${lease} ms`
 
   forAll(
-    fc.tuple(seed, moves, settings),
-    ([startSeed, moveSeeds, setting]) => {
-      const start = randomStart(new Random(startSeed), chapters, setting)
-      const walk = new RandomWalk(start, step, setting)
-      const move = begin(walk)
+    fc.tuple(seed, moves, valueChoices),
+    ([startSeed, moveSeeds, values]) => {
+      const start = randomStart(new Random(startSeed), chapters, values)
+      const walk = new RandomWalk(start, step, values)
+      const move = setUp(walk)
 
       try {
         for (const moveSeed of moveSeeds) {
           const random = new Random(moveSeed)
-          for (const chapter of background) if (random.chance(0.15)) backgroundMoves[chapter](walk, random)
+          for (const chapter of interfering) if (random.chance(0.15)) interferingMoves[chapter](walk, random)
           move(random)
           // If n1 still leads after its removal is committed, give it the heartbeat that rule 24 lets it wait for
           // before it steps down.

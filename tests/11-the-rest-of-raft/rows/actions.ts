@@ -24,9 +24,9 @@ export interface RowState {
   before: readonly FullNode[]
   /** The effects of all events in the most recent cell. */
   effects: readonly FullEffect[]
-  last: FullEvent | undefined
+  lastEvent: FullEvent | undefined
   /** The row's last `changeMembership` or `transferLeadership` event. */
-  request: FullEvent | undefined
+  lastOperatorRequest: FullEvent | undefined
 }
 
 /** Matches `3x: propose then heartbeat`, a cell that is repeated. */
@@ -65,8 +65,8 @@ function handle(row: RowState, id: ServerId, text: string): void {
 function deliverEvents(row: RowState, id: ServerId, text: string): readonly FullEffect[] {
   const { cluster } = row
   return parseEvents(text, cluster, id).flatMap((event) => {
-    row.last = event
-    if (event.type === "changeMembership" || event.type === "transferLeadership") row.request = event
+    row.lastEvent = event
+    if (event.type === "changeMembership" || event.type === "transferLeadership") row.lastOperatorRequest = event
     return cluster.handle(id, event)
   })
 }
@@ -111,13 +111,13 @@ const actions: Readonly<Record<string, Action>> = {
   compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
 
   /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
-  has: (cluster, id, [end]) => answerAs(cluster, id, natural(end)),
+  has: (cluster, id, [end]) => replyOnBehalfOf(cluster, id, natural(end)),
 
   /** The server is sent a snapshot from the beginning and acknowledges every chunk except the last one. */
   acksChunks: (cluster, id) => acknowledgeChunks(cluster, id),
 
   /** `remainingChunks 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
-  remainingChunks: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
+  remainingChunks: (cluster, id, [indexAndTerm]) => sendRemainingChunks(cluster, id, String(indexAndTerm)),
 
   /** Fires the heartbeat timer, and delivers messages until none is in flight. */
   heartbeat: withoutEffects((cluster, id) => cluster.heartbeatRounds(id, 1)),
@@ -167,7 +167,7 @@ function takeMessageTo(cluster: FullCluster, id: ServerId): FullMessage | undefi
  * Replies to n1's messages on behalf of the server `id`, as if that server had n1's log up to the index `end`. Stops
  * after the first successful reply, or when n1 sends a snapshot chunk.
  */
-function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
+function replyOnBehalfOf(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 60; tries++) {
     const message = takeMessageTo(cluster, id)
@@ -236,14 +236,14 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
  * Sends the server `id` the rest of a snapshot, starting where its last reply says. As in every row, the snapshot has
  * 300 characters by default. A chunk has at most 100.
  */
-function sendRest(cluster: FullCluster, id: ServerId, position: string): readonly FullEffect[] {
+function sendRemainingChunks(cluster: FullCluster, id: ServerId, indexAndTerm: string): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 5; tries++) {
-    const answer = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
-    if (!answer || answer.installed) break
+    const reply = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
+    if (!reply || reply.installed) break
 
-    const chunk = `${answer.received}-${Math.min(answer.received + 100, 300)}`
-    effects.push(...handleText(cluster, id, `InstallSnapshot ${position} ${chunk}`))
+    const chunk = `${reply.received}-${Math.min(reply.received + 100, 300)}`
+    effects.push(...handleText(cluster, id, `InstallSnapshot ${indexAndTerm} ${chunk}`))
   }
   return effects
 }

@@ -17,7 +17,7 @@ import type { RowState } from "./actions.ts"
 export interface ClaimSubject extends RowState {
   readonly id: ServerId
   readonly state: FullNode
-  readonly old: FullNode
+  readonly stateBefore: FullNode
 }
 
 /** Turns the values of a phrase into a comparison. */
@@ -50,8 +50,8 @@ export const isUnchanged = ({ effects }: Pick<ClaimSubject, "effects">, before: 
 /** Claims that the server grants or refuses the PreVote that it has just received, and does nothing else. */
 export const answersPreVote =
   (voteGranted: boolean): ClaimBuilder =>
-  ({ effects, last, old, state }) => {
-    if (!isUnchanged({ effects }, old, state)) {
+  ({ effects, lastEvent, stateBefore, state }) => {
+    if (!isUnchanged({ effects }, stateBefore, state)) {
       return {
         label: "what it does apart from replying",
         got: { effects, state: figure2Fields(state) },
@@ -59,9 +59,9 @@ export const answersPreVote =
       }
     }
 
-    const { from = "", proposedTerm = 0 } = last?.type === "PreVote" ? last : {}
-    const answer = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
-    return { label: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [answer] }
+    const { from = "", proposedTerm = 0 } = lastEvent?.type === "PreVote" ? lastEvent : {}
+    const reply = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
+    return { label: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [reply] }
   }
 
 /**
@@ -85,11 +85,11 @@ export const leads =
 /** Claims that the operator's last request is declined, or that it is not. */
 export const declines =
   (expected: boolean): ClaimBuilder =>
-  ({ effects, request }) => {
+  ({ effects, lastOperatorRequest }) => {
     const declined = effects.filter((effect) => effect.type === "declined")
     const [first] = declined
-    const isDeclined = declined.length === 1 && first?.why !== "" && first?.what === request?.type
-    const wanted = expected ? `${request?.type} declined, once, with a reason` : "nothing is declined"
+    const isDeclined = declined.length === 1 && first?.why !== "" && first?.what === lastOperatorRequest?.type
+    const wanted = expected ? `${lastOperatorRequest?.type} declined, once, with a reason` : "nothing is declined"
     return claimInWords("the reply to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
   }
 
@@ -97,10 +97,10 @@ export const declines =
 export const takesProposals =
   (expected: boolean): ClaimBuilder =>
   ({ cluster, id }) => {
-    const answers = cluster.propose(id, "another").filter(({ type }) => type === "accepted" || type === "refused")
+    const replies = cluster.propose(id, "another").filter(({ type }) => type === "accepted" || type === "refused")
     return {
       label: "the reply to a proposal",
-      got: answers,
+      got: replies,
       expected: [expected ? { type: "accepted" } : { type: "refused", leader: null }],
     }
   }
@@ -136,8 +136,12 @@ export const sizeOf = (message: FullMessage): number =>
 /**
  * Claims that the last InstallSnapshotResponse is about the snapshot that ends at `index`, and has the given fields.
  */
-export function chunkReplyClaim({ effects, last }: ClaimSubject, index: string | undefined, fields: object): RowClaim {
-  const to = last && "from" in last ? last.from : ""
-  const answer = { to, lastIncludedIndex: natural(index), ...fields }
-  return { label: "the reply to the chunk", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: answer }
+export function chunkReplyClaim(
+  { effects, lastEvent }: ClaimSubject,
+  index: string | undefined,
+  fields: object,
+): RowClaim {
+  const to = lastEvent && "from" in lastEvent ? lastEvent.from : ""
+  const reply = { to, lastIncludedIndex: natural(index), ...fields }
+  return { label: "the reply to the chunk", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: reply }
 }

@@ -44,20 +44,21 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
   const { cluster, before } = row
   for (const id of ids) {
     const state = cluster.node(id)
-    const old = before.find((node) => node.id === id) ?? state
-    const { label, got, expected } = claimOn({ ...row, id, state, old }, phrase)
+    const stateBefore = before.find((node) => node.id === id) ?? state
+    const { label, got, expected } = claimOn({ ...row, id, state, stateBefore }, phrase)
 
     try {
       matches(got, expected, `${id}: ${label}`)
     } catch (failure) {
-      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`) // formatting is slow, so it waits for a failure
+      // The trace is formatted only after a failure, because formatting is slow.
+      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`)
     }
   }
 }
 
 /** Turns a phrase into a claim. A phrase that project 11 does not define is left to `tests/raft/claims.ts`. */
 function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
-  const { cluster, effects, old, state, last } = subject
+  const { cluster, effects, stateBefore, state, lastEvent } = subject
   const wholePhrase = [name, ...values].join(" ")
   const special = claims[wholePhrase] ?? claims[name]
   if (special) return special(subject, values)
@@ -65,8 +66,11 @@ function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
   const isMessageType = /^[A-Z]/.test(name)
   if (isMessageType) return sentClaim(subject, name, parseFields(values, cluster))
 
-  const event = last && isBasicEvent(last) ? { event: last } : {}
-  return claimOf({ name, values }, { before: old, state, effects: effects.filter(isShared), scenario: "", ...event })
+  const event = lastEvent && isBasicEvent(lastEvent) ? { event: lastEvent } : {}
+  return claimOf(
+    { name, values },
+    { before: stateBefore, state, effects: effects.filter(isShared), scenario: "", ...event },
+  )
 }
 
 /** Whether this effect type also exists in projects 3 to 7. */
@@ -139,7 +143,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** `prevLogIndex n2 >= 5` must hold for every AppendEntries to n2. After a heartbeatTimeout, there must be one. */
   prevLogIndex: (subject, values) => {
     const [id] = values
-    if (subject.last?.type === "heartbeatTimeout" && sentOf(subject.effects, "AppendEntries", id).length === 0) {
+    if (subject.lastEvent?.type === "heartbeatTimeout" && sentOf(subject.effects, "AppendEntries", id).length === 0) {
       return { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" }
     }
 
@@ -149,7 +153,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
   startsNoLater: (subject, [id = ""]) => {
-    const limit = (subject.old.nextIndex[id] ?? 1) - 1
+    const limit = (subject.stateBefore.nextIndex[id] ?? 1) - 1
     return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
   },
 
@@ -166,17 +170,17 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     if (text === undefined) return { label: "conflicts in its replies", got, expected: [] }
 
     const [indexes = "", term] = text.split("/")
-    const [first = 0, last = first] = indexes.split("-").map(natural)
+    const [first = 0, highest = first] = indexes.split("-").map(natural)
     const isTrue = got.some(
-      (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= last,
+      (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= highest,
     )
     return claimInWords("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
   },
 
   // ---- Chapter 3: snapshots.
   /** `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration. */
-  snapshot: ({ cluster, state: { snapshot } }, [position = "", ...words]) => {
-    const [lastIncludedIndex, lastIncludedTerm] = position.split("/").map(natural)
+  snapshot: ({ cluster, state: { snapshot } }, [indexAndTerm = "", ...words]) => {
+    const [lastIncludedIndex, lastIncludedTerm] = indexAndTerm.split("/").map(natural)
     const expected: Record<string, unknown> = { lastIncludedIndex, lastIncludedTerm }
 
     const { voters, oldVoters } = parseFields(words, cluster)
@@ -185,10 +189,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   /** Its snapshot has not changed. */
-  "same snapshot": ({ state, old }) => ({
+  "same snapshot": ({ state, stateBefore }) => ({
     label: "its snapshot",
     got: state.snapshot,
-    expected: exactly(old.snapshot),
+    expected: exactly(stateBefore.snapshot),
   }),
 
   /** `restore 7`: a `restore` effect has the snapshot that ends at index 7. */
@@ -226,9 +230,9 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   /** It refuses a command that is proposed now, and does not name itself as the leader. */
   "redirects elsewhere": ({ cluster, id }) => {
-    const [answer] = cluster.propose(id, "x")
-    const isTrue = answer?.type === "refused" && answer.leader !== id
-    return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", answer)
+    const [reply] = cluster.propose(id, "x")
+    const isTrue = reply?.type === "refused" && reply.leader !== id
+    return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", reply)
   },
 
   // ---- Chapter 5: reads. `readsServed 1 2` is about the first and second read of the row.

@@ -41,7 +41,7 @@ export function configurationUpTo(
 }
 
 /** One call of Raft's `step`: the server's state before it, the event, and the resulting state and effects. */
-export interface FullStepped {
+export interface ObservedStep {
   readonly before: FullNode
   readonly event: FullEvent
   readonly after: FullNode

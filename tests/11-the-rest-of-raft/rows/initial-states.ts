@@ -24,7 +24,7 @@ export interface StartOptions {
 }
 
 /** Builds a server's persistent state from the options. If the log is compacted, the snapshot gets made-up data. */
-export function savedAs({
+export function savedStateWith({
   currentTerm = 5,
   votedFor = null,
   log = logOf(),
@@ -50,7 +50,12 @@ function clusterOf(
 
 /** A cluster of `n` servers led by n1. No message is in flight, and everything is committed. */
 export function clusterWithLeader(chapters: readonly Chapter[], n = 3, options: StartOptions = {}): FullCluster {
-  const cluster = clusterOf(chapters, servers(n), savedAs({ voters: servers(n), ...options, currentTerm: 0 }), options)
+  const cluster = clusterOf(
+    chapters,
+    servers(n),
+    savedStateWith({ voters: servers(n), ...options, currentTerm: 0 }),
+    options,
+  )
   cluster.elect("n1")
   cluster.propose("n1", "first")
   cluster.heartbeatRounds("n1", 3)
@@ -61,7 +66,7 @@ export function clusterWithLeader(chapters: readonly Chapter[], n = 3, options: 
  * Builds the cluster for `configured n`: `n` servers without a leader. Their logs end with the given configuration, and
  * no server knows whether that entry is committed.
  */
-function configured(chapters: readonly Chapter[], n: number, options: StartOptions): FullCluster {
+function clusterWithConfiguration(chapters: readonly Chapter[], n: number, options: StartOptions): FullCluster {
   const { voters = servers(n), oldVoters = [] } = options
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const entries = [
@@ -102,34 +107,35 @@ function parseOptions(phrases: readonly Phrase[]): StartOptions {
  * Builds the cluster that `text` describes, in the notation of a row's first cell (see `rows.ts`). With `kind`, the
  * cluster gets that kind of configuration instead of a plain list of voters.
  */
-export function clusterFromCell(chapters: readonly Chapter[], text: string, kind?: ConfigurationKind): FullCluster {
+export function clusterFromText(chapters: readonly Chapter[], text: string, kind?: ConfigurationKind): FullCluster {
   const phrases = phrasesOf(text)
-  const given = valuesByName(phrases)
-  const number = (name: (typeof keywords)[number]) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
+  const valuesOf = valuesByName(phrases)
+  const numberOf = (name: (typeof keywords)[number]) =>
+    valuesOf.has(name) ? natural(valuesOf.get(name)?.[0]) : undefined
 
-  const clusterSize = number("leads")
+  const clusterSize = numberOf("leads")
   const options = parseOptions(phrases)
   if (kind) Object.assign(options, kind.of(options.voters ?? servers(clusterSize ?? 3)))
 
   if (clusterSize !== undefined) return clusterWithLeader(chapters, clusterSize, options)
-  if (given.has("configured")) return configured(chapters, number("configured") ?? 0, options)
+  if (valuesOf.has("configured")) return clusterWithConfiguration(chapters, numberOf("configured") ?? 0, options)
 
   // n1 is on its own: no server receives what it sends.
-  const cluster = clusterOf(chapters, ["n1"], savedAs(options), options)
-  if ("commitIndex" in options) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
+  const cluster = clusterOf(chapters, ["n1"], savedStateWith(options), options)
+  if ("commitIndex" in options) commitUpTo(cluster, natural(valuesOf.get("commitIndex")?.[0]))
 
   // Deliver the events that lead to the requested state. For example, `replicating` needs an election first.
   if (/leaderSilent|inPreVote/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
   if (/inPreVote|elected|replicating/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
   if (/elected|replicating/.test(text)) grantAllVotes(cluster)
-  if (given.has("replicating")) startReplicating(cluster, given.get("replicating") ?? [])
+  if (valuesOf.has("replicating")) startReplicating(cluster, valuesOf.get("replicating") ?? [])
   return cluster
 }
 
 /** Sends n1 a message from its leader, n2, saying that all entries up to `index` are committed. */
 function commitUpTo(cluster: FullCluster, index: number): void {
-  const position = `${index}/${termAt(cluster.node("n1").log, index)}`
-  handleText(cluster, "n1", `AppendEntries, prevLog ${position}, leaderCommit ${index}`)
+  const indexAndTerm = `${index}/${termAt(cluster.node("n1").log, index)}`
+  handleText(cluster, "n1", `AppendEntries, prevLog ${indexAndTerm}, leaderCommit ${index}`)
 }
 
 /** Makes all other servers vote for n1. */

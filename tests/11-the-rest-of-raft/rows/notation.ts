@@ -13,24 +13,24 @@ import { eventOf, natural, phrasesOf, indexAndTermOf, valuesByName, type Phrase 
 import type { FullCluster } from "../clusters/full-cluster.ts"
 
 /** The fields that project 11 adds to the Figure 2 messages. */
-type Added = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
+type AddedFields = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
 
 /** What the parser needs to know about a cluster in order to fill in an event's default values. */
-interface Context extends Pick<FullCluster, "node"> {
+interface ClusterView extends Pick<FullCluster, "node"> {
   readonly rounds: ReadonlySet<number>
-  readonly machines: Pick<FullCluster["machines"], "writtenElsewhere">
+  readonly machines: Pick<FullCluster["machines"], "externalSnapshotData">
 }
 
 /** Parses `text` as an event for server `id`. A message from several servers becomes one event per sender. */
-export function parseEvents(text: string, cluster: Context, id: ServerId): readonly FullEvent[] {
+export function parseEvents(text: string, cluster: ClusterView, id: ServerId): readonly FullEvent[] {
   const node = cluster.node(id)
   const [head, ...details] = phrasesOf(text.replace("success all", `success ${lastIndex(node.log)}`))
   const { name, values } = head ?? { name: "", values: [] }
-  const given = valuesByName(details)
+  const valuesOf = valuesByName(details)
 
-  const senders = given.get("from") ?? ["n2"]
+  const senders = valuesOf.get("from") ?? ["n2"]
   return senders.map((from) => {
-    const words = { values, given, from, node, cluster }
+    const words = { values, valuesOf, from, node, cluster }
     const parse = eventParsers(words)[name]
     const event = parse?.()
     if (event) return event
@@ -54,41 +54,41 @@ export function handleText(cluster: FullCluster, id: ServerId, text: string): re
 }
 
 /** Adds project 11's fields (`conflict`, `leadershipTransfer` and `refusedIndex`) to a message of Figure 2. */
-function withAddedFields(basic: RaftEvent, { given, from, node }: Words): FullEvent {
-  const [conflict] = given.get("conflict") ?? []
-  let added: Added = {}
+function withAddedFields(basic: RaftEvent, { valuesOf, from, node }: EventText): FullEvent {
+  const [conflict] = valuesOf.get("conflict") ?? []
+  let added: AddedFields = {}
   if (conflict) added = { conflict: conflictOf(conflict) }
-  if (given.has("leadershipTransfer")) added = { ...added, leadershipTransfer: true }
+  if (valuesOf.has("leadershipTransfer")) added = { ...added, leadershipTransfer: true }
 
   const event = { ...basic, ...added }
   if (event.type !== "AppendEntriesResponse" || event.success) return event
 
   // Unless the row says otherwise, a refusal answers the heartbeat that the leader would send now.
   const prevLogIndex = (node.nextIndex[from] ?? 1) - 1
-  return { ...event, refusedIndex: natural(given.get("refusedIndex")?.[0] ?? String(prevLogIndex)) }
+  return { ...event, refusedIndex: natural(valuesOf.get("refusedIndex")?.[0] ?? String(prevLogIndex)) }
 }
 
 /** An event's text, split into words, and what is needed to interpret it. */
-interface Words {
+interface EventText {
   /** The words after the event's name: `["7/4"]` in `InstallSnapshot 7/4, term 6`. */
   readonly values: readonly string[]
   /** The words after each field's name: `term` has `["6"]` in the same example. */
-  readonly given: ReadonlyMap<string, readonly string[]>
+  readonly valuesOf: ReadonlyMap<string, readonly string[]>
   readonly from: ServerId
   readonly node: FullNode
-  readonly cluster: Context
+  readonly cluster: ClusterView
 }
 
 /** Returns a parser for each event that project 11 adds, by the event's first word. */
-function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | undefined>> {
-  const { values, given, from, node, cluster } = words
-  const number = (field: string, otherwise: number) => natural(given.get(field)?.[0] ?? String(otherwise))
-  const envelope = { from, to: node.id, term: number("term", node.currentTerm) }
-  const proposedTerm = number("proposedTerm", envelope.term + 1)
-  const round = (otherwise: number) => roundOf(given.get("round")?.[0] ?? String(otherwise), cluster)
+function eventParsers(words: EventText): Readonly<Record<string, () => FullEvent | undefined>> {
+  const { values, valuesOf, from, node, cluster } = words
+  const numberOf = (field: string, otherwise: number) => natural(valuesOf.get(field)?.[0] ?? String(otherwise))
+  const envelope = { from, to: node.id, term: numberOf("term", node.currentTerm) }
+  const proposedTerm = numberOf("proposedTerm", envelope.term + 1)
+  const round = (otherwise: number) => roundOf(valuesOf.get("round")?.[0] ?? String(otherwise), cluster)
 
   const snapshotReply = (received: number, installed: boolean): FullEvent => {
-    const lastIncludedIndex = number("lastIncludedIndex", node.snapshot.lastIncludedIndex)
+    const lastIncludedIndex = numberOf("lastIncludedIndex", node.snapshot.lastIncludedIndex)
     return { type: "InstallSnapshotResponse", ...envelope, lastIncludedIndex, received, installed }
   }
 
@@ -102,7 +102,7 @@ function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | u
     Confirm: () => ({ type: "Confirm", ...envelope, round: round(1) }),
     ConfirmResponse: () => ({ type: "ConfirmResponse", ...envelope, round: round([...cluster.rounds].at(-1) ?? 1) }),
     PreVote: () => {
-      const [lastLogIndex, lastLogTerm] = indexAndTermOf(given.get("lastLog")?.[0] ?? "0/0")
+      const [lastLogIndex, lastLogTerm] = indexAndTermOf(valuesOf.get("lastLog")?.[0] ?? "0/0")
       return { type: "PreVote", ...envelope, proposedTerm, lastLogIndex, lastLogTerm }
     },
     PreVoteResponse: () => ({ type: "PreVoteResponse", ...envelope, proposedTerm, voteGranted: values[0] !== "false" }),
@@ -113,14 +113,16 @@ function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | u
 }
 
 /** Parses the values of `InstallSnapshot 7/4 0-100 of 300`. */
-function chunkOf({ values, given, from, node, cluster }: Words) {
-  const [position = "3/1", chunk = "0-300", _of, length = "300"] = values
-  const [lastIncludedIndex, lastIncludedTerm] = indexAndTermOf(position)
+function chunkOf({ values, valuesOf, from, node, cluster }: EventText) {
+  const [indexAndTerm = "3/1", chunk = "0-300", _of, length = "300"] = values
+  const [lastIncludedIndex, lastIncludedTerm] = indexAndTermOf(indexAndTerm)
   const [offset = 0, end = 0] = chunk.split("-").map(natural)
-  const data = cluster.machines.writtenElsewhere(from, lastIncludedIndex, lastIncludedTerm, natural(length))
+  const data = cluster.machines.externalSnapshotData(from, lastIncludedIndex, lastIncludedTerm, natural(length))
 
-  const voters = given.get("voters")
-  const configuration = voters ? { voters, oldVoters: given.get("oldVoters") ?? [] } : usualConfiguration(node)
+  const voters = valuesOf.get("voters")
+  const configuration = voters
+    ? { voters, oldVoters: valuesOf.get("oldVoters") ?? [] }
+    : defaultSnapshotConfiguration(node)
   const done = end === data.length
   return { lastIncludedIndex, lastIncludedTerm, configuration, offset, data: data.slice(offset, end), done }
 }
@@ -130,7 +132,7 @@ function chunkOf({ values, given, from, node, cluster }: Words) {
  * snapshot has the same. Otherwise the voters are n1 to n3, or n2 to n4 if the receiver is a new server that knows of
  * no voters.
  */
-function usualConfiguration({ snapshot: { configuration } }: FullNode): Configuration {
+function defaultSnapshotConfiguration({ snapshot: { configuration } }: FullNode): Configuration {
   if (configuration.oldVoters.length > 0) return configuration
   return { voters: configuration.voters.length > 0 ? servers(3) : servers(4).slice(1), oldVoters: [] }
 }
@@ -140,7 +142,7 @@ export const commandOfLength = (length: number): string =>
   "x".repeat(length - JSON.stringify({ term: 5, command: "" }).length)
 
 /** Parses a round's number. `#2` stands for the number of the second round so far. */
-function roundOf(text: string, { rounds }: Pick<Context, "rounds">): number {
+function roundOf(text: string, { rounds }: Pick<ClusterView, "rounds">): number {
   if (!text.startsWith("#")) return natural(text)
 
   const ordinal = natural(text.slice(1))
@@ -162,7 +164,7 @@ const jsonLiteral = /^(\d+|true|false|null)$/
  */
 export function parseFields(
   words: readonly string[],
-  cluster: Pick<Context, "rounds">,
+  cluster: Pick<ClusterView, "rounds">,
 ): Readonly<Record<string, unknown>> {
   const phrases = words.join(" ").split(spaceBeforeFieldName).flatMap(phrasesOf)
   const fields = {}
@@ -170,7 +172,7 @@ export function parseFields(
   return fields
 }
 
-function expectedField({ name, values }: Phrase, cluster: Pick<Context, "rounds">): object {
+function expectedField({ name, values }: Phrase, cluster: Pick<ClusterView, "rounds">): object {
   const [value = ""] = values
   if (name === "") return {}
   if (name === "lastLog") {

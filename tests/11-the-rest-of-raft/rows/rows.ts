@@ -111,7 +111,7 @@ import { playCell, type RowState } from "./actions.ts"
 import { checkPhrase } from "./claims.ts"
 import { inOtherConfigurations } from "./every-configuration.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { clusterFromCell } from "./initial-states.ts"
+import { clusterFromText } from "./initial-states.ts"
 
 /** Returns a function that defines tests from headings and rows. Their servers have the given chapters. */
 export const rowsWith = (chapters: readonly Chapter[]) => testsOf(rowWith(chapters))
@@ -119,24 +119,30 @@ export const rowsWith = (chapters: readonly Chapter[]) => testsOf(rowWith(chapte
 /** Returns a function that checks a single row. */
 export const rowWith = (chapters: readonly Chapter[]) =>
   withCells((cells) => {
-    for (const [start = "", ...steps] of alternatives(cells)) {
-      play(clusterFromCell(chapters, start), steps)
+    for (const [start = "", ...laterCells] of alternatives(cells)) {
+      play(clusterFromText(chapters, start), laterCells)
       // With the membership chapter, a leader would end a joint configuration, which could change the row's results.
       if (chapters.includes("membership")) continue
 
-      const eventCells = steps.filter((_, i) => i % 2 === 0)
+      const eventCells = laterCells.filter((_, i) => i % 2 === 0)
       const row = [start, ...eventCells].join(" | ")
-      inOtherConfigurations(row, (kind) => play(clusterFromCell(chapters, start, kind), steps))
+      inOtherConfigurations(row, (kind) => play(clusterFromText(chapters, start, kind), laterCells))
     }
   })
 
-/** Plays the rest of a row, after its first cell. In `cells`, events and expected results alternate. */
-function play(cluster: FullCluster, steps: readonly string[]): void {
+/** Plays the rest of a row, after its first cell. In `laterCells`, events and expected results alternate. */
+function play(cluster: FullCluster, laterCells: readonly string[]): void {
   cluster.beginTrace()
 
-  const row: RowState = { cluster, before: cluster.nodes, effects: [], last: undefined, request: undefined }
-  for (let i = 0; i < steps.length; i += 2) {
-    const [events = "", result = ""] = steps.slice(i, i + 2)
+  const row: RowState = {
+    cluster,
+    before: cluster.nodes,
+    effects: [],
+    lastEvent: undefined,
+    lastOperatorRequest: undefined,
+  }
+  for (let i = 0; i < laterCells.length; i += 2) {
+    const [events = "", result = ""] = laterCells.slice(i, i + 2)
     playCell(row, events)
     for (const phrase of phrasesOf(result)) checkPhrase(row, phrase)
   }

@@ -18,7 +18,7 @@ const cleanUps: (() => unknown)[] = []
 let local: LocalCluster
 
 beforeAll(async () => {
-  const after = (step: () => unknown) => cleanUps.push(step)
+  const after = (cleanUp: () => unknown) => cleanUps.push(cleanUp)
   const server = await bundleReference(11, undefined, makeTempFolder("clients-program"))
   local = await LocalCluster.open(after, server, makeTempFolder("clients-data"))
 })
@@ -30,7 +30,7 @@ beforeEach(async () => {
 })
 
 afterAll(async () => {
-  for (const step of cleanUps.toReversed()) await step()
+  for (const cleanUp of cleanUps.toReversed()) await cleanUp()
 })
 
 async function highestTerm(): Promise<number> {

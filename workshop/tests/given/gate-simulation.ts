@@ -92,7 +92,7 @@ export class GateSimulation {
   readonly #links = names.flatMap((from) => names.map((to): Link => ({ from, to, queue: [], isPartitioned: false })))
   /** Every entry that any server has applied, by its index. */
   readonly #applied = new Map<number, string>()
-  #isLost = false
+  #hasLostEntry = false
   #now = 0
   #lastFolderId = 0
 
@@ -118,7 +118,7 @@ export class GateSimulation {
   run(): GateResult {
     const operator = this.#operate()
 
-    for (; this.#now < time.end && !this.#isLost; this.#now++) {
+    for (; this.#now < time.end && !this.#hasLostEntry; this.#now++) {
       const isRepaired = operator.next().done === true
       if (this.#now < time.faultsEnd) this.#injectFaults()
       if (this.#now === time.faultsEnd) this.#heal()
@@ -128,7 +128,7 @@ export class GateSimulation {
       if (isRepaired && this.#hasAppliedAll()) return "all is well"
     }
 
-    return this.#isLost ? "a committed entry is lost" : "the cluster does not recover"
+    return this.#hasLostEntry ? "a committed entry is lost" : "the cluster does not recover"
   }
 
   /** Makes one mistake at a time, and repairs it as docs/reference/operating.md says. Each `yield` waits for a tick. */
@@ -357,7 +357,7 @@ export class GateSimulation {
   #recordApplied(index: number, entry: unknown): void {
     const text = JSON.stringify(entry)
     const earlier = this.#applied.get(index)
-    if (earlier !== undefined && earlier !== text) this.#isLost = true
+    if (earlier !== undefined && earlier !== text) this.#hasLostEntry = true
 
     this.#applied.set(index, text)
   }
@@ -368,7 +368,7 @@ export class GateSimulation {
   }
 
   #hasAppliedAll(): boolean {
-    if (this.#isLost) return false
+    if (this.#hasLostEntry) return false
     return names.every((name) => this.#running.get(name)?.replica.node.lastApplied === this.#applied.size)
   }
 }

@@ -82,7 +82,8 @@ test.each(["n1.journal", ""])(
       await unlock?.() // the lock's file remains, as after a crash
     }
 
-    expect(readdirSync(folder).join()).not.toContain("lock") // the lock must be inside the data folder, which may be all that a container sees
+    // The lock must be inside the data folder, which may be the only folder that a container sees.
+    expect(readdirSync(folder).join()).not.toContain("lock")
   },
 )
 

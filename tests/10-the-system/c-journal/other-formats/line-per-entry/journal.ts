@@ -5,7 +5,6 @@ import * as z from "zod"
 import type { Entry, Json, RaftNode } from "../../../../../projects/03-planning/contract.ts"
 import type { Journal, JournalOptions } from "../../../../../projects/10-the-system/contract.ts"
 
-
 const json = (text = ""): Json => z.custom<Json>().parse(JSON.parse(text))
 
 /** Formats a save: a line `entry INDEX TERM COMMAND` for each new entry, then `end TERM LENGTH [VOTE].` */

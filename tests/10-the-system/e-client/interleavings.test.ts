@@ -11,17 +11,22 @@ import { ScriptedServer } from "../sockets/resp.ts"
  * that INCR a must end with if the client is closed in that phase.
  */
 const phases = [
-  { what: "SESSION OPEN waits for its reply", isOpening: true, answer: "silence", ifClosed: "NotDone" },
+  { description: "SESSION OPEN waits for its reply", isOpening: true, answer: "silence", ifClosed: "NotDone" },
   {
-    what: "the client pauses after SESSION OPEN got CLUSTERDOWN",
+    description: "the client pauses after SESSION OPEN got CLUSTERDOWN",
     isOpening: true,
     answer: noLeader,
     ifClosed: "NotDone",
   },
-  { what: "INCR a waits for its reply", isOpening: false, answer: "silence", ifClosed: "OutcomeUnknown" },
-  { what: "the client pauses after INCR a got CLUSTERDOWN", isOpening: false, answer: noLeader, ifClosed: "NotDone" },
+  { description: "INCR a waits for its reply", isOpening: false, answer: "silence", ifClosed: "OutcomeUnknown" },
   {
-    what: "the client pauses after INCR a lost its connection",
+    description: "the client pauses after INCR a got CLUSTERDOWN",
+    isOpening: false,
+    answer: noLeader,
+    ifClosed: "NotDone",
+  },
+  {
+    description: "the client pauses after INCR a lost its connection",
     isOpening: false,
     answer: "hang up",
     ifClosed: "OutcomeUnknown",
@@ -61,10 +66,10 @@ async function reachPhase(
   }
 
   const send = (key: string): void => {
-    const position = outcomes.length
+    const outcomeIndex = outcomes.length
     outcomes.push("still waiting")
     const result = outcomeOf(client.command("INCR", key)).then((outcome) => {
-      outcomes[position] = outcome
+      outcomes[outcomeIndex] = outcome
     })
     results.push(result)
     track(result)
@@ -103,7 +108,7 @@ group("10e", "The client", { timeFactor: 3 }, () => {
           send("b")
 
           const keys = [...before, "a", "b"]
-          const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.what}, INCR b; then the server works`
+          const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.description}, INCR b; then the server works`
           same(await finish(), Array<string>(keys.length).fill("a result"), scenario)
 
           const sent = commandsSentTo(server).map((line) => line.at(-1))
@@ -121,7 +126,7 @@ group("10e", "The client", { timeFactor: 3 }, () => {
         const { length } = server.received
         close()
 
-        const scenario = `INCR a; while ${phase.what}, close`
+        const scenario = `INCR a; while ${phase.description}, close`
         same(await finish(), [phase.ifClosed], scenario)
         same(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
       }

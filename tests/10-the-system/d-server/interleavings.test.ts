@@ -20,7 +20,7 @@ function onFirst(watched: WatchedEngine, atEvent: string, body: () => void): voi
 /** The engine has executed some outputs of a batch, and more remain. */
 const betweenOutputs: Situation = (after, interrupt) => {
   const watched = new WatchedEngine(after)
-  watched.arrange = (outputs) => [...outputs, { type: "send", message: "last" }]
+  watched.changeOutputs = (outputs) => [...outputs, { type: "send", message: "last" }]
   onFirst(watched, "reply", () => interrupt(watched))
   for (const name of ["a", "b", "slow-c"]) watched.request(name)
   return watched

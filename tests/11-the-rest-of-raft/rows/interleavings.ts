@@ -11,9 +11,9 @@ import { successReply, logOf, refusalReply, sent, servers } from "../../raft/bui
 import { lastIndex } from "../../raft/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { project, stepWith } from "../project.ts"
-import { savedAs } from "./initial-states.ts"
+import { savedStateWith } from "./initial-states.ts"
 import { RandomWalk } from "../random-walks/walk.ts"
-import type { FullStepped } from "./configurations.ts"
+import type { ObservedStep } from "./configurations.ts"
 
 /**
  * Simulates n1's followers. A follower replies only when the test calls a method, and only to a message that n1 has
@@ -32,7 +32,7 @@ class Followers {
     this.#walk = walk
   }
 
-  observe({ effects }: FullStepped): void {
+  observe({ effects }: ObservedStep): void {
     for (const message of sent(effects)) {
       if (message.type === "Confirm") this.#confirms.set(message.to, message)
       if (message.type === "AppendEntries" || message.type === "InstallSnapshot") {
@@ -197,7 +197,7 @@ function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readon
 type AddModels = (walk: RandomWalk, chapters: readonly Chapter[]) => (() => void) | undefined
 
 /** Plays the named activity together with each activity from another chapter, in all the orders of `ordersOf`. */
-export function checkOverlaps(name: keyof typeof activities, addModels: AddModels): void {
+export function checkInterleavings(name: keyof typeof activities, addModels: AddModels): void {
   const own: Activity = activities[name]
   for (const other of Object.values<Activity>(activities)) {
     if (other.chapters.some((chapter) => own.chapters.includes(chapter))) continue
@@ -208,7 +208,7 @@ export function checkOverlaps(name: keyof typeof activities, addModels: AddModel
     const otherPhases = phasesOf(other)
 
     for (const phases of [...ordersOf(ownPhases, otherPhases), ...ordersOf(otherPhases, ownPhases)]) {
-      const saved = savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })
+      const saved = savedStateWith({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })
       const walk = new RandomWalk(project.startNode("n1", saved), step)
       const followers = new Followers(walk)
       walk.models.push(followers)
