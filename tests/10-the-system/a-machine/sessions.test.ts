@@ -1,5 +1,9 @@
-// The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`,
-// and that of requests such as `1.2 INCR n` in `../b-replica/rows.ts`.
+/**
+ * Tests client sessions in the state machine, which make a command take effect once even if the client sends it again.
+ *
+ * The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`, and that of requests such as `1.2 INCR
+ * n` in `../b-replica/rows.ts`.
+ */
 import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -68,6 +72,7 @@ function brokenRequests(): readonly Json[] {
   ]
 }
 
+/** Fails if the machine's state, apart from the store, is large enough to contain a reply of 1,500 bytes. */
 function requireNotStored({ state }: Machine, scenario: string): void {
   const { length } = JSON.stringify({ ...state, store: null })
   holds(length < 1_200, scenario, "a state without the long reply", `${length} bytes of JSON, apart from the store`)
@@ -318,35 +323,35 @@ group("10a", "The machine, with sessions", () => {
     const y = "y".repeat(750)
     const keys = Array.from({ length: 150 }, (_, i) => String(1e9 + i))
     const cases = [
-      { what: "GET of 1,500 bytes", before: [`SET k ${x}${y}`], read: "GET k", reply: bulk(x + y) },
-      { what: "ECHO of 1,500 bytes", before: [], read: `ECHO ${x}${y}`, reply: bulk(x + y) },
+      { description: "GET of 1,500 bytes", before: [`SET k ${x}${y}`], read: "GET k", reply: bulk(x + y) },
+      { description: "ECHO of 1,500 bytes", before: [], read: `ECHO ${x}${y}`, reply: bulk(x + y) },
       {
-        what: "KEYS * with two keys of 750 bytes",
+        description: "KEYS * with two keys of 750 bytes",
         before: [`SET ${x} 1`, `SET ${y} 1`],
         read: "KEYS *",
         reply: array(bulk(x), bulk(y)),
       },
       {
-        what: "KEYS * with 150 keys of 10 bytes",
+        description: "KEYS * with 150 keys of 10 bytes",
         before: keys.map((key) => `SET ${key} 1`),
         read: "KEYS *",
         reply: array(...keys.map(bulk)),
       },
     ]
 
-    for (const { what, before, read, reply } of cases) {
+    for (const { description, before, read, reply } of cases) {
       const machine = machineWithSession()
       for (const line of before) machine.apply(plain(line))
       machine.apply(once("1", 1, "EXISTS n"))
 
-      for (const scenario of [`session 1, number 2: ${what}`, `session 1, number 2, twice: ${what}`]) {
+      for (const scenario of [`session 1, number 2: ${description}`, `session 1, number 2, twice: ${description}`]) {
         machine.expectReply(once("1", 2, read), reply, scenario)
         requireNotStored(machine, scenario)
         matches(machine.state.sessions["1"], { sequence: 2, reply: null }, `${scenario}\nsession 1 in the state`)
       }
 
       machine.apply(once("1", 3, "INCR n"))
-      machine.expectReply(once("1", 3, "INCR n"), integer(1), `${what}; then INCR n, twice with the same number`)
+      machine.expectReply(once("1", 3, "INCR n"), integer(1), `${description}; then INCR n, twice with the same number`)
     }
 
     const machine = machineWithSession()

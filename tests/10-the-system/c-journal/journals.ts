@@ -35,12 +35,15 @@ export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
   isDeepStrictEqual(comparedFieldsOf(got), comparedFieldsOf(restarted(saved)))
 
 /**
- * The effects of a crash that only loses the end of a file, which is all that rules 22 to 25 cover. Zeros in the file
- * would need a checksum, and a lost file name is rule 48.
+ * A crash that only loses the end of a file, which is all that rules 22 to 25 cover. A journal would need checksums to
+ * survive zeros in the file, and only rule 48 asks it to survive a lost file name.
  */
 const onlyLosesEndOfFile: CrashEffects = { zeros: false, names: false }
 
-/** @param states  successive states of one server, starting with that of a new one */
+/**
+ * Returns the crash scenarios for the student's journal.
+ * @param states  successive states of one server, starting with that of a new one
+ */
 export function crashesOf(states: readonly RaftNode[], crashEffects = onlyLosesEndOfFile): Crashes<RaftNode> {
   const open = (disk: Disk): OpenStore<RaftNode> => {
     const journal = openIn(disk.open(), states[0]?.id, states[0]?.voters)
@@ -49,7 +52,7 @@ export function crashesOf(states: readonly RaftNode[], crashEffects = onlyLosesE
   return new Crashes({ open, isSame: isRestored, restarted, comparedFieldsOf, states, crashEffects })
 }
 
-/** Changes a node as `step` does: what is unchanged is the same object as before. */
+/** Returns a changed copy of a node. As with Raft's `step`, the fields that do not change keep their identity. */
 export type NodeChange = (node: RaftNode) => RaftNode
 
 export const newTerm =
@@ -115,7 +118,7 @@ export function randomNext(random: Random, node: RaftNode): RaftNode {
 }
 
 /** Runs three replicas on a network that loses and reorders messages. Returns the states that each of them saves. */
-export function realHistories(random: Random): readonly (readonly RaftNode[])[] {
+export function statesSavedInCluster(random: Random): readonly (readonly RaftNode[])[] {
   const all = servers(3).map((id) => ({ id, replica: project.startReplica<number>(server(id)), saved: [server(id)] }))
   const inFlight: Message[] = []
 
@@ -124,18 +127,18 @@ export function realHistories(random: Random): readonly (readonly RaftNode[])[] 
     const isLost = message && random.chance(0.15)
     if (isLost) continue
 
-    const one = all.find(({ id }) => id === message?.to) ?? random.pick(all)
+    const receiver = all.find(({ id }) => id === message?.to) ?? random.pick(all)
     const request = { type: "plain", command: { name: "SET", args: ["name", `Zoë ${client}`] } } as const
     const localInput: Input<number> =
-      one.replica.node.role === "leader" ? { type: "request", client, request } : { type: "electionTimeout" }
+      receiver.replica.node.role === "leader" ? { type: "request", client, request } : { type: "electionTimeout" }
     const wouldDisrupt = !message && localInput.type === "electionTimeout" && inFlight.length > 0
     if (wouldDisrupt && random.chance(0.8)) continue
 
-    const { replica, outputs } = project.handle(addresses, one.replica, message ?? localInput)
-    one.replica = replica
+    const { replica, outputs } = project.handle(addresses, receiver.replica, message ?? localInput)
+    receiver.replica = replica
     for (const output of outputs) {
       if (output.type === "send") inFlight.push(output.message)
-      if (output.type === "save") one.saved.push(output.after)
+      if (output.type === "save") receiver.saved.push(output.after)
     }
   }
   return all.map(({ saved }) => saved)

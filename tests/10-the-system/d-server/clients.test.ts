@@ -1,3 +1,4 @@
+/** Tests whole servers as their clients see them. The servers run in this process, with real sockets and timers. */
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, test, group, holds, same, show, turns } from "#suite"
 import { leader } from "../../raft/build.ts"
@@ -12,7 +13,7 @@ import {
 } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { addresses, project } from "../project.ts"
-import { requirePrefix, requireFreePorts, startFirst, fetchStatus } from "./servers.ts"
+import { requirePrefix, requireFreePorts, startOneServer, fetchStatus } from "./servers.ts"
 import { passesInputsTogether } from "./watched-engine.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
@@ -75,7 +76,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   test("10d.4", [15, 27], "a lone server has no known leader but replies to PING", async ({ after }) => {
     const cluster = await freeAddresses(3)
-    await startFirst(after, { cluster })
+    await startOneServer(after, { cluster })
     const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
     same(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
     const down = await wire.command("SET", "k", "v")
@@ -172,8 +173,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     wire.send(request("SET", "k", "v"))
     let reply: string | undefined
     void wire.reply().then((text) => (reply = text))
-    // Many short waits, since a busy machine delays them as much as the server. They end before the default
-    // `timeoutMs`.
+    // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones, so
+    // that a busy machine stretches it as much as it delays the server.
     for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
     requirePrefix(
       reply ?? "no reply in 3 s",
@@ -218,7 +219,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
     const cluster = await freeAddresses(1)
     const disk = new Disk()
-    const server = await startFirst(after, { cluster }, disk.open())
+    const server = await startOneServer(after, { cluster }, disk.open())
     const idle = await Wire.open(cluster.n1?.client.port ?? 0, after)
     await idle.command("GET", "k")
     const state = await Promise.race([server.ended, turns().then(() => "pending")])
@@ -243,7 +244,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const disk = new Disk()
       const timing = { election: [10, 20] } as const
       const options = { cluster: await freeAddresses(1), data: tempFolder(after), timing }
-      const server = await startFirst(after, options, disk.open())
+      const server = await startOneServer(after, options, disk.open())
       const wire = await Wire.open(options.cluster.n1?.client.port ?? 0, after)
       await pollUntil("SET k 1 to succeed", async () => (await wire.command("SET", "k", "1")) === "+OK\r\n")
 
@@ -258,33 +259,34 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await requireFreePorts(options.cluster, `${scenario}; the server has ended`)
 
       disk.isFull = false
-      await startFirst(after, { ...options, isNew: false }, disk.open())
+      await startOneServer(after, { ...options, isNew: false }, disk.open())
     },
   )
 
   test("10d.34", [26], "a server uses the timing that it is given, and defaults for the rest", async ({ after }) => {
     const withLongTimeout = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
-    const spread = await TestCluster.start(after, 1, { election: [1, 2e9] })
-    const usual = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
-    const silent = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
+    const withWideRange = await TestCluster.start(after, 1, { election: [1, 2e9] })
+    const withDefaults = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
+    const withoutHeartbeats = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
 
     let firstLeadersTerm = Infinity
     const replaced = pollUntil(
       "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
       async () => {
-        const { currentTerm, leader } = await fetchStatus(silent, "n1")
+        const { currentTerm, leader } = await fetchStatus(withoutHeartbeats, "n1")
         if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
         return currentTerm > firstLeadersTerm
       },
     )
-    // The default timeouts differ by at most 150 ms.
-    const defaultTimeoutsPassed = usual.leader().then(() => wait(160))
+    // Wait until the server with default timeouts leads, and then 160 ms more. Default timeouts differ by at most 150
+    // ms, so by then any server that wrongly uses them has started an election.
+    const defaultTimeoutsPassed = withDefaults.leader().then(() => wait(160))
     await Promise.all([replaced, defaultTimeoutsPassed])
 
     const scenario = "a single server whose election timeout is ten minutes: its role"
     same((await fetchStatus(withLongTimeout, "n1")).role, "follower", scenario)
     same(
-      (await fetchStatus(spread, "n1")).role,
+      (await fetchStatus(withWideRange, "n1")).role,
       "follower",
       "the election timeout is between 1 ms and three weeks: its role",
     )
@@ -332,8 +334,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   test("10d.20", [47], "hundreds of writes that arrive together need far fewer saves", async ({ after }) => {
-    // If `handleAll` is not written, say so here. Inside a server, it would only look like a closed port.
+    // Call `handleAll` directly, so that the test fails with "not written" if the student has not written it. Inside a
+    // server, that error would only look like a closed port.
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
+    // The rules allow an engine to handle inputs one by one, and such an engine cannot save less often.
     if (!(await passesInputsTogether(after))) return
 
     const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 30_000 })

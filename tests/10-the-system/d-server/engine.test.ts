@@ -1,4 +1,9 @@
-// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+/**
+ * Tests `ServerEngine`, which queues a server's inputs, passes them to the replica, and executes the replica's outputs.
+ * `settle` makes most of the assertions.
+ *
+ * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, isEqual, matches, same } from "#suite"
 import { plain } from "../project.ts"
@@ -75,13 +80,13 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
   test("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
     const more: readonly FakeOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
     const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
-    // Each order lists positions in `events`. A leader may send entries before it saves them, so the save is not always
-    // first.
+    // Each order is a list of indexes into `events`, and says which outputs `handleAll` returns. The save is not always
+    // first, because a leader may send entries before it saves them.
     const orders = [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]
 
     for (const order of orders) {
       const watched = new WatchedEngine(after)
-      watched.arrange = (outputs) => {
+      watched.changeOutputs = (outputs) => {
         const available = [...outputs, ...more]
         return order.map((i) => available[i]).filter((output) => output !== undefined)
       }
@@ -94,7 +99,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
       const { replica, node } = watched.engine
       same([replica.node, node], [{ calls: 1 }, { calls: 1 }], `${scenario}\n\`replica.node\` and \`node\` afterwards`)
 
-      watched.arrange = () => []
+      watched.changeOutputs = () => []
       watched.put("m")
       await watched.settle()
       same(watched.engine.node, { calls: 2 }, `${scenario}; then a message has no outputs\n\`node\` afterwards`)
@@ -222,12 +227,12 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     "if handleAll or save throws, the engine closes and acknowledges nothing",
     async ({ after }) => {
       const cases = [
-        { atEvent: "handle m", what: "handleAll" },
-        { atEvent: "handle b", what: "handleAll" },
-        { atEvent: "save", what: "save" },
+        { atEvent: "handle m", throwingCall: "handleAll" },
+        { atEvent: "handle b", throwingCall: "handleAll" },
+        { atEvent: "save", throwingCall: "save" },
       ] as const
 
-      for (const { atEvent, what } of cases) {
+      for (const { atEvent, throwingCall } of cases) {
         const watched = new WatchedEngine(after)
         watched.request("slow-a")
         await watched.settle()
@@ -242,7 +247,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
           if (event.startsWith(atEvent) && executedBeforeError === undefined) {
             nodeDuringError = watched.engine.node
             executedBeforeError = watched.executed.length
-            watched.breakWith(error, `${what} throws`)
+            watched.breakWith(error, `${throwingCall} throws`)
           }
           if (event.startsWith("save")) saved = { calls: saved.calls + 1 }
         }

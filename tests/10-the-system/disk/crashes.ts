@@ -1,3 +1,7 @@
+/**
+ * The crash scenarios that the tests of the journal (project 10) and of the storage (project 11) share. "The store" is
+ * whichever of the two is under test. Saves are numbered from 1: save 3 writes `states[3]`.
+ */
 import { describeDifference, holds, rethrow, show } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"
 import { Disk, type Files, type CrashOutcome } from "./disk.ts"
@@ -23,9 +27,9 @@ export class Crashes<S extends TermAndVote> {
     this.#store = store
 
     const saves: Save<S>[] = []
-    for (const [count, after] of store.states.entries()) {
-      const before = store.states[count - 1]
-      if (before) saves.push({ before, after, count })
+    for (const [saveNumber, after] of store.states.entries()) {
+      const before = store.states[saveNumber - 1]
+      if (before) saves.push({ before, after, saveNumber })
     }
     this.saves = saves
   }
@@ -56,7 +60,9 @@ export class Crashes<S extends TermAndVote> {
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */
   checkDurable(disk: Disk, allowed: readonly S[], scenario: string): void {
-    for (const { files, what } of disk.outcomes()) this.#reopen(this.disk(files), allowed, `${scenario}: ${what}`)
+    for (const { files, description } of disk.outcomes()) {
+      this.#reopen(this.disk(files), allowed, `${scenario}: ${description}`)
+    }
   }
 
   /** Checks that another process restores a state in `allowed`, and can save. */
@@ -65,11 +71,11 @@ export class Crashes<S extends TermAndVote> {
     this.#saveNewerTerm(disk, opened, `${scenario}; reopened`)
   }
 
-  /** The files after a process has saved the first `count` states and exited. */
-  filesAfter(count: number): Files {
+  /** Returns the files after a process has made all saves up to `saveNumber`, and has exited. */
+  filesAfter(saveNumber: number): Files {
     const disk = this.disk()
     const opened = this.#store.open(disk)
-    for (const { before, after } of this.saves.slice(0, count)) opened.save(before, after)
+    for (const { before, after } of this.saves.slice(0, saveNumber)) opened.save(before, after)
     return disk.durable
   }
 
@@ -80,9 +86,9 @@ export class Crashes<S extends TermAndVote> {
   *everyCrashIn(files: Files, body: (disk: Disk) => void): Generator<CrashOutcome> {
     const seen = new Set<string>()
     for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
-      for (const { files, what } of disk.outcomes()) {
+      for (const { files, description } of disk.outcomes()) {
         const key = [...files].map(([name, bytes]) => `${name} ${Buffer.from(bytes).toString("base64")}`).join()
-        if (!seen.has(key)) yield { files, what: `the power fails ${when}: ${what}` }
+        if (!seen.has(key)) yield { files, description: `the power fails ${when}: ${description}` }
         seen.add(key)
       }
     }
@@ -98,8 +104,8 @@ export class Crashes<S extends TermAndVote> {
   /** For the given saves, yields each file that was only appended to, with its new bytes and its previous length. */
   *appendedFiles(saveNumbers: readonly number[]) {
     for (const save of this.#selectSaves(saveNumbers)) {
-      const files = this.filesAfter(save.count)
-      for (const [name, old] of this.filesAfter(save.count - 1)) {
+      const files = this.filesAfter(save.saveNumber)
+      for (const [name, old] of this.filesAfter(save.saveNumber - 1)) {
         const bytes = files.get(name)
         const { length } = old
         const isAppendedTo = bytes && Buffer.compare(old, bytes.subarray(0, length)) === 0
@@ -114,26 +120,26 @@ export class Crashes<S extends TermAndVote> {
   afterEachSave(how: "killed" | "the power fails", copy = (state: S): S => state): void {
     const disk = this.disk()
     const opened = this.#store.open(disk)
-    for (const { before, after, count } of this.saves) {
+    for (const { before, after, saveNumber } of this.saves) {
       opened.save(copy(before), copy(after))
-      const scenario = `${formatSaves(count)}; save has returned, then`
+      const scenario = `${formatSaves(saveNumber)}; save has returned, then`
       if (how === "killed") this.#reopen(this.disk(disk.files), [after], `${scenario} the process is killed`)
       else this.checkDurable(disk, [after], `${scenario} ${how}`)
     }
   }
 
-  /** Each state is saved by a separate process, and another one only reads it. */
+  /** Each state is saved by a new process. After each save, another process opens the store without saving anything. */
   restartEachTime(): void {
     const disk = this.disk()
-    for (const { before, after, count } of this.saves) {
+    for (const { before, after, saveNumber } of this.saves) {
       const opened = this.#reopen(
         disk,
         [before],
-        `${formatSaves(count - 1)}, each by a separate process; reopened twice`,
+        `${formatSaves(saveNumber - 1)}, each by a separate process; reopened twice`,
       )
       opened.save(opened.saved, after)
 
-      const scenario = `${formatSaves(count)}, each by a separate process`
+      const scenario = `${formatSaves(saveNumber)}, each by a separate process`
       this.checkDurable(disk, [after], `${scenario}; the power fails`)
       this.#reopen(disk, [after], `${scenario}; reopened`)
     }
@@ -141,30 +147,30 @@ export class Crashes<S extends TermAndVote> {
 
   /** The power fails while an empty folder is opened. */
   crashInFirstOpen(): void {
-    for (const { files, what } of this.everyCrashIn(new Map(), this.#store.open)) {
-      this.#resumeSaving(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${what}`)
+    for (const { files, description } of this.everyCrashIn(new Map(), this.#store.open)) {
+      this.#resumeSaving(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${description}`)
     }
   }
 
   /** The power fails during a save. */
   crashInSave(): void {
-    for (const { before, after, files, what } of this.#crashedSaves()) {
-      this.#reopen(this.disk(files), [before, after], what)
+    for (const { before, after, files, description } of this.#crashedSaves()) {
+      this.#reopen(this.disk(files), [before, after], description)
     }
   }
 
   /** The power fails during a save, and the next process saves the following states. */
   saveAfterCrash(): void {
-    for (const { before, after, count, files, what } of this.#crashedSaves()) {
-      this.#resumeSaving(files, [before, after], count - 1, what)
+    for (const { before, after, saveNumber, files, description } of this.#crashedSaves()) {
+      this.#resumeSaving(files, [before, after], saveNumber - 1, description)
     }
   }
 
   /** The power fails during one of the given saves, and again while the next process opens the folder. */
   crashInRecovery(saveNumbers: readonly number[]): void {
-    for (const { before, after, files, what } of this.#crashedSaves(saveNumbers)) {
+    for (const { before, after, files, description } of this.#crashedSaves(saveNumbers)) {
       for (const again of this.everyCrashIn(files, this.#store.open)) {
-        this.#reopen(this.disk(again.files), [before, after], `${what}; while reopening, ${again.what}`)
+        this.#reopen(this.disk(again.files), [before, after], `${description}; while reopening, ${again.description}`)
       }
     }
   }
@@ -172,11 +178,11 @@ export class Crashes<S extends TermAndVote> {
   /** Each of the given saves is truncated at every byte. */
   truncateAtEveryByte(saveNumbers: readonly number[]): void {
     const endings = this.#store.crashEffects.zeros ? ["nothing", "zeros"] : ["nothing"]
-    for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {
+    for (const { before, after, saveNumber, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {
       for (let size = length; size < bytes.length; size++) {
         for (const rest of endings) {
           const left = rest === "zeros" ? Uint8Array.from(bytes).fill(0, size) : bytes.subarray(0, size)
-          const scenario = `${formatSaves(count)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
+          const scenario = `${formatSaves(saveNumber)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
           const disk = this.disk(new Map(files).set(name, left))
           this.checkCanContinue(disk, [before, after], scenario)
         }
@@ -207,7 +213,7 @@ export class Crashes<S extends TermAndVote> {
 
       const outcome = disk.randomOutcome(random)
       files = outcome.files
-      scenario = `${scenario}\nthe power fails ${when}: ${outcome.what}`
+      scenario = `${scenario}\nthe power fails ${when}: ${outcome.description}`
     }
   }
 
@@ -216,7 +222,7 @@ export class Crashes<S extends TermAndVote> {
     const disk = this.disk()
     const opened = this.#store.open(disk)
     let { saved } = opened
-    for (let count = 1; count <= 1_100; count++) {
+    for (let saveNumber = 1; saveNumber <= 1_100; saveNumber++) {
       const after = next(random, saved)
       opened.save(saved, after)
       saved = after
@@ -227,14 +233,14 @@ export class Crashes<S extends TermAndVote> {
   }
 
   /**
-   * A process is killed, with the power still on. What the next one reads, and what it saves, must survive a power
-   * failure.
+   * A process is killed, with the power still on. The state that the next process reads, and the state that it then
+   * saves, must both survive a power failure.
    */
   killThenCrash(): void {
-    const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
+    const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], description: string): void => {
       for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
         disk.keepPowerOn()
-        const scenario = `${what}; the process is killed ${when}; the next process reads a state`
+        const scenario = `${description}; the process is killed ${when}; the next process reads a state`
         const opened = this.#reopen(disk, allowed, scenario)
         this.checkDurable(disk, [opened.saved], `${scenario}; then the power fails`)
         this.#saveNewerTerm(disk, opened, scenario)
@@ -242,19 +248,24 @@ export class Crashes<S extends TermAndVote> {
     }
 
     check(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
-    for (const { before, after, count } of this.saves) {
-      check(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
+    for (const { before, after, saveNumber } of this.saves) {
+      check(
+        this.filesAfter(saveNumber - 1),
+        this.saveOn(before, after),
+        [before, after],
+        `save ${saveNumber} of the sequence`,
+      )
     }
   }
 
   /**
-   * Each change that a save makes fails once.
+   * Repeats each save so that its first change to the folder fails, then its second, and so on. No state may be lost.
    * @param onThrow  called after a save has thrown
    */
   failInSave(onThrow?: (opened: OpenStore<S>, save: Save<S>, scenario: string) => void): void {
     for (const save of this.saves) {
-      const { before, after, count } = save
-      const files = this.filesAfter(count - 1)
+      const { before, after, saveNumber } = save
+      const files = this.filesAfter(saveNumber - 1)
       for (let fails = 0; ; fails++) {
         const disk = this.disk(files)
         const opened = this.#store.open(disk)
@@ -265,7 +276,7 @@ export class Crashes<S extends TermAndVote> {
         })
         if (!disk.hasFailed) break
 
-        const failure = `save ${count} of the sequence; change ${fails + 1} to the folder fails once`
+        const failure = `save ${saveNumber} of the sequence; change ${fails + 1} to the folder fails once`
         const scenario = `${failure}; the save ${isSaved ? "returns anyway" : "throws"}`
         if (!isSaved) onThrow?.(opened, save, scenario)
 
@@ -276,14 +287,17 @@ export class Crashes<S extends TermAndVote> {
     }
   }
 
-  /** After a crash in one of the given saves, each call that opening makes fails once. */
+  /**
+   * After a crash in one of the given saves, opens the store so that its first call to the folder fails, then its
+   * second, and so on. No state may be lost.
+   */
   failInOpen(saveNumbers: readonly number[]): void {
     const faults = [
       { field: "failReadAt", call: "call of `list` or `read`" },
       { field: "failAt", call: "change to the folder" },
     ] as const
 
-    for (const { before, after, files, what } of this.#crashedSaves(saveNumbers)) {
+    for (const { before, after, files, description } of this.#crashedSaves(saveNumbers)) {
       for (const { field, call } of faults) {
         for (let fails = 0; ; fails++) {
           const disk = this.disk(files)
@@ -291,7 +305,7 @@ export class Crashes<S extends TermAndVote> {
           const opened = tryIfDiskFails(disk, () => this.#store.open(disk))
           if (!disk.hasFailed) break
 
-          const scenario = `${what}; while reopening, ${call} number ${fails + 1} fails; opening ${opened ? "returns anyway" : "throws"}`
+          const scenario = `${description}; while reopening, ${call} number ${fails + 1} fails; opening ${opened ? "returns anyway" : "throws"}`
           if (opened) this.checkRestored(opened.saved, [before, after], scenario)
           const recovered = opened ?? this.#reopen(disk, [before, after], `${scenario}; reopened`)
           this.#saveNewerTerm(disk, recovered, scenario)
@@ -312,6 +326,7 @@ export class Crashes<S extends TermAndVote> {
     return opened
   }
 
+  /** Checks that an open store still works: saves a newer term, which must survive a power failure. */
   #saveNewerTerm(disk: Disk, opened: OpenStore<S>, scenario: string): void {
     const { saved } = opened
     const later = { ...saved, currentTerm: saved.currentTerm + 1, votedFor: null }
@@ -319,15 +334,19 @@ export class Crashes<S extends TermAndVote> {
     this.#reopen(this.disk(disk.durable), [later], `${scenario}; a newer term is saved; the power fails`)
   }
 
-  /** Restores one of `allowed`, the states from number `first` on, and saves the states up to number `first + 2`. */
+  /**
+   * Opens the store on `files`, and checks that it restores a state in `allowed`. Then continues the sequence of saves
+   * from that state, up to save `first + 2`, and checks each.
+   * @param first  the index of `allowed[0]` in the sequence of states
+   */
   #resumeSaving(files: Files, allowed: readonly S[], first: number, scenario: string): void {
     const disk = this.disk(files)
     const opened = this.#reopen(disk, allowed, scenario)
 
     const reached = first + allowed.findLastIndex((state) => this.#store.isSame(opened.saved, state))
-    for (const { before, after, count } of this.saves.slice(reached, first + 2)) {
+    for (const { before, after, saveNumber } of this.saves.slice(reached, first + 2)) {
       opened.save(before, after)
-      this.#reopen(this.disk(disk.durable), [after], `${scenario}; reopened; saved up to state ${count}`)
+      this.#reopen(this.disk(disk.durable), [after], `${scenario}; reopened; saved up to state ${saveNumber}`)
     }
   }
 
@@ -352,14 +371,14 @@ export class Crashes<S extends TermAndVote> {
    */
   *#crashedSaves(saveNumbers?: readonly number[]) {
     for (const save of this.#selectSaves(saveNumbers)) {
-      const start = this.filesAfter(save.count - 1)
-      for (const { files, what } of this.everyCrashIn(start, this.saveOn(save.before, save.after))) {
-        yield { ...save, files, what: `save ${save.count} of the sequence; ${what}` }
+      const start = this.filesAfter(save.saveNumber - 1)
+      for (const { files, description } of this.everyCrashIn(start, this.saveOn(save.before, save.after))) {
+        yield { ...save, files, description: `save ${save.saveNumber} of the sequence; ${description}` }
       }
     }
   }
 
-  #selectSaves(counts?: readonly number[]): readonly Save<S>[] {
-    return this.saves.filter(({ count }) => counts?.includes(count) ?? true)
+  #selectSaves(saveNumbers?: readonly number[]): readonly Save<S>[] {
+    return this.saves.filter(({ saveNumber }) => saveNumbers?.includes(saveNumber) ?? true)
   }
 }

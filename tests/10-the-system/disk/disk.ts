@@ -1,3 +1,7 @@
+/**
+ * A simulated disk for crash tests. A "change" is any call that modifies the folder or fsyncs it, and changes are
+ * numbered from 0.
+ */
 import type { Folder } from "../../../projects/10-the-system/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
 
@@ -7,7 +11,7 @@ export type Files = ReadonlyMap<string, Uint8Array>
 /** One possible result of a crash, with a description. */
 export interface CrashOutcome {
   readonly files: Files
-  readonly what: string
+  readonly description: string
 }
 
 /** What a crash can do, besides losing unsynced data from the end of a file. */
@@ -19,8 +23,8 @@ export interface CrashEffects {
 }
 
 /**
- * A file's successive contents since its last fsync, from the version on disk to the current one. Renames do not affect
- * it.
+ * A file, apart from its name. `states` has its successive contents since its last fsync: the first is safely on disk,
+ * and the last is what a process sees.
  */
 interface Inode {
   states: readonly Uint8Array[]
@@ -53,6 +57,7 @@ export class Disk {
 
   /** The power fails just before the change with this number. */
   crashAt = Number.POSITIVE_INFINITY
+  /** Whether the power has failed. */
   isDown = false
   /** The change with this number fails after writing half of its bytes, as on a full disk. Later changes succeed. */
   failAt = Number.POSITIVE_INFINITY
@@ -60,6 +65,7 @@ export class Disk {
   isFull = false
   /** The call to `list` or `read` with this number fails. */
   failReadAt = Number.POSITIVE_INFINITY
+  /** Whether a call has failed because of `failAt`, `isFull` or `failReadAt`. */
   hasFailed = false
 
   /** Every version of the folder's file names since the folder was last fsynced. */
@@ -146,8 +152,8 @@ export class Disk {
     for (const [at, names] of this.#nameVersions.entries()) {
       const lost = this.#nameVersions.length - 1 - at
       for (const outcome of combinations([...names], this.#crashEffects)) {
-        const losses = [...formatLostNames(lost), ...outcome.what]
-        yield { files: outcome.files, what: losses.join(", ") || "all writes survive" }
+        const losses = [...formatLostNames(lost), ...outcome.fileLosses]
+        yield { files: outcome.files, description: losses.join(", ") || "all writes survive" }
       }
     }
   }
@@ -162,13 +168,13 @@ export class Disk {
     return random.pick([worst, random.pick(all)])
   }
 
-  /** The worst outcome: all unsynced data is lost. */
+  /** The files after the worst crash, in which everything that was not fsynced is lost. */
   get durable(): Files {
     const [names = new Map<string, Inode>()] = this.#nameVersions
     return new Map([...names].map(([name, { states }]) => [name, states[0] ?? noBytes]))
   }
 
-  /** Another outcome: the changes to file names are on disk, but unsynced contents are lost. */
+  /** The files after a crash in which the changes to file names survive, but unsynced contents are lost. */
   get namesOnly(): Files {
     return new Map([...this.#currentNames].map(([name, { states }]) => [name, states[0] ?? noBytes]))
   }
@@ -191,7 +197,10 @@ export class Disk {
     throw systemError("EIO", "i/o error")
   }
 
-  /** @param makeHalf  what happens instead if this is the change that fails */
+  /**
+   * Makes a change by calling `make`, unless the power or this change is set to fail.
+   * @param makeHalf  does the part of the change that still happens if the change fails
+   */
   #change(make: () => void, makeHalf?: () => void): void {
     if (this.changes === this.crashAt) this.isDown = true
     this.#requirePower()
@@ -275,31 +284,32 @@ function formatLostNames(lost: number): readonly string[] {
 function* combinations(
   names: readonly (readonly [string, Inode])[],
   crashEffects: CrashEffects,
-): Generator<{ readonly files: Files; readonly what: readonly string[] }> {
+): Generator<{ readonly files: Files; readonly fileLosses: readonly string[] }> {
   const [first, ...rest] = names
   if (!first) {
-    yield { files: new Map(), what: [] }
+    yield { files: new Map(), fileLosses: [] }
     return
   }
 
   const [name, inode] = first
   for (const others of combinations(rest, crashEffects)) {
-    for (const { bytes, what } of crashStates(inode, crashEffects)) {
+    for (const { bytes, description } of crashStates(inode, crashEffects)) {
       yield {
         files: new Map([[name, bytes], ...others.files]),
-        what: what === "" ? others.what : [`${name}: ${what}`, ...others.what],
+        fileLosses: description === "" ? others.fileLosses : [`${name}: ${description}`, ...others.fileLosses],
       }
     }
   }
 }
 
+/** Yields every content that one file can have after a crash. */
 function* crashStates(
   { states }: Inode,
   crashEffects: CrashEffects,
-): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+): Generator<{ readonly bytes: Uint8Array; readonly description: string }> {
   for (const [i, bytes] of states.entries()) {
     const lost = states.length - 1 - i
-    yield { bytes, what: lost === 0 ? "" : `recent changes lost: ${lost}` }
+    yield { bytes, description: lost === 0 ? "" : `recent changes lost: ${lost}` }
     const next = states[i + 1]
     if (next && next.length > bytes.length) yield* tornWrites(bytes, next, crashEffects)
   }
@@ -313,7 +323,7 @@ function* tornWrites(
   before: Uint8Array,
   after: Uint8Array,
   { zeros }: CrashEffects,
-): Generator<{ readonly bytes: Uint8Array; readonly what: string }> {
+): Generator<{ readonly bytes: Uint8Array; readonly description: string }> {
   const length = after.length - before.length
   const tearPoints = new Set(
     [1, 7, Math.floor(length / 2), length - 1].filter((tearAt) => tearAt > 0 && tearAt < length),
@@ -321,14 +331,14 @@ function* tornWrites(
   for (const tearAt of tearPoints) {
     const prefix = `of ${length} bytes appended, `
     const start = after.subarray(0, before.length + tearAt)
-    yield { bytes: start, what: `${prefix}the first ${tearAt} are on disk` }
+    yield { bytes: start, description: `${prefix}the first ${tearAt} are on disk` }
     if (!zeros) continue
 
-    yield { bytes: resized(start, after.length), what: `${prefix}all but the first ${tearAt} are zeros` }
+    yield { bytes: resized(start, after.length), description: `${prefix}all but the first ${tearAt} are zeros` }
     const hole = Uint8Array.from(after)
     hole.fill(0, before.length, before.length + tearAt)
-    yield { bytes: hole, what: `${prefix}the first ${tearAt} are zeros` }
+    yield { bytes: hole, description: `${prefix}the first ${tearAt} are zeros` }
   }
 
-  if (zeros) yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }
+  if (zeros) yield { bytes: resized(before, after.length), description: `the ${length} bytes appended are zeros` }
 }

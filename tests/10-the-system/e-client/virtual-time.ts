@@ -7,11 +7,13 @@ import { createHook } from "node:async_hooks"
 import { Socket } from "node:net"
 import { turn, type After } from "#suite"
 
-/** The real delay of a timer that waits for its virtual time. */
+/**
+ * The real delay that every timer is given, so that it never fires on its own. `VirtualTime` fires it when it is due.
+ */
 const oneHourMs = 3_600_000
 
 /** The clocks advance by at most this many milliseconds at a time, for a client that polls them. */
-const longestStep = 10
+const maxAdvanceMs = 10
 
 interface HeldTimer {
   readonly timer: NodeJS.Timeout
@@ -90,7 +92,7 @@ export class VirtualTime {
   /** Moves the clocks forwards, and fires the first timer if it is due by then. */
   #advance(): void {
     this.#timers = this.#timers.filter(isPending)
-    this.now = Math.min(this.now + longestStep, ...this.#timers.map(({ due }) => due))
+    this.now = Math.min(this.now + maxAdvanceMs, ...this.#timers.map(({ due }) => due))
     const first = this.#timers.find(({ due }) => due === this.now)
     if (!first) return
 

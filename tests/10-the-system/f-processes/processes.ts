@@ -1,3 +1,4 @@
+/** Helpers that run the student's servers as separate processes. */
 import { awaiting, fail, settings, type After } from "#suite"
 import { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { ClusterViolation } from "../../../workshop/raft/cluster/violation.ts"
@@ -42,16 +43,18 @@ export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<st
   return awaitOrFail(`a leader among ${among.join(", ")}`, cluster.leader(among))
 }
 
-/** Fails if a server's output has the error of a skeleton. */
+/**
+ * Fails with "not written" if a server's output shows that it called a function that the student has not written yet.
+ */
 export function requireWritten(lines: readonly string[]): void {
   const unwritten = lines.find((line) => line.includes(NotImplemented.phrase))
   if (unwritten !== undefined) fail("not-written", unwritten.trim())
 }
 
 /** Waits for a promise. A `ClusterViolation` becomes a test failure. */
-export async function awaitOrFail<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
+export async function awaitOrFail<T>(awaited: string, promise: Promise<T>, scenario?: string): Promise<T> {
   try {
-    return await awaiting(what, promise)
+    return await awaiting(awaited, promise)
   } catch (error) {
     if (!(error instanceof ClusterViolation)) throw error
 

@@ -1,3 +1,4 @@
+/** `TestCluster`, which runs real servers in the test's own process, and helpers for tests that use real sockets. */
 import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -11,8 +12,9 @@ import { project } from "../project.ts"
 import { Wire } from "./resp.ts"
 
 /**
- * An in-memory folder, if available. Saves are faster there than on disk, and files still outlive the process that
- * wrote them. If TMPDIR is set, it is used instead, because it may be the only writable folder.
+ * The folder in which temp folders are created. It is in memory (/dev/shm) if possible: saves are faster there than on
+ * disk, and files still outlive the process that wrote them. If TMPDIR is set, that is used instead, because it may be
+ * the only writable folder.
  */
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
 
@@ -29,7 +31,7 @@ export function tempFolder(after: After): string {
 export const freeAddresses = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
 /** Calls `probe` until it returns a value other than undefined. Fails if the test times out first. */
-export async function pollFor<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
+export async function pollFor<T>(awaited: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
   const waiting = async (): Promise<T> => {
     for (;;) {
       const seen = await probe()
@@ -37,12 +39,12 @@ export async function pollFor<T>(what: string, probe: () => Promise<T | undefine
       await wait(25)
     }
   }
-  return await awaiting(what, waiting())
+  return await awaiting(awaited, waiting())
 }
 
 /** Calls `condition` until it is true. Fails if the test times out first. */
-export async function pollUntil(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
-  await pollFor(what, async () => ((await condition()) ? true : undefined))
+export async function pollUntil(awaited: string, condition: () => Promise<boolean> | boolean): Promise<void> {
+  await pollFor(awaited, async () => ((await condition()) ? true : undefined))
 }
 
 /** Starts one server in this process. */
@@ -98,6 +100,7 @@ export class TestCluster {
     after(() => this.stopAll())
   }
 
+  /** The ids of the servers that are running. */
   get ids(): readonly string[] {
     return [...this.#running.keys()].toSorted()
   }

@@ -1,3 +1,4 @@
+/** The simulated cluster that the rows and random schedules of chapters 2 to 7 run on. */
 import { fail, lastCall, rethrow, same } from "#suite"
 import type { Index, Json, RaftEvent, ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -33,7 +34,7 @@ export interface ClusterOptions {
  */
 export class FullCluster extends Network<FullNode, FullMessage> {
   readonly machines = new Machines()
-  /** The Confirm rounds so far, in order. */
+  /** The round numbers of all Confirm messages sent so far, in order. */
   readonly rounds = new Set<number>()
   /** The number of reads so far, which is also the id of the latest read. */
   reads = 0
@@ -73,7 +74,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.#acted.set(id, because)
       this.set(state)
 
-      if (isBasicEvent(event)) requireAnswers(event, state, effects)
+      if (isBasicEvent(event)) checkProposalReplies(event, state, effects)
       this.monitor.step({ before, after: state, effects: effects.flatMap(toMonitorEffects) })
       this.machines.step(before, state, effects)
 
@@ -147,7 +148,10 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   }
 }
 
-/** Fires the minimum election timeout on every server, then the full timeout on `id`. */
+/**
+ * Makes `id` the first server to time out. Fires the minimum election timeout on every server, so that none ignores
+ * candidates, and then the election timeout on `id`.
+ */
 export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): void {
   for (const server of cluster.ids) cluster.handle(server, { type: "minimumElectionTimeout" })
   cluster.handle(id, { type: "electionTimeout" })
@@ -159,13 +163,13 @@ type MonitorEffect = Stepped["effects"][number]
  * Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log
  * (project 5).
  */
-function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
-  const answers = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
-  same(answers.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
+function checkProposalReplies(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
+  const replies = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
+  same(replies.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
 
-  for (const answer of answers) {
-    if (event.type === "propose" && answer.type === "accepted") {
-      same(entryAt(log, answer.index)?.command, event.command, `entry ${answer.index}, which was accepted`)
+  for (const reply of replies) {
+    if (event.type === "propose" && reply.type === "accepted") {
+      same(entryAt(log, reply.index)?.command, event.command, `entry ${reply.index}, which was accepted`)
     }
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Random schedules for project 11. A schedule is a seeded sequence of random events and faults in a simulated cluster.
+ * `schedules` explains their notation.
+ */
 import { forSeeds } from "#suite"
 import type { Json, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullNode, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -18,16 +22,18 @@ import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
 import { configurationFor } from "../rows/every-configuration.ts"
 import { project } from "../project.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 export interface FullSchedule {
   readonly seed: number
-  /** The number of initial voters, and the number of additional servers. */
+  /** The number of initial voters. */
   readonly voters: number
+  /** The number of additional servers, which a membership change can add. */
   readonly spare?: number
+  /** The number of random events. */
   readonly steps: number
-  /** Default: all. */
+  /** The chapters that are switched on. Default: all. */
   readonly chapters?: readonly Chapter[]
   /** The length of snapshots, in characters. Long ones have several chunks. */
   readonly snapshotLength?: number | undefined
@@ -45,16 +51,16 @@ export interface FullSchedule {
 export const schedules = testsOf(
   withCells(([seeds = "", settings = ""]) => {
     const [first = 0, last = first] = seeds.split("-").map(natural)
-    const given = valuesByName(phrasesOf(settings))
-    const number = (name: string) => natural(given.get(name)?.[0] ?? "0")
+    const valuesOf = valuesByName(phrasesOf(settings))
+    const numberOf = (name: string) => natural(valuesOf.get(name)?.[0] ?? "0")
 
-    const chapters = project.chapters.filter((chapter) => given.get("chapters")?.includes(chapter) ?? true)
+    const chapters = project.chapters.filter((chapter) => valuesOf.get("chapters")?.includes(chapter) ?? true)
     const schedule = {
-      voters: number("voters"),
-      spare: number("spare"),
-      steps: number("steps"),
+      voters: numberOf("voters"),
+      spare: numberOf("spare"),
+      steps: numberOf("steps"),
       chapters,
-      snapshotLength: given.has("snapshotLength") ? number("snapshotLength") : undefined,
+      snapshotLength: valuesOf.has("snapshotLength") ? numberOf("snapshotLength") : undefined,
     }
     forSeeds(first, last - first + 1, (seed) => runFullSchedule({ seed, ...schedule }))
   }),
@@ -70,6 +76,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
   const random = new Random(seed)
   const names = servers(voters + spare)
+  // One seed in ten starts with long logs.
   const saved =
     seed % 10 === 0 ? savedAfterLongHistory(servers(voters), chapters) : savedAtStart(seed, servers(voters), names)
   const cluster = new FullCluster(names, {
@@ -85,7 +92,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
   recover(
     cluster,
     (id) => timeOutFirst(cluster, id),
-    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && completesWork(cluster, id, chapters),
+    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && catchesUpAndServesRead(cluster, id, chapters),
     "one leader, its whole log committed on every voter, and a read served",
   )
 }
@@ -95,13 +102,14 @@ function savedAtStart(
   voters: readonly ServerId[],
   all: readonly ServerId[],
 ): Readonly<Record<ServerId, Saved>> {
-  const saved = savedAs({ currentTerm: 0, ...configurationFor(seed, voters) })
+  const saved = savedStateWith({ currentTerm: 0, ...configurationFor(seed, voters) })
   return Object.fromEntries(all.map((id) => [id, saved]))
 }
 
 /**
- * The servers' saved states after many terms and commands. The last server was down the whole time. Without fast
- * backtracking, it refuses one message for each entry, so the log is then shorter, to stay within the time limit.
+ * Returns the servers' saved states after many terms and commands. The last voter gets no saved state, as if it had
+ * been down the whole time. Without fast backtracking, that voter refuses one message for each entry that it lacks, so
+ * the log is then shorter, to stay within the time limit.
  */
 function savedAfterLongHistory(
   voters: readonly ServerId[],
@@ -166,11 +174,12 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
 }
 
 /** Whether the leader `id` can bring all voters up to date, and then serve a read. */
-function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
+function catchesUpAndServesRead(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
   let maxRounds = 60
   let lowestSum = Infinity
   for (let round = 0; round < maxRounds; round++) {
-    // Project 5 may go back by only one entry for each heartbeat. Those rounds do not count.
+    // Allow one more round whenever the leader has lowered a nextIndex. The student's project 5 may go back by only one
+    // entry for each heartbeat, which is slow but correct.
     const nextIndexSum = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
     if (nextIndexSum < lowestSum) {
       lowestSum = nextIndexSum
@@ -180,13 +189,13 @@ function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Ch
     // A leader that has left the cluster steps down, and another must be elected.
     if (cluster.node(id).role !== "leader") return false
 
-    // A leader refuses proposals during a transfer, which an election timeout ends.
+    // If the leader refuses the proposal, a transfer is in progress. An election timeout ends the transfer.
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.heartbeatRounds(id, 1)
 
     const isChanging = chapters.includes("membership") && cluster.node(id).oldVoters.length > 0
     if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id))) {
-      return !chapters.includes("reads") || answersRead(cluster, id)
+      return !chapters.includes("reads") || servesRead(cluster, id)
     }
   }
   return false
@@ -205,7 +214,7 @@ function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role
   return role === "leader" && haveCommittedAll && configurations.size === 1
 }
 
-function answersRead(cluster: FullCluster, id: ServerId): boolean {
+function servesRead(cluster: FullCluster, id: ServerId): boolean {
   cluster.read(id)
   const read = cluster.reads
   cluster.settleOrFail()

@@ -1,4 +1,7 @@
-/** Chapter 4's rules, as conditions on a single step. They hold in every row and schedule that includes the chapter. */
+/**
+ * Checks single steps against the rules of chapter 4 (membership changes). Every row, random schedule and random walk
+ * that includes the chapter calls `checkMembership` after each step.
+ */
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Configuration, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { sent } from "../../raft/build.ts"
@@ -8,7 +11,7 @@ import {
   configurationUpTo,
   isConfiguration,
   type IndexedConfiguration,
-  type FullStepped,
+  type ObservedStep,
 } from "../rows/configurations.ts"
 
 /** A change that a leader has accepted, but not yet appended. */
@@ -19,15 +22,15 @@ interface WaitingChange {
 }
 
 /**
- * For each state of a server, its latest configuration and waiting change, as deduced from its steps: the fields that a
- * solution adds are never read. A server that has just started has no record.
+ * For each state of a server, its latest configuration and its waiting change. Both are deduced from the server's log
+ * and events, because each student stores them in different fields. A server that has just started has no record.
  */
 const records = new WeakMap<
   FullNode,
   { readonly latest: IndexedConfiguration; readonly waiting: WaitingChange | undefined }
 >()
 
-export function checkMembership(step: FullStepped): void {
+export function checkMembership(step: ObservedStep): void {
   const { before, after } = step
   const record = records.get(before)
   const previous = record?.latest ?? configurationUpTo(before)
@@ -39,7 +42,7 @@ export function checkMembership(step: FullStepped): void {
     )
   }
 
-  const request = requestIn(step, previous, record?.waiting)
+  const request = expectedAfterRequest(step, previous, record?.waiting)
   const notAppended = checkAppended(step, previous, request.waiting)
   const isGivenUp = notAppended !== undefined && after.role !== "leader"
   const whyGivenUp = isGivenUp ? "it stepped down while a change was waiting (rule 21)" : undefined
@@ -54,9 +57,11 @@ export function checkMembership(step: FullStepped): void {
   records.set(after, { latest, waiting })
 }
 
-function checkReceivers({ before, event, after, effects }: FullStepped, futureVoters: readonly ServerId[]): void {
+/** Checks that a leader sends entries and snapshots only to voters, and to servers that a waiting change adds. */
+function checkReceivers({ before, event, after, effects }: ObservedStep, futureVoters: readonly ServerId[]): void {
   const allowed = [...membersOf(before), ...membersOf(after), ...futureVoters]
-  // Chapter 3 knows nothing of members, so it may still answer a removed server's reply with the next chunk.
+  // One exception is allowed: the snapshot chapter does not look at the configuration, so it may answer a removed
+  // server's reply with the next chunk.
   const answered = event.type === "InstallSnapshotResponse" ? event.from : null
 
   for (const { type, to } of sent(effects)) {
@@ -80,8 +85,11 @@ const formatConfiguration = ({ voters, oldVoters }: Configuration): string =>
 const hasCommittedInItsTerm = ({ log, commitIndex, currentTerm }: FullNode): boolean =>
   termAt(log, commitIndex) === currentTerm
 
-/** Returns the change that waits after an operator's request, and why one must be declined, if so. */
-function requestIn(step: FullStepped, latest: IndexedConfiguration, waiting: WaitingChange | undefined) {
+/**
+ * Works out what a `changeMembership` event must lead to. In the result, `waiting` is the change that waits afterwards.
+ * `declined` is the reason why a change (the new one, or the one that it replaces) must be declined, if there is one.
+ */
+function expectedAfterRequest(step: ObservedStep, latest: IndexedConfiguration, waiting: WaitingChange | undefined) {
   const { before, event } = step
   if (event.type !== "changeMembership") return { waiting }
 
@@ -95,7 +103,7 @@ function requestIn(step: FullStepped, latest: IndexedConfiguration, waiting: Wai
 
 /** Returns why rule 20 forbids a change to `voters`, or undefined if the change may start. */
 function reasonToDecline(
-  { before, after, effects }: FullStepped,
+  { before, after, effects }: ObservedStep,
   latest: IndexedConfiguration,
   voters: readonly ServerId[],
 ): string | undefined {
@@ -112,8 +120,11 @@ function reasonToDecline(
   return isRemoved && hasDeclined ? "it has been removed" : undefined
 }
 
-/** @param reason  why one change must be declined; undefined if none may be */
-function checkDeclined({ after, effects }: FullStepped, reason: string | undefined): void {
+/**
+ * Checks the step's `declined` effects for membership changes.
+ * @param reason  why exactly one change must be declined, or undefined if no change may be declined
+ */
+function checkDeclined({ after, effects }: ObservedStep, reason: string | undefined): void {
   const got = effects.filter((effect) => effect.type === "declined" && effect.what === "changeMembership" && effect.why)
   if (got.length === (reason === undefined ? 0 : 1)) return
 
@@ -138,7 +149,7 @@ function laggingServers(
 
 /** Checks the configurations that a leader appends. Returns the change that still waits. */
 function checkAppended(
-  step: FullStepped,
+  step: ObservedStep,
   previous: IndexedConfiguration,
   change: WaitingChange | undefined,
 ): WaitingChange | undefined {
@@ -151,28 +162,36 @@ function checkAppended(
     const command = entryAt(after.log, index)?.command ?? null
     if (!isConfiguration(command)) continue
 
-    const what = `${after.id} appends ${formatConfiguration(command)}`
+    const appended = `${after.id} appends ${formatConfiguration(command)}`
     const { voters, oldVoters } = last.configuration
     if (oldVoters.length > 0) {
       if (last.index > after.commitIndex) {
-        failProperty(`Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`, what)
+        failProperty(
+          `Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`,
+          appended,
+        )
       }
       if (formatConfiguration(command) !== formatConfiguration({ voters, oldVoters: [] })) {
-        failProperty(`When entry ${last.index} is committed, voters ${formatIds(voters)} alone follow (rule 23)`, what)
+        failProperty(
+          `When entry ${last.index} is committed, voters ${formatIds(voters)} alone follow (rule 23)`,
+          appended,
+        )
       }
     } else {
       if (!waiting) {
         return failProperty(
           "Only a change that was allowed to start, and is still waiting, is appended (rules 20 and 21)",
-          what,
+          appended,
         )
       }
 
       const joint = formatConfiguration({ voters: waiting.voters, oldVoters: voters })
-      if (formatConfiguration(command) !== joint) failProperty(`The joint configuration is ${joint} (rule 21)`, what)
+      if (formatConfiguration(command) !== joint) {
+        failProperty(`The joint configuration is ${joint} (rule 21)`, appended)
+      }
       const late = laggingServers(after, waiting, voters)
       if (late.length > 0) {
-        failProperty(`First, ${formatIds(late)} must acknowledge entry ${waiting.upTo} (rule 21)`, what)
+        failProperty(`First, ${formatIds(late)} must acknowledge entry ${waiting.upTo} (rule 21)`, appended)
       }
       waiting = undefined
     }
@@ -181,9 +200,12 @@ function checkAppended(
   return waiting
 }
 
-/** Checks that a leader has done what is due, and that it steps down only if it has been removed. */
+/**
+ * Checks that a leader appends each configuration as soon as the rules require, tracks the right followers, and steps
+ * down when its removal is committed, but not before.
+ */
 function checkLeader(
-  { before, event, after }: FullStepped,
+  { before, event, after }: ObservedStep,
   latest: IndexedConfiguration,
   waiting: WaitingChange | undefined,
 ): void {
@@ -227,7 +249,10 @@ function checkLeader(
   }
 }
 
-function checkElection({ before, event, after, effects }: FullStepped, latest: IndexedConfiguration): void {
+/**
+ * Checks that a server starts an election after a timeout if rules 27 and 28 require one, and never if they forbid it.
+ */
+function checkElection({ before, event, after, effects }: ObservedStep, latest: IndexedConfiguration): void {
   if (before.role === "leader" || (event.type !== "electionTimeout" && event.type !== "TimeoutNow")) return
 
   const { id, commitIndex } = before

@@ -7,14 +7,14 @@ import type { FullNode, PreVote } from "../../../projects/11-the-rest-of-raft/co
 import { sent, sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { isMajority, mayStartElection, peersOf, type RandomWalk } from "../random-walks/walk.ts"
-import type { FullStepped } from "../rows/configurations.ts"
+import type { ObservedStep } from "../rows/configurations.ts"
 
 export const lastTermOf = ({ log }: FullNode): number => termAt(log, lastIndex(log)) ?? 0
 
-const resetsTimer = ({ effects }: FullStepped): boolean => effects.some(({ type }) => type === "resetElectionTimer")
+const resetsTimer = ({ effects }: ObservedStep): boolean => effects.some(({ type }) => type === "resetElectionTimer")
 
 /** Requires that n1 has started an election in the term after `term`. */
-function requireElection(walk: RandomWalk, step: FullStepped, term: number, cause: "pre-vote" | "transfer"): void {
+function requireElection(walk: RandomWalk, step: ObservedStep, term: number, cause: "pre-vote" | "transfer"): void {
   const isTransfer = cause === "transfer"
   const rule = isTransfer ? 45 : 38
 
@@ -48,22 +48,25 @@ const tallyOf = (...ids: readonly ServerId[]): Tally => ({ certain: new Set(ids)
 export class PreVoteModel {
   readonly #walk: RandomWalk
   /**
-   * Whether n1 has recently heard from a leader. "open" means that the rules allow both: it has since become a
-   * candidate.
+   * Whether n1 has recently heard from a leader. The value is "either" if n1 had, but has since become a candidate or a
+   * leader. The rules then allow both answers.
    */
-  #hearsLeader: boolean | "open" = true
+  #hearsLeader: boolean | "either" = true
   /** The servers that would vote for n1. Both sets are empty while there is no pre-vote. */
   #grants = tallyOf()
   /** The servers that have replied to n1 as the leader, since its last `electionTimeout`. */
   #replies = tallyOf("n1")
-  /** Whether n1 has had no `electionTimeout` since it became the leader. At the first, it need not step down. */
+  /**
+   * Whether n1 has had no `electionTimeout` since it became the leader. At its first timeout, a leader need not step
+   * down, even without replies.
+   */
   #isFirstPeriod = true
 
   constructor(walk: RandomWalk) {
     this.#walk = walk
   }
 
-  observe(step: FullStepped): void {
+  observe(step: ObservedStep): void {
     const { before, event, after } = step
     const isCurrent = "term" in event && event.term >= before.currentTerm
     if (event.type === "minimumElectionTimeout") this.#hearsLeader = false
@@ -84,20 +87,21 @@ export class PreVoteModel {
     if (event.type !== "TimeoutNow") this.#checkElectionStart(step)
 
     if (after.currentTerm !== before.currentTerm) this.#grants = tallyOf()
-    // A server that has won its last election after all, or has voted for another, may give up its pre-vote.
+    // A server may give up its pre-vote if late votes have made it the leader, or if it has voted for another server.
+    // So its grants no longer oblige it to start an election.
     if (after.role === "leader" || after.votedFor !== before.votedFor) this.#grants.certain.clear()
-    if (after.role !== "follower" && this.#hearsLeader === true) this.#hearsLeader = "open"
+    if (after.role !== "follower" && this.#hearsLeader === true) this.#hearsLeader = "either"
     this.#checkQuorum(step)
   }
 
-  #checkVoteRequest(step: FullStepped): void {
+  #checkVoteRequest(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const isSame = after.currentTerm === before.currentTerm && after.role === before.role
     const isIgnored =
       effects.length === 0 && isSame && after.votedFor === before.votedFor && after.leader === before.leader
-    // Where the rules allow both, take n1's own reaction as the answer.
-    const hears = before.role === "leader" || (this.#hearsLeader === "open" ? isIgnored : this.#hearsLeader)
+    // If the rules allow both answers, assume that n1 still hears from a leader exactly if it ignored the request.
+    const hears = before.role === "leader" || (this.#hearsLeader === "either" ? isIgnored : this.#hearsLeader)
 
     if (hears && !("leadershipTransfer" in event)) {
       walk.require(isIgnored, "no reaction: n1 leads, or hears from a leader (rules 36 and 37)")
@@ -108,7 +112,7 @@ export class PreVoteModel {
     }
   }
 
-  #requireReply(step: FullStepped, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
+  #requireReply(step: ObservedStep, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
     const { before, after, effects } = step
     const replyTerm = Math.max(term, before.currentTerm)
     const lastTerm = lastTermOf(before)
@@ -131,7 +135,7 @@ export class PreVoteModel {
     this.#walk.require(isSame && !resetsTimer(step), "nothing changes, except that a newer term is adopted (rule 39)")
   }
 
-  #checkPreVoteStart(step: FullStepped): void {
+  #checkPreVoteStart(step: ObservedStep): void {
     const { before, after, effects } = step
     const { currentTerm, log } = before
     this.#grants.certain.clear()
@@ -156,7 +160,8 @@ export class PreVoteModel {
     this.#walk.require(isSame, "its vote and its known leader stay unchanged (rule 38)")
   }
 
-  #checkElectionStart(step: FullStepped): void {
+  /** Checks that n1 starts an election when a majority has granted its pre-vote, and not before. */
+  #checkElectionStart(step: ObservedStep): void {
     const { before, event, after } = step
     const { certain, possible } = this.#grants
     const knownTerm = Math.max(before.currentTerm, "term" in event ? event.term : 0)
@@ -173,7 +178,7 @@ export class PreVoteModel {
     }
   }
 
-  #checkQuorum(step: FullStepped): void {
+  #checkQuorum(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     if (before.role !== "leader") {
@@ -192,7 +197,8 @@ export class PreVoteModel {
 
     walk.require(after.role === "leader" || !after.voters.includes("n1"), "n1 leads until `electionTimeout` (rule 41)")
 
-    // A timer that keeps being restarted never fires.
+    // A leader must not restart its election timer, except for a transfer. Otherwise the timer might never fire, and
+    // check-quorum would never run.
     const isTransfer = event.type === "transferLeadership" || sent(effects).some(({ type }) => type === "TimeoutNow")
     walk.require(
       !resetsTimer(step) || isTransfer || after.role !== "leader",
@@ -201,7 +207,7 @@ export class PreVoteModel {
   }
 
   /** At its election timeout, a leader steps down unless a majority has replied since the previous one. */
-  #endQuorumPeriod({ before, after, effects }: FullStepped): void {
+  #endQuorumPeriod({ before, after, effects }: ObservedStep): void {
     const walk = this.#walk
     const { certain, possible } = this.#replies
     if (isMajority(before, certain)) {
@@ -218,6 +224,7 @@ export class PreVoteModel {
   }
 }
 
+/** Whether `to` may be the leader's successor: it is another server, and a voter in every list of the configuration. */
 const canTakeOver = ({ id, voters, oldVoters }: FullNode, to: ServerId): boolean =>
   to !== id && voters.includes(to) && (oldVoters.length === 0 || oldVoters.includes(to))
 
@@ -230,7 +237,7 @@ export class TransferModel {
     this.#walk = walk
   }
 
-  observe(step: FullStepped): void {
+  observe(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     this.#trackTransfer(step)
@@ -250,7 +257,7 @@ export class TransferModel {
   }
 
   /** Checks that a transfer starts, is declined or times out when it should. */
-  #trackTransfer(step: FullStepped): void {
+  #trackTransfer(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const declined = effects.filter((effect) => effect.type === "declined")
@@ -278,7 +285,7 @@ export class TransferModel {
     }
   }
 
-  #checkTimeoutNow(step: FullStepped): void {
+  #checkTimeoutNow(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const timeoutNows = sentOf(effects, "TimeoutNow")
@@ -313,7 +320,7 @@ export class TransferModel {
     }
   }
 
-  #checkProposals({ before, after, effects }: FullStepped, count: number): void {
+  #checkProposals({ before, after, effects }: ObservedStep, count: number): void {
     const leader = before.role === "leader" ? null : before.leader
     const isRefused = before.role !== "leader" || this.#transfer !== null
 

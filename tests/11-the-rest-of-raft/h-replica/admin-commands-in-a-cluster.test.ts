@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests the admin commands (`RAFT members` and `RAFT transfer`), and followers that are behind, in a cluster of
+ * replicas.
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, group, holds, same, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { plain } from "../../10-the-system/project.ts"
@@ -17,7 +22,7 @@ class ReplicaCluster {
   readonly n1: Server
   readonly #options: ServerOptions
 
-  /** n1 is the leader of `count` voters, and everything is committed. */
+  /** Starts `count` voters, elects n1, and lets it commit its whole log. */
   constructor(count: number, options: ServerOptions = {}) {
     this.#options = { chapters: project.chapters, voters: servers(count), ...options }
     for (const id of servers(count)) this.start(id).handle({ type: "minimumElectionTimeout" })
@@ -142,11 +147,11 @@ group("11h", "Admin commands", () => {
     cluster.up.delete("n2")
     cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
     cluster.heartbeatRounds(30)
-    same(cluster.n1.answers.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
+    same(cluster.n1.replyTexts.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
 
     cluster.n1.handleText(["c: RAFT transfer n2", "c gives up"])
     cluster.heartbeatRounds(20)
-    same(cluster.n1.answers.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
+    same(cluster.n1.replyTexts.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
   })
 
   test("11h.44", [63], "a leader that is not on the list first hands over to a server that responds", () => {
@@ -168,7 +173,7 @@ group("11h", "Admin commands", () => {
 
       cluster.n1.handleText(["a: SET k v"])
       const moved = `a MOVED 0 10.0.0.${leader.slice(1)}:800${leader.slice(1)}`
-      same(cluster.n1.answers.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
+      same(cluster.n1.replyTexts.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
     }
   })
 })
@@ -211,8 +216,8 @@ group("11h", "Followers that are behind", () => {
     const cluster = withLongSnapshot()
     const n3 = cluster.start("n3")
 
-    // With smaller chunks, the log may reach ten times `compactAt` first, and then the leader need not wait any
-    // longer.
+    // Rule 69 lets the leader stop waiting for n3 at ten times `compactAt`, or 80 applied entries. A student who sends
+    // smaller chunks may get there first, so the test ends just before that, at 76.
     const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
     for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
       if (hasWaitedEnough()) return

@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests when a replica compacts its log (rules 54 and 55), and when a leader delays compaction for a follower that is
+ * behind (rule 69).
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -9,7 +14,7 @@ import { lastIndex } from "../../raft/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { soleLeader, requestInput, Server } from "./replicas.ts"
 import { leaderOfThree } from "./rows.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 
 /** The number of applied entries that are still in a server's log. */
 const appliedInLog = ({ node }: Server): number => node.lastApplied - node.log.base.index
@@ -30,9 +35,12 @@ function randomRequests(random: Random, count: number): readonly string[] {
   })
 }
 
+/** Limits that leave room for 400 characters more than an empty store has. */
 const smallStore = (): Partial<Limits> => ({ maxState: JSON.stringify(soleLeader().machine.store).length + 400 })
 
-/** Follows a server's batches, and compares each with rules 54 and 55. */
+/**
+ * Gives a server batches of inputs, and checks after each batch that the server compacts as rules 54 and 55 require.
+ */
 class CompactionChecker {
   readonly #trace: string[]
   readonly #compactAt: number
@@ -54,17 +62,17 @@ class CompactionChecker {
     return server.machine
   }
 
-  note(what: string): void {
-    this.#trace.push(what)
+  note(description: string): void {
+    this.#trace.push(description)
   }
 
-  handle(server: Server, what: string, inputs: readonly FullInput<string>[]): void {
+  handle(server: Server, description: string, inputs: readonly FullInput<string>[]): void {
     const before = server.node.log.base.index
     const wasDue = appliedInLog(server) >= this.#compactAt
     server.handle(...inputs)
 
     const { log, lastApplied, snapshot } = server.node
-    this.note(`${what}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
+    this.note(`${description}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
     const scenario = this.#trace.join("\n")
     if (log.base.index === before) {
       return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")
@@ -89,9 +97,9 @@ class CompactionChecker {
     )
   }
 
-  #compare(json: string, index: number, what: string): void {
+  #compare(json: string, index: number, description: string): void {
     const expected = JSON.stringify(this.machines[index])
-    const scenario = `${this.#trace.join("\n")}\n${what}, compared with that of a server that has applied ${index} entries`
+    const scenario = `${this.#trace.join("\n")}\n${description}, compared with that of a server that has applied ${index} entries`
     if (json !== expected) same(JSON.parse(json), JSON.parse(expected), scenario) // texts are much faster to compare
   }
 
@@ -133,7 +141,7 @@ group("11h", "Compaction", () => {
 })
 
 function runFollower(random: Random, compactAt: number): void {
-  // With the smaller `compactAt`, n1 has yet to be added.
+  // In the run with the smaller `compactAt`, n1 is not a voter. It must compact its log all the same.
   const configuration = { voters: compactAt < 10 ? ["n2", "n3"] : [...servers(3)], oldVoters: [] }
   const commands = randomRequests(random, 110).map((text, i) =>
     i % 7 === 6 ? random.pick([null, { type: "configuration", ...configuration }]) : asJson(parseRequest(text)),
@@ -153,7 +161,8 @@ function runFollower(random: Random, compactAt: number): void {
     const inputs: FullInput<string>[] = []
     let end = lastIndex(n1.node.log)
     if (round % 6 === 3) {
-      // The rest never comes, so n1 holds this chunk while it applies entries and compacts its log.
+      // Send only the first chunk of a snapshot. n1 then holds that chunk while it applies entries and compacts its
+      // log.
       const whole = snapshotUpTo(commitIndex + 1)
       const chunk = { ...whole, data: whole.data.slice(0, 10), done: false }
       checker.handle(n1, `only the first chunk of a snapshot up to ${chunk.lastIncludedIndex}`, [chunk])
@@ -164,13 +173,13 @@ function runFollower(random: Random, compactAt: number): void {
       inputs.push(snapshotUpTo(end))
     }
 
-    const what = inputs.length > 0 ? `a snapshot up to ${end}, and ` : ""
+    const description = inputs.length > 0 ? `a snapshot up to ${end}, and ` : ""
     const newlyCommitted = random.pick([0, 1, 1, 2, 3, compactAt, 2 * compactAt + 1])
     commitIndex = Math.min(commands.length, commitIndex + newlyCommitted)
     const uncommitted = random.pick([0, 0, 1, compactAt])
     const count = Math.max(0, commitIndex + uncommitted - end)
     inputs.push(appendEntries(leader("n2", { log: checker.log, commitIndex }), "n1", end, count))
-    checker.handle(n1, `${what}entries, committed up to ${commitIndex}`, inputs)
+    checker.handle(n1, `${description}entries, committed up to ${commitIndex}`, inputs)
 
     if (random.chance(0.3)) checker.idle(n1)
     if (round % 8 === 0) {
@@ -189,7 +198,8 @@ const rolesOfN3 = {
 }
 
 /**
- * n1 leads with compactAt 8, and has a snapshot of `length` characters, up to entry 10. n2 acknowledges every entry.
+ * A replica, n1, that leads with compactAt 8. Its snapshot has `length` characters, and ends at entry 10. n2
+ * acknowledges every entry, and each test decides what n3 does. The methods can be chained.
  */
 class Leader {
   readonly #n1: Server
@@ -200,10 +210,10 @@ class Leader {
     snapshotSource.handleText(["a: SET long x"])
     const padding = "x".repeat(length - JSON.stringify(snapshotSource.machine).length)
     snapshotSource.handleText([`a: SET long x${padding}`])
-    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[roleOfN3] })
+    const saved = savedStateWith({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[roleOfN3] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(snapshotSource.machine) }
 
-    // Without chapter 4, a joint configuration stays.
+    // Switch the membership chapter on only where it is needed, since it would end a joint configuration.
     const chapters: readonly Chapter[] = roleOfN3 === "being added" ? ["snapshots", "membership"] : ["snapshots"]
     this.#n1 = leaderOfThree({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
     this.#trace = [

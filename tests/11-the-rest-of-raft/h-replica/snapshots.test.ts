@@ -1,4 +1,9 @@
-// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+/**
+ * Tests how a replica writes snapshots and restores its state machine from them (rules 54 to 56), and that a batch of
+ * inputs has the same result as the same inputs one by one.
+ *
+ * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ */
 import { test, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { once, open, plain } from "../../10-the-system/project.ts"
@@ -21,7 +26,7 @@ group("11h", "The replica", () => {
         const left = lastApplied - log.base.index
         const label = `compactAt ${compactAt}, ${i} requests`
         same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
-        // A replica may compact with the next inputs.
+        // Allow exactly `compactAt` entries, because a replica may put off compaction until its next inputs.
         holds(left <= compactAt, label, `at most ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
 
@@ -58,7 +63,7 @@ group("11h", "The replica", () => {
     const again = soleLeader({ chapters: ["snapshots"], saved: snapshotSource.saved })
     again.handleText(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
     const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
-    same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
+    same(again.replyTexts, ["a 1", "b 2", 'c "2"'], scenario)
   })
 
   test("11h.24", [55], "the machine is exactly the same with and without snapshots", () => {
@@ -77,7 +82,11 @@ group("11h", "The replica", () => {
 
       n1.request("last", open)
       withoutSnapshots.request("last", open)
-      same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "`open` after 50 requests with compactions and restarts")
+      same(
+        n1.replyTexts.at(-1),
+        withoutSnapshots.replyTexts.at(-1),
+        "`open` after 50 requests with compactions and restarts",
+      )
       same(n1.machine, withoutSnapshots.machine, "the machine after 50 requests with compactions and restarts")
     })
   })
@@ -118,14 +127,14 @@ group("11h", "The replica", () => {
     gone.handle(snapshotOf(snapshotSource, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
     same(
-      gone.answers.toSorted(),
+      gone.replyTexts.toSorted(),
       unknown.toSorted(),
       `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
     )
 
     same(gone.handleText(["1 gives up"]), [], "the first client then gives up: the outputs")
     gone.handleText([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
-    same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
+    same(gone.replyTexts[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
 
     kept.handle(snapshotOf(snapshotSource, 1))
     kept.handleText([`n2 leads 2: (commit ${next}, after ${next}/1)`])
@@ -144,7 +153,7 @@ group("11h", "The replica", () => {
     allCovered.handleText(covered.map((client) => `${client}: INCR n`))
     allCovered.handle(snapshotOf(snapshotSource, 1))
     same(
-      allCovered.answers.toSorted(),
+      allCovered.replyTexts.toSorted(),
       unknown.toSorted(),
       `${index} clients are waiting, and a snapshot covering all their entries arrives`,
     )
@@ -156,9 +165,9 @@ group("11h", "The replica", () => {
     const end = String(index + 3)
     noneCovered.handleText([`n2 leads 2: (commit ${end}, after ${end}/1)`])
 
-    const answers = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
+    const replyTexts = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
     const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
-    same(answers, expected, "three clients are waiting for entries after the snapshot: their replies")
+    same(replyTexts, expected, "three clients are waiting for entries after the snapshot: their replies")
   })
 
   test("11h.27", [51, 52, 53], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {
@@ -185,8 +194,8 @@ function compareBatchedWithUnbatched(random: Random): void {
     inFlight = inFlight.filter((message) => !arriving.includes(message))
 
     const inputs: FullInput<string>[] = [...arriving]
-    // At most one read, because reads that arrive together may be confirmed together, while the copy would confirm them
-    // separately.
+    // A batch gets at most one read. Reads that arrive together may share a round of Confirms, while the copy would
+    // start a round for the first read alone.
     for (let remaining = random.below(4); remaining > 0; remaining--) {
       const mayRead = remaining === 1
       inputs.push(randomInput(random, `${i}.${remaining}`, mayRead))
@@ -210,7 +219,7 @@ function compareBatchedWithUnbatched(random: Random): void {
       `${label}\nwhether the timer is restarted, compared with handling them one by one`,
     )
 
-    // The entries may be divided differently among the messages.
+    // Do not compare AppendEntries, since a batch may divide the entries differently among the messages.
     const others = (outputs: readonly FullOutput<string>[]) =>
       sent(outputs).filter(({ type }) => type !== "AppendEntries")
     matches(

@@ -1,7 +1,7 @@
 /**
- * Model-based testing of one server. A random walk gives the server, n1, a sequence of random events. A model follows
- * it from the outside and compares every step with a chapter's rules. A walk that fails is shrunk to as few moves as
- * possible. A move is one random choice of the test, which delivers one or several events.
+ * Model-based testing of one server. A random walk gives the server, n1, a sequence of random events. A model
+ * observes n1's events, states and effects, and compares every step with a chapter's rules. A *move* is one random
+ * choice of the test, which delivers one or several events. A walk that fails is shrunk to as few moves as possible.
  */
 import fc from "fast-check"
 import { forAll, holds, lastCall, rethrow, show } from "#suite"
@@ -18,51 +18,53 @@ import { Random } from "../../../workshop/lib/random.ts"
 import { compacted, logOf, sentOf, servers } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { checkInvariants } from "../../raft/safety-monitor.ts"
-import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
+import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
 import { toMonitorEffects } from "../clusters/full-cluster.ts"
 import { uniqueText } from "../clusters/machines.ts"
 import { parseEvents } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
-import { savedAs } from "../rows/initial-states.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
 
 /**
- * The names and numbers that a walk uses: the servers' names, and the term and base index if it starts with a long log.
- * n1 and n2 are never renamed.
+ * The names and numbers that a walk uses. `name` maps an id such as n3 to the name that the server has in this walk (n1
+ * and n2 are never renamed). `term` and `base` are n1's first term and the base of its log, if it starts with a long
+ * log.
  */
-interface Setting {
+interface NamesAndNumbers {
   readonly name: (id: ServerId) => ServerId
   readonly term: Term
   readonly base: Index
 }
 
-const plain: Setting = { name: (id) => id, term: 99_998, base: 70_000 }
+const simpleValues: NamesAndNumbers = { name: (id) => id, term: 99_998, base: 70_000 }
 
 /**
- * A setting that exposes careless comparisons. The names contain each other. The numbers are about to gain a digit, and
- * fit neither in 32 bits nor together in one number.
+ * Names and numbers that expose careless comparisons. Some names contain others, or differ only in case. The term and
+ * the index are about to gain a digit, which matters if they are compared as strings. Neither fits in 32 bits, and they
+ * cannot be packed into one number.
  */
-const unusual: Setting = {
+const edgeCaseValues: NamesAndNumbers = {
   name: (id) => ({ n3: "n21", n4: "n12", n5: "n212", n6: "N1", n7: "N2" })[id] ?? id,
   term: 1e15 - 2,
   base: 1e10 - 6,
 }
 
-const writtenElsewhere = (id: ServerId, index: Index, term: Term, length: number): string =>
+const externalSnapshotData = (id: ServerId, index: Index, term: Term, length: number): string =>
   uniqueText(`${id} up to ${index}/${term}`, length)
 
-/** The server of a random walk, and its steps so far. `../rows/overlaps.ts` also uses it, with scripted events. */
+/** The server of a random walk, and its steps so far. `../rows/interleavings.ts` also uses it, with scripted events. */
 export class RandomWalk {
   node: FullNode
-  readonly name: Setting["name"]
+  readonly name: NamesAndNumbers["name"]
   /** The models that see every step. */
-  readonly models: { observe(step: FullStepped): void }[] = []
+  readonly models: { observe(step: ObservedStep): void }[] = []
   readonly #step: FullStep
-  readonly #history: FullStepped[] = []
+  readonly #history: ObservedStep[] = []
   /** A minimal fake of the cluster that `parseEvents` expects. */
-  readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { writtenElsewhere } }
+  readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { externalSnapshotData } }
 
-  constructor(node: FullNode, step: FullStep, { name } = plain) {
+  constructor(node: FullNode, step: FullStep, { name } = simpleValues) {
     this.name = name
     this.node = node
     this.#step = step
@@ -106,13 +108,17 @@ export class RandomWalk {
     for (const id of peers) if (this.node.role === "candidate") this.handle(`voteGranted, from ${id}`)
   }
 
-  /** Returns a heartbeat from n2 that matches n1's log. */
+  /**
+   * Returns a heartbeat from n2 in the given term, in row notation. Its prevLogIndex and prevLogTerm match n1's log.
+   */
   heartbeatIn(term: number): string {
     const { log } = this.node
     return `AppendEntries, term ${term}, prevLog ${lastIndex(log)}/${termAt(log, lastIndex(log))}`
   }
 
-  /** Whether n1 has led its current term. If so, no other server can. */
+  /**
+   * Whether n1 has been the leader of its current term. If so, the test must not invent another leader for that term.
+   */
   get hasLed(): boolean {
     return this.#history.some(({ after }) => after.role === "leader" && after.currentTerm === this.node.currentTerm)
   }
@@ -164,14 +170,17 @@ export function isMajority({ voters, oldVoters }: Configuration, ids: ReadonlySe
   return isEnough(voters) && (oldVoters.length === 0 || isEnough(oldVoters))
 }
 
-/** Rules 27 and 28: a server without a vote starts elections only until its removal is committed. */
+/** Whether a server may start an election: it is a voter, or its removal is not yet committed (rules 27 and 28). */
 export function mayStartElection(node: FullNode): boolean {
   const { index } = configurationUpTo(node)
   const possible = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
   return possible.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
 }
 
-/** The configurations in which a walk starts. In the joint ones, n1 stays, joins, leaves, or is a list on its own. */
+/**
+ * The configurations in which a walk can start. In the joint ones, n1 stays, joins, leaves, or is the only server in
+ * one of the two lists.
+ */
 const configurations: readonly Configuration[] = [
   ...[1, 2, 3, 3, 4, 5, 7].map((count) => ({ voters: servers(count), oldVoters: [] })),
   { voters: ["n1", "n4", "n5"], oldVoters: servers(3) },
@@ -183,27 +192,30 @@ const configurations: readonly Configuration[] = [
   { voters: ["n2"], oldVoters: ["n1"] },
 ]
 
-/** With chapter 4, n1 may lead although it is in neither list, until that configuration is committed. */
+/**
+ * Configurations without n1, for walks with the membership chapter. n1 may lead until such a configuration is
+ * committed.
+ */
 const withoutN1 = [2, 3, 3, 4, 5].map((count) => ({ voters: servers(count).slice(1), oldVoters: [] }))
 
 /**
  * Returns a random first state for n1. Its last entry is its configuration, and is not known to be committed. Half of
  * the logs are long and compacted.
  */
-function randomStart(random: Random, chapters: readonly Chapter[], setting: Setting): FullNode {
+function randomStart(random: Random, chapters: readonly Chapter[], values: NamesAndNumbers): FullNode {
   const choices = chapters.includes("membership") ? [...configurations, ...withoutN1] : configurations
   const configuration = random.pick(choices)
-  const voters = configuration.voters.map(setting.name)
-  const oldVoters = configuration.oldVoters.map(setting.name)
+  const voters = configuration.voters.map(values.name)
+  const oldVoters = configuration.oldVoters.map(values.name)
 
   const isShort = random.chance(0.5)
-  const currentTerm = isShort ? 8 : setting.term
-  const { base, entries } = isShort ? logOf(2) : compacted(setting.base, 99_000)
+  const currentTerm = isShort ? 8 : values.term
+  const { base, entries } = isShort ? logOf(2) : compacted(values.base, 99_000)
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const log = { base, entries: [...entries, { term: currentTerm, command }] }
 
   const earlier = oldVoters.length > 0 ? oldVoters : [...new Set(["n1", ...voters])]
-  return project.startNode("n1", savedAs({ currentTerm, log, voters: earlier }))
+  return project.startNode("n1", savedStateWith({ currentTerm, log, voters: earlier }))
 }
 
 export function randomVoters({ name }: RandomWalk, random: Random): readonly ServerId[] {
@@ -212,9 +224,10 @@ export function randomVoters({ name }: RandomWalk, random: Random): readonly Ser
 }
 
 /**
- * Moves that leave another chapter's work unfinished: a snapshot that is being sent or received, or a read that waits.
+ * For each chapter that can interfere with a walk, a move that starts some work of that chapter and leaves it
+ * unfinished: a snapshot that is being sent or received, or a read that waits.
  */
-const backgroundMoves = {
+const interferingMoves = {
   snapshots: (walk: RandomWalk, random: Random): void => {
     const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
     const term = currentTerm + (walk.hasLed ? 1 : 0)
@@ -232,46 +245,58 @@ const backgroundMoves = {
 }
 
 /** A chapter whose events are mixed into a walk that tests another chapter. */
-export type BackgroundChapter = keyof typeof backgroundMoves
+export type InterferingChapter = keyof typeof interferingMoves
 
 interface WalkOptions {
   readonly chapters: readonly Chapter[]
-  /** More chapters, which no model follows. Their events arrive between the moves, and must make no difference. */
-  readonly background?: readonly BackgroundChapter[]
+  /**
+   * Chapters that are switched on but not checked. Their events arrive between the moves, and must not disturb the
+   * chapters under test.
+   */
+  readonly interfering?: readonly InterferingChapter[]
   readonly lease?: number | null
+  /** The number of walks. */
   readonly count: number
   /**
    * Adds the models to a new walk.
    * @returns a function that makes one random move
    */
-  readonly begin: (walk: RandomWalk) => (random: Random) => void
+  readonly setUp: (walk: RandomWalk) => (random: Random) => void
 }
 
 /** Runs `count` random walks, of up to 100 moves each. */
-export function runRandomWalks({ chapters: modelled, background = [], lease = null, count, begin }: WalkOptions): void {
-  const chapters = [...modelled, ...background]
+export function runRandomWalks({
+  chapters: modelled,
+  interfering = [],
+  lease = null,
+  count,
+  setUp,
+}: WalkOptions): void {
+  const chapters = [...modelled, ...interfering]
   const step = stepWith(chapters, lease)
 
   // Each move has its own seed, so that shrinking can leave one out without changing the others' random numbers.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   const moves = fc.noBias(fc.array(seed, { maxLength: 100, size: "max" }))
-  // The plain setting is first, so a failure is reported in that setting if it happens there too.
-  const settings = fc.noBias(fc.constantFrom(plain, unusual, unusual, unusual))
+  // fast-check shrinks towards the first value, so a failure is reported with the simple names if it happens with them
+  // too.
+  const valueChoices = fc.noBias(fc.constantFrom(simpleValues, edgeCaseValues, edgeCaseValues, edgeCaseValues))
   const leaseText = lease === null ? "" : ` and a lease of ${lease} ms`
 
   forAll(
-    fc.tuple(seed, moves, settings),
-    ([startSeed, moveSeeds, setting]) => {
-      const start = randomStart(new Random(startSeed), chapters, setting)
-      const walk = new RandomWalk(start, step, setting)
-      const move = begin(walk)
+    fc.tuple(seed, moves, valueChoices),
+    ([startSeed, moveSeeds, values]) => {
+      const start = randomStart(new Random(startSeed), chapters, values)
+      const walk = new RandomWalk(start, step, values)
+      const move = setUp(walk)
 
       try {
         for (const moveSeed of moveSeeds) {
           const random = new Random(moveSeed)
-          for (const chapter of background) if (random.chance(0.15)) backgroundMoves[chapter](walk, random)
+          for (const chapter of interfering) if (random.chance(0.15)) interferingMoves[chapter](walk, random)
           move(random)
-          // A leader that has been removed may wait for a heartbeat before it steps down (rule 24).
+          // If n1 still leads after its removal is committed, give it the heartbeat that rule 24 lets it wait for
+          // before it steps down.
           if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
       } catch (failure) {

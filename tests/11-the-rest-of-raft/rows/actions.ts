@@ -1,4 +1,7 @@
-/** Plays the events of a row, and defines the actions that a row can name. `rows.ts` explains the notation. */
+/**
+ * Plays the events of a row, and defines the actions that a row can name. An action, such as `partition` or `elect`, is
+ * something that the test does to the cluster, beyond delivering one event. `rows.ts` explains the notation.
+ */
 import { fail, resetCallTrace, same } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -17,12 +20,13 @@ import { parseEvents, handleText } from "./notation.ts"
 /** A cluster, and the results of the most recent cell's events. */
 export interface RowState {
   readonly cluster: FullCluster
-  /** The servers' states before that cell, the effects of its events, and its last event. */
+  /** The servers' states before the most recent cell of events was played. */
   before: readonly FullNode[]
+  /** The effects of all events in the most recent cell. */
   effects: readonly FullEffect[]
-  last: FullEvent | undefined
-  /** The last request from an operator. */
-  request: FullEvent | undefined
+  lastEvent: FullEvent | undefined
+  /** The row's last `changeMembership` or `transferLeadership` event. */
+  lastOperatorRequest: FullEvent | undefined
 }
 
 /** Matches `3x: propose then heartbeat`, a cell that is repeated. */
@@ -61,15 +65,15 @@ function handle(row: RowState, id: ServerId, text: string): void {
 function deliverEvents(row: RowState, id: ServerId, text: string): readonly FullEffect[] {
   const { cluster } = row
   return parseEvents(text, cluster, id).flatMap((event) => {
-    row.last = event
-    if (event.type === "changeMembership" || event.type === "transferLeadership") row.request = event
+    row.lastEvent = event
+    if (event.type === "changeMembership" || event.type === "transferLeadership") row.lastOperatorRequest = event
     return cluster.handle(id, event)
   })
 }
 
 type Action = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
 
-/** Wraps a cluster-wide action so that it reports no effects. */
+/** Turns a function that returns nothing into an `Action`. The row's results do not see the effects that it causes. */
 const withoutEffects =
   (action: (...args: Parameters<Action>) => void): Action =>
   (...args) => {
@@ -90,7 +94,10 @@ const actions: Readonly<Record<string, Action>> = {
     return hasStarted ? effects : [...effects, ...cluster.heartbeat(id)]
   },
 
-  /** `answered heartbeat`, as in project 5: a heartbeat may be empty, so that the entries follow only on the reply. */
+  /**
+   * `answered heartbeat`: fires the heartbeat timer, and answers each AppendEntries without entries with a success. A
+   * leader may send new entries only after such a reply, and project 5 allows that.
+   */
   answered: (cluster, id) => {
     const effects = cluster.heartbeat(id)
     const empty = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
@@ -104,13 +111,13 @@ const actions: Readonly<Record<string, Action>> = {
   compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
 
   /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
-  has: (cluster, id, [end]) => answerAs(cluster, id, natural(end)),
+  has: (cluster, id, [end]) => replyOnBehalfOf(cluster, id, natural(end)),
 
   /** The server is sent a snapshot from the beginning and acknowledges every chunk except the last one. */
   acksChunks: (cluster, id) => acknowledgeChunks(cluster, id),
 
   /** `remainingChunks 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
-  remainingChunks: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
+  remainingChunks: (cluster, id, [indexAndTerm]) => sendRemainingChunks(cluster, id, String(indexAndTerm)),
 
   /** Fires the heartbeat timer, and delivers messages until none is in flight. */
   heartbeat: withoutEffects((cluster, id) => cluster.heartbeatRounds(id, 1)),
@@ -156,8 +163,11 @@ function takeMessageTo(cluster: FullCluster, id: ServerId): FullMessage | undefi
   return message
 }
 
-/** Replies to n1's messages on behalf of `id`, until that server accepts entries or is sent a snapshot chunk. */
-function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
+/**
+ * Replies to n1's messages on behalf of the server `id`, as if that server had n1's log up to the index `end`. Stops
+ * after the first successful reply, or when n1 sends a snapshot chunk.
+ */
+function replyOnBehalfOf(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 60; tries++) {
     const message = takeMessageTo(cluster, id)
@@ -184,8 +194,9 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
 }
 
 /**
- * Returns the chunk that the next heartbeat sends. If that is a probe (rule 76), the server replies that the chunk is
- * missing.
+ * Fires n1's heartbeat timer, and returns the snapshot chunk that n1 sends to `id`. Rule 76 lets n1 first send a probe,
+ * which asks whether the chunk has arrived. In that case, this function replies that it has not, and returns the chunk
+ * that n1 sends next.
  */
 function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
   const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
@@ -197,6 +208,9 @@ function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | un
   return sentOf(effects, "InstallSnapshot", id)[0]
 }
 
+/**
+ * Acknowledges n1's snapshot chunks on behalf of `id` until n1 sends the last one, and checks that they have no gaps.
+ */
 function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   cluster.loseAll()
 
@@ -218,14 +232,18 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
   })
 }
 
-function sendRest(cluster: FullCluster, id: ServerId, position: string): readonly FullEffect[] {
+/**
+ * Sends the server `id` the rest of a snapshot, starting where its last reply says. As in every row, the snapshot has
+ * 300 characters by default. A chunk has at most 100.
+ */
+function sendRemainingChunks(cluster: FullCluster, id: ServerId, indexAndTerm: string): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 5; tries++) {
-    const answer = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
-    if (!answer || answer.installed) break
+    const reply = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
+    if (!reply || reply.installed) break
 
-    const chunk = `${answer.received}-${Math.min(answer.received + 100, 300)}`
-    effects.push(...handleText(cluster, id, `InstallSnapshot ${position} ${chunk}`))
+    const chunk = `${reply.received}-${Math.min(reply.received + 100, 300)}`
+    effects.push(...handleText(cluster, id, `InstallSnapshot ${indexAndTerm} ${chunk}`))
   }
   return effects
 }

@@ -44,19 +44,21 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
   const { cluster, before } = row
   for (const id of ids) {
     const state = cluster.node(id)
-    const old = before.find((node) => node.id === id) ?? state
-    const { label, got, expected } = claimOn({ ...row, id, state, old }, phrase)
+    const stateBefore = before.find((node) => node.id === id) ?? state
+    const { label, got, expected } = claimOn({ ...row, id, state, stateBefore }, phrase)
 
     try {
       matches(got, expected, `${id}: ${label}`)
     } catch (failure) {
-      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`) // formatted only now, since that is slow
+      // The trace is formatted only after a failure, because formatting is slow.
+      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`)
     }
   }
 }
 
+/** Turns a phrase into a claim. A phrase that project 11 does not define is left to `tests/raft/claims.ts`. */
 function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
-  const { cluster, effects, old, state, last } = subject
+  const { cluster, effects, stateBefore, state, lastEvent } = subject
   const wholePhrase = [name, ...values].join(" ")
   const special = claims[wholePhrase] ?? claims[name]
   if (special) return special(subject, values)
@@ -64,8 +66,11 @@ function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
   const isMessageType = /^[A-Z]/.test(name)
   if (isMessageType) return sentClaim(subject, name, parseFields(values, cluster))
 
-  const event = last && isBasicEvent(last) ? { event: last } : {}
-  return claimOf({ name, values }, { before: old, state, effects: effects.filter(isShared), scenario: "", ...event })
+  const event = lastEvent && isBasicEvent(lastEvent) ? { event: lastEvent } : {}
+  return claimOf(
+    { name, values },
+    { before: stateBefore, state, effects: effects.filter(isShared), scenario: "", ...event },
+  )
 }
 
 /** Whether this effect type also exists in projects 3 to 7. */
@@ -91,6 +96,10 @@ function sentClaim(
   }
 }
 
+/**
+ * The claims, by their whole phrase or by its first word. In these comments, "it" is the server that the phrase is
+ * about.
+ */
 const claims: Readonly<Record<string, ClaimBuilder>> = {
   // ---- Any chapter.
   /** `no PreVote`: no message of that type is sent. */
@@ -99,7 +108,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { label: `the ${type}s sent`, got: found, expected: [] }
   },
 
-  /** `effects none`: the types of all effects, in order. */
+  /** `effects send apply`: the types of all effects, in order. `effects none` means that there are none. */
   effects: ({ effects }, types) => ({ label: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 
   /** The server sends no message with an older term than its own. */
@@ -134,7 +143,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** `prevLogIndex n2 >= 5` must hold for every AppendEntries to n2. After a heartbeatTimeout, there must be one. */
   prevLogIndex: (subject, values) => {
     const [id] = values
-    if (subject.last?.type === "heartbeatTimeout" && sentOf(subject.effects, "AppendEntries", id).length === 0) {
+    if (subject.lastEvent?.type === "heartbeatTimeout" && sentOf(subject.effects, "AppendEntries", id).length === 0) {
       return { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" }
     }
 
@@ -144,7 +153,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
   startsNoLater: (subject, [id = ""]) => {
-    const limit = (subject.old.nextIndex[id] ?? 1) - 1
+    const limit = (subject.stateBefore.nextIndex[id] ?? 1) - 1
     return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
   },
 
@@ -153,7 +162,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
   ]),
 
-  // ---- Chapter 2.
+  // ---- Chapter 2: fast backtracking.
   /** `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5. */
   conflict: ({ effects }, [text]) => {
     const conflicts = sent(effects).map((message) => ("conflict" in message ? message.conflict : undefined))
@@ -161,17 +170,17 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     if (text === undefined) return { label: "conflicts in its replies", got, expected: [] }
 
     const [indexes = "", term] = text.split("/")
-    const [first = 0, last = first] = indexes.split("-").map(natural)
+    const [first = 0, highest = first] = indexes.split("-").map(natural)
     const isTrue = got.some(
-      (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= last,
+      (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= highest,
     )
     return claimInWords("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
   },
 
-  // ---- Chapter 3.
+  // ---- Chapter 3: snapshots.
   /** `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration. */
-  snapshot: ({ cluster, state: { snapshot } }, [position = "", ...words]) => {
-    const [lastIncludedIndex, lastIncludedTerm] = position.split("/").map(natural)
+  snapshot: ({ cluster, state: { snapshot } }, [indexAndTerm = "", ...words]) => {
+    const [lastIncludedIndex, lastIncludedTerm] = indexAndTerm.split("/").map(natural)
     const expected: Record<string, unknown> = { lastIncludedIndex, lastIncludedTerm }
 
     const { voters, oldVoters } = parseFields(words, cluster)
@@ -180,10 +189,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   /** Its snapshot has not changed. */
-  "same snapshot": ({ state, old }) => ({
+  "same snapshot": ({ state, stateBefore }) => ({
     label: "its snapshot",
     got: state.snapshot,
-    expected: exactly(old.snapshot),
+    expected: exactly(stateBefore.snapshot),
   }),
 
   /** `restore 7`: a `restore` effect has the snapshot that ends at index 7. */
@@ -211,7 +220,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return claimInWords(`the number of chunks sent to ${id}`, length <= natural(most), `at most ${most}`, length)
   },
 
-  // ---- Chapter 4.
+  // ---- Chapter 4: membership changes.
   /** `configurations 2`: the number of configuration entries in its log. */
   configurations: ({ state }, [count]) => ({
     label: "the number of configurations in its log",
@@ -219,14 +228,14 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     expected: natural(count),
   }),
 
-  /** A server that has stepped down does not redirect clients to itself. */
+  /** It refuses a command that is proposed now, and does not name itself as the leader. */
   "redirects elsewhere": ({ cluster, id }) => {
-    const [answer] = cluster.propose(id, "x")
-    const isTrue = answer?.type === "refused" && answer.leader !== id
-    return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", answer)
+    const [reply] = cluster.propose(id, "x")
+    const isTrue = reply?.type === "refused" && reply.leader !== id
+    return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", reply)
   },
 
-  // ---- Chapter 5. `readsServed 1 2` is about the first and second read of the row.
+  // ---- Chapter 5: reads. `readsServed 1 2` is about the first and second read of the row.
   readsServed: readsHaveResult("readable"),
   readsRefused: readsHaveResult("notReadable"),
   readsWaiting: readsHaveResult("no reply yet"),
@@ -240,7 +249,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     }
   },
 
-  /** A deposed leader's replies to pending reads name either the new leader or no leader. */
+  /** `redirects to n2`: each of its `notReadable` effects names either n2 or no leader. */
   redirects: ({ effects }, [, id]) => {
     const named = effects.filter((effect) => effect.type === "notReadable").map(({ leader }) => leader)
     const isTrue = named.every((leader) => leader === null || leader === id)
@@ -256,7 +265,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** Only one round of Confirms has been started so far. */
   "one round": ({ cluster }) => ({ label: "the number of rounds", got: cluster.rounds.size, expected: 1 }),
 
-  // ---- Chapter 6.
+  // ---- Chapter 6: pre-vote and leadership transfer.
   /** It has started an election, or has not. */
   campaigns: campaigns(true),
   "no election": campaigns(false),
@@ -264,7 +273,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   "would vote": answersPreVote(true),
   "would refuse": answersPreVote(false),
 
-  /** A server that has recently heard from a leader ignores candidates. */
+  /** It ignores the RequestVotes and PreVotes that the test now sends, as after it has recently heard from a leader. */
   "ignores candidates": ({ cluster, id, state }) => {
     const { currentTerm: term, log } = state
     const preVote = {
@@ -320,25 +329,25 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { label: "servers that receive TimeoutNow", got: receivers, expected: ids }
   },
 
-  /** Unlike `eventualTimeoutNow`, this delivers no messages first. */
+  /** No TimeoutNow is in flight now. Unlike `eventualTimeoutNow`, this phrase delivers no messages first. */
   "no TimeoutNow in flight": ({ cluster }) => ({
     label: "TimeoutNow",
     got: cluster.inFlight.filter(({ type }) => type === "TimeoutNow"),
     expected: [],
   }),
 
-  // ---- Chapter 7: what a leader sends without waiting for replies.
+  // ---- Chapter 7: flow control, which decides what a leader sends without waiting for replies.
   /** `lastIndexSent n2 = 9`: the index of the last entry sent to n2. */
   lastIndexSent: compareAppends("the last entry sent to", (appends) => [
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
   /** `messages n2 = 1`: the number of AppendEntries sent to n2. */
   messages: compareAppends("the number of AppendEntries to", (appends) => [appends.length]),
-  /** `messagesWithEntries n2 = 0`: how many of those have entries. */
+  /** `messagesWithEntries n2 = 0`: the number of AppendEntries to n2 that have entries. */
   messagesWithEntries: compareAppends("the number of messages with entries to", (appends) => [
     appends.filter(({ entries }) => entries.length > 0).length,
   ]),
-  /** `charactersSent n2 <= 1000`: the size of their entries as JSON. */
+  /** `charactersSent n2 <= 1000`: the length, as JSON, of all entries sent to n2. */
   charactersSent: compareAppends("the number of characters in entries sent to", (appends) => [
     appends.reduce((sum, message) => sum + sizeOf(message), 0),
   ]),
