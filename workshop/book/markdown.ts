@@ -1,3 +1,7 @@
+/**
+ * Parses a Markdown file, and extracts what the book and the documentation's tests need: its title, links, anchors,
+ * images and code.
+ */
 import MarkdownIt, { type Token } from "markdown-it"
 
 /** Text from a Markdown file, with its 1-based line number. */
@@ -23,7 +27,7 @@ export interface Document {
   readonly path: string
   /** The first heading, without its markup. */
   readonly title: string
-  /** How it begins, without markup, for the preview of a link. */
+  /** The document's first sentences, without markup. They are shown in the preview of a link. */
   readonly summary: string
   /** All anchors that a link can use: headings, and HTML elements with an `id`. */
   readonly anchors: ReadonlySet<string>
@@ -92,7 +96,10 @@ export function textOf(inline: Token | undefined): string {
 
 const maxSummaryLength = 250
 
-/** The first sentences of "The idea" in a spec, and otherwise of the page. */
+/**
+ * Returns the first sentences of the document's first paragraph. If there is a section "The idea", as in a project's
+ * spec, that section's first paragraph is used instead.
+ */
 function summaryOf(blocks: readonly Token[]): string {
   const idea = blocks.findIndex(({ content }) => content === "The idea")
   const paragraph = blocks.find((_, i) => i > idea && blocks[i - 1]?.type === "paragraph_open")
@@ -132,7 +139,10 @@ export function anchorOf(text: string): string {
     .replaceAll(" ", "-")
 }
 
-/** If several headings have the same text, the later ones get a number: `rules`, `rules-1`. */
+/**
+ * Returns the anchors of all headings. If several have the same text, the later anchors get a number: `rules`,
+ * `rules-1`.
+ */
 function anchorsOf(headings: readonly string[]): ReadonlySet<string> {
   const anchors = new Set<string>()
 

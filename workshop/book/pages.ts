@@ -6,7 +6,10 @@ import { filesIn } from "../lib/files.ts"
 import { root } from "../lib/root.ts"
 import { parseDocument, type Document } from "./markdown.ts"
 
-/** Where the book has its pages for other files than documents, such as a contract. */
+/**
+ * The folder of the book's generated pages, which show files that are not Markdown documents, such as a project's
+ * contract.
+ */
 export const sourceFolder = "docs/source/"
 
 /** Returns the repository's Markdown documents. */
@@ -24,7 +27,10 @@ export interface Target {
   readonly anchor: string
 }
 
-/** @returns `undefined` for an external URL, which is not checked */
+/**
+ * Resolves a link in the document `from`.
+ * @returns `undefined` for an external URL, which is not checked
+ */
 export function targetOf(from: string, link: string): Target | undefined {
   const hasSchemeOrHost = /^(?:[a-z][a-z0-9+.-]*:|\/\/)/i.test(link)
   if (hasSchemeOrHost) return undefined
@@ -41,8 +47,8 @@ export function documentFor(path: string, all: readonly Document[]): Document | 
 }
 
 /**
- * The Markdown name of the page for a source file. VitePress treats `.md` and `.html` specially, even in the middle of
- * `PLAN.md.md`.
+ * Returns the path of the generated Markdown page that shows a source file. A source's own `.md` or `.html` becomes
+ * `-md` or `-html`, because VitePress would mishandle a name such as `PLAN.md.md`.
  */
 export const sourcePage = (path: string): string => `${sourceFolder}${path.replace(/\.(md|html)$/, "-$1")}.md`
 

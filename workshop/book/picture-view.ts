@@ -1,4 +1,7 @@
-/** The markup of a scene's picture in the book. `page/player.ts` makes it play. */
+/**
+ * Makes the HTML for the book's pictures of scenes (recorded runs of a cluster). A picture is either still, or a player
+ * with several steps, which `page/player.ts` runs in the browser.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -11,7 +14,7 @@ import { animationsPathOf, stepsOf, type PictureSource, type PictureAnimation } 
 export interface Placement {
   /** The path of the document. */
   readonly from: string
-  /** Unique in that document. */
+  /** The picture's HTML id, which is unique in that document. */
   readonly id: string
   /** Whether a question follows, whose answer the next step would give away. */
   readonly isBeforeQuestion?: boolean
@@ -30,13 +33,19 @@ function labAddress({ scene }: PictureSource, at: number, { from, id }: Placemen
 const labLinkView = (source: PictureSource, placement: Placement): Markup =>
   html`<a class="lab" href="${labAddress(source, source.at, placement)}" target="_self">Open this step in the lab</a>`
 
-/** Pictures are made of spans, because they are inside paragraphs. */
+/**
+ * Shows a still picture with a link to the lab. It uses `<span>`, because a picture is inside a paragraph, where
+ * `<div>` is not allowed.
+ */
 export const stillView = (source: PictureSource, drawing: Markup, placement: Placement): Markup =>
   html`<span class="picture" id="${placement.id}">${drawing}${labLinkView(source, placement)}</span>`
 
 const drawnAnimations = z.array(z.array(z.string()))
 
-/** @param still  the drawing that takes the player's place on paper, and without scripts */
+/**
+ * Shows an animated picture, with buttons to step through it.
+ * @param still  the drawing that is shown instead when the page is printed, or when scripts are disabled
+ */
 export function playerView(
   source: PictureSource,
   animation: PictureAnimation,

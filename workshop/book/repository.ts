@@ -1,3 +1,4 @@
+/** Finds the URL of this repository, so that the book can link to it and say how to clone it. */
 import { basename } from "node:path/posix"
 import { tryGit } from "../lib/git.ts"
 import { root } from "../lib/root.ts"
@@ -16,7 +17,8 @@ export function cloneCommands(): readonly string[] {
 
 /** Converts a remote such as `git@example.org:ann/raft.git` to an HTTPS URL, removing any user name or token. */
 function webAddress(remote: string | undefined): string | undefined {
-  const scheme = /(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))/ // `user@host:path` has none
+  // The form `user@host:path` has no scheme, so the last alternative is only a lookahead.
+  const scheme = /(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))/
   const user = /(?:[^/@]*@)?/
   const hostAndPath = /([\w.-]+)(?::\d+)?[:/](\S+)/
   const pattern = new RegExp(`^${scheme.source}${user.source}${hostAndPath.source}$`)

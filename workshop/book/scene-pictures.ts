@@ -1,6 +1,6 @@
 /**
- * What a scene's file says about its pictures, under `pictures`. Everything else in a picture comes from replaying the
- * scene.
+ * Reads the `pictures` field of a scene's file (`docs/scenes/NAME.json`), which says which steps of the scene are drawn
+ * for the book, and how. The servers' states in a picture come from replaying the scene.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,7 +11,7 @@ import { sceneMenu } from "../raft/scenes/scene-menu.ts"
 const details = z.array(z.enum(["terms", "commands", "commit", "names", "messages", "roles"]))
 
 const step = z.strictObject({
-  /** The number of actions played. */
+  /** How many of the scene's actions have been played when the picture is taken. */
   at: z.int().min(0),
   caption: z.string(),
   /** The servers to draw as cut off. */
@@ -26,15 +26,26 @@ const step = z.strictObject({
 
 /** What happens after a picture, for the reader to step through in the book. */
 const animation = z.strictObject({
-  /** How the path of its page begins. Another page with the same picture may not have explained what follows. */
+  /**
+   * The animation is shown only on pages whose path starts with this. Another page with the same picture may not have
+   * explained what follows.
+   */
   page: z.string(),
-  /** Whether it is shown in the picture's place, in the answer to the next "Predict", or in both. */
+  /**
+   * Where the animation is shown: instead of the still picture, in the answer to the next "Predict" question, or both.
+   */
   in: z.array(z.enum(["picture", "answer"])).min(1),
-  /** For a question that asks "what if": the actions that follow the picture, and the Raft, in place of the scene's. */
+  /**
+   * For a "what if" question: other actions to play after the picture, and perhaps another Raft, instead of the scene's
+   * own.
+   */
   whatIf: z.strictObject({ actions: z.string(), raft: z.string().optional() }).optional(),
-  /** In place of the list of the picture's group. */
+  /** The details to hide. If given, this replaces the `hide` of the picture's group. */
   hide: details.optional(),
-  /** By the number of actions played. With only a caption, the same servers are away as in the step before. */
+  /**
+   * The animation's steps, keyed by the number of actions played. A step may be just a caption, and then has the same
+   * `away` and `crashed` as the step before.
+   */
   steps: z.record(z.string().regex(/^\d+$/), z.union([z.string(), step.omit({ at: true, verdict: true })])),
 })
 
@@ -44,9 +55,12 @@ const picture = step.extend({ animations: z.array(animation).optional() })
 const group = z.strictObject({
   /** The servers to show, from top to bottom. Default: all. */
   servers: z.array(z.string()).optional(),
-  /** What the reader has not met yet, or does not need. `names` are the types of messages. */
+  /**
+   * The details to leave out, because the reader has not met them yet or does not need them. `names` means the names of
+   * the message types.
+   */
   hide: details.default([]),
-  /** Whether to say which list of servers each one uses during a membership change. */
+  /** Whether to show which configuration each server uses during a membership change. */
   voters: z.boolean().default(false),
   /** The follower whose `nextIndex` and `matchIndex` are drawn above the leader's log. */
   track: z.string().optional(),

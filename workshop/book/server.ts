@@ -1,4 +1,7 @@
-/** Serves the book, with the lab and the game in its folder `lab/`, as on the website. */
+/**
+ * The local HTTP server for the book. It also serves the lab and the game in the folder `lab/`, as the public website
+ * does.
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import { gameOnServer, gamePage } from "../game/server.ts"
 import { staticCrossingFiles } from "../lab/lab-files.ts"
@@ -11,7 +14,9 @@ import { formatDocument, html, type Markup } from "../web/markup.ts"
 import { currentBook, type Book } from "./build.ts"
 
 /**
- * @param book  by default, it is built when a reader first asks for it, so that the lab and the game start at once
+ * Serves the book, the lab and the game.
+ * @param book  the built book. By default, it is built when a reader first asks for a page, so that the lab and the
+ *   game start at once
  * @returns the front page's URL
  */
 export async function serveCourse(after: After, listenOptions: ListenOptions, lab: Lab, book?: Book): Promise<string> {
@@ -25,7 +30,7 @@ export async function serveCourse(after: After, listenOptions: ListenOptions, la
       return formatNotice("Slides", html`To show them, run <code>npx workshop present ${deck}</code>`)
     }
 
-    // Only a page is worth a build. Browsers also ask for icons and the like.
+    // Only a request for a page starts a build. Browsers also ask for icons and similar files.
     if (path.endsWith(".html")) building ??= currentBook()
     return building && (await findInBook(building, path))
   }
@@ -33,7 +38,10 @@ export async function serveCourse(after: After, listenOptions: ListenOptions, la
   return await serveLab(after, listenOptions, lab, { ...(await gameOnServer()), find })
 }
 
-/** What the book links to in `lab/`, and the lab's server does not have. */
+/**
+ * Finds the files in `lab/` that the book links to but the lab does not serve: the traffic light, and a notice for a
+ * missing game.
+ */
 const findBesideLab: FindFile = async (name) => {
   if (name === "traffic-light.html" || name === "crossing.js") return await findInCrossing(name)
   if (name !== gamePage) return undefined
@@ -44,7 +52,10 @@ const findBesideLab: FindFile = async (name) => {
   )
 }
 
-/** Project 2's page embeds the reference traffic light and one with a planted bug. A kit may lack either. */
+/**
+ * Finds a file of the traffic light page, which project 2's spec embeds. That page needs the reference solution and a
+ * planted bug. If a kit lacks either, a notice is returned instead.
+ */
 const findInCrossing: FindFile = async (name) => {
   try {
     return (await staticCrossingFiles()).get(name)
@@ -70,7 +81,7 @@ async function findInBook(building: Promise<Book>, path: string): ReturnType<Fin
   }
 
   const text = html`This takes about half a minute, and happens again only when its pages change.<br /><progress></progress>`
-  // A <meta> refresh does nothing if the address has a fragment.
+  // The page reloads by script, because a <meta> refresh does nothing if the URL has a fragment.
   const reload = html`<script>
     setTimeout(() => location.reload(), 1000)
   </script>`

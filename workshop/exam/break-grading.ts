@@ -28,8 +28,9 @@ export function gradeBreak(question: BreakQuestion, answer: string, rafts: ExamR
 }
 
 /**
- * An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot
- * be made.
+ * Grades the moves of an answer. A win within the move limit earns all points, and a win over the limit earns a fixed
+ * part. Any other answer earns one point for each move by which it has shortened the shortest win. Grading stops at the
+ * first move that cannot be read or made.
  */
 function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Graded {
   const flaw = findItem(flaws, question.flaw)
@@ -79,7 +80,10 @@ function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves
   return { ...graded, reviewNotes: [reviewNote.join(" ")] }
 }
 
-/** @param wasStopped  whether grading stopped at a move that cannot be made or read */
+/**
+ * Tells the student how many moves were still needed to win.
+ * @param wasStopped  whether grading stopped at a move that cannot be made or read
+ */
 function describeNearness(movesGained: number, shortestWin: number, wasStopped: boolean): string {
   if (movesGained === 0) {
     return `${wasStopped ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
@@ -113,8 +117,8 @@ const describeIfWins = (puzzle: Puzzle, start: Position, moves: readonly Move[])
   wins(puzzle, start, moves) ? "Without it, the answer wins." : undefined
 
 /**
- * Helps a person to tell a slip of the pen from a misunderstanding: would the answer win without that move, or with one
- * other server in it?
+ * Says whether the answer would win if its impossible move (at index `at`) were left out, or named one different
+ * server. This helps the teacher to tell a slip of the pen from a misunderstanding.
  */
 function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[], at: number): string | undefined {
   const without = describeIfWins(puzzle, start, moves.toSpliced(at, 1))

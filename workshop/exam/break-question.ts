@@ -1,4 +1,7 @@
-/** "Break this flawed Raft from this position": how such a question is made. */
+/**
+ * Generates the question "Break this Raft". The student gets a flawed Raft and a cluster's state, and writes moves of
+ * the game (see `game/moves.ts`) that lead to a safety violation. That is called a "win".
+ */
 import type { Random } from "../lib/random.ts"
 import { harmIn, hasWrite, leadersIn } from "../game/harm.ts"
 import { startOf } from "../game/level.ts"
@@ -26,7 +29,11 @@ export function puzzleForFlaw(flaw: Flaw, rafts: ExamRafts): Puzzle {
 // A search spends most of its time on the last moves, and few of those can lead to a win. The next two functions return
 // only the moves that can.
 
-/** `elect` always takes a new term, so the second leader must collect its votes one by one. The first is its own. */
+/**
+ * Returns the moves that can still lead to two leaders in one term within `movesLeft` moves. The move `elect` always
+ * starts a new term, so the second leader must collect its votes one at a time: its own by a timeout, and the others by
+ * asking.
+ */
 function movesTowardsTwoLeaders(position: Position, movesLeft: number): readonly Move[] {
   const votesMissing = position.nodes.map(
     (node) => majorityOf(node) - (node.role === "candidate" ? node.votesGranted.length : 0),
@@ -41,9 +48,10 @@ function movesTowardsTwoLeaders(position: Position, movesLeft: number): readonly
 }
 
 /**
- * The last move elects a server without a saved write, or lets an old leader save one that the new leader lacks. An
- * election just before it is never needed: the two can be swapped, or a restart does as well. Nor is an election in
- * single steps, or a follower's restart.
+ * Returns the moves that can still lead to a lost write within `movesLeft` moves.
+ * A winning last move either elects a server that lacks a committed write, or lets an old leader commit a write that
+ * the new leader lacks. Any other election in the last two moves is left out: the two moves could be swapped, or a
+ * restart would have the same effect. Single timeouts, single vote requests and restarts of followers are never needed.
  */
 function movesTowardsLostWrite(position: Position, movesLeft: number): readonly Move[] {
   const leaders = leadersIn(position).map(({ id }) => id)
@@ -63,7 +71,7 @@ function movesTowardsLostWrite(position: Position, movesLeft: number): readonly 
   })
 }
 
-/** The position on the exam paper. */
+/** Returns the position that the exam paper shows, in which the student's moves begin. */
 export function positionOn({ flaw, start }: Pick<BreakQuestion, "flaw" | "start">, rafts: ExamRafts): Position {
   return startOf({ servers: serverIds.length, start }, rafts.withFlaw(findItem(flaws, flaw)))
 }
@@ -93,9 +101,10 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
 const spareMoves = 2
 
 /**
- * Tries random positions until one has a win by the flaw's plan, has no shorter one, and is not too easy to guess.
- * @param neighbours  other exam papers' questions. Their solutions do not win this one, nor does its solution win
- *   theirs
+ * Generates a question. It tries random positions until it finds one that can be won with the flaw's `plan`, has no
+ * shorter win, and is not too easy to guess.
+ * @param neighbours  the questions of students who may sit nearby. Their solutions must not win the new question, and
+ *   its solution must not win theirs
  */
 export function makeBreakQuestion(
   flaw: Flaw,
@@ -124,7 +133,7 @@ export function makeBreakQuestion(
     const question = { kind: "break", flaw: flaw.id, start: formatMoves(history.moves) } as const
     const start = positionOn(question, rafts)
 
-    // The flaw must not have changed the logs already.
+    // The history was played on the correct Raft. It must give the same logs and committed writes on the flawed one.
     if (!isSame(logsIn(start), logsIn(history.position)) || !isSame(start.saved, history.position.saved)) continue
     if (others.some(({ moves }) => wins(puzzle, start, moves))) continue
 
@@ -146,8 +155,8 @@ const minDistinctLogs = 3
 const hasDifferentLogs = (position: Position): boolean => new Set(logsIn(position)).size >= minDistinctLogs
 
 /**
- * A student who knows the plan, but picks the servers blindly or copies them from a neighbour, must fail nine times out
- * of ten.
+ * Whether the solution still wins under more than a tenth of all ways to rename the servers. If so, a student could
+ * pass by knowing the kinds of move, and picking the servers blindly or copying them from a neighbour.
  */
 function isEasyToGuess(puzzle: Puzzle, start: Position, solution: readonly Move[]): boolean {
   const guesses = renamingsOf(formatMoves(solution), serverIds)

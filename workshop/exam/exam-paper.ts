@@ -23,7 +23,7 @@ export interface ExamChoice {
   readonly own?: OwnQuestions
 }
 
-/** From the teacher's private folder. The topics do not limit these. */
+/** Questions that the teacher supplies from their private folder. They are used whichever topics were chosen. */
 export interface OwnQuestions {
   readonly flaws?: readonly Flaw[] | undefined
   readonly changes?: readonly OwnChange[] | undefined
@@ -39,11 +39,14 @@ export function parseTopics(text: string): readonly Topic[] {
   return allTopics.filter((topic) => names.includes(topic))
 }
 
-/** What one question has in common on all exam papers. */
+/** The plan for one question: what it has in common on all students' exam papers. */
 export type Slot =
   | { readonly kind: "break"; readonly flaw: Flaw }
   | { readonly kind: "logs" }
-  /** `before` is the number of such questions that come earlier on the exam paper. */
+  /**
+   * `own` and `among` are the teacher's and the course's changes to choose from. `before` is the number of questions of
+   * this kind that come earlier on the exam paper.
+   */
   | {
       readonly kind: "changes"
       readonly own: readonly OwnChange[]
@@ -66,7 +69,10 @@ const changesPerQuestion = 4
 /** The order of the questions before the explanation. A shorter exam has the beginning of this list. */
 const order = ["break", "logs", "changes", "break", "logs", "break", "changes", "break"] as const
 
-/** @throws UsageError if the topics do not have that many questions, or there is no room for the teacher's own */
+/**
+ * Chooses the kind and the topic of each question, for the whole class.
+ * @throws UsageError if the topics do not have that many questions, or if there is no room for the teacher's own
+ */
 export function planExam(seed: string, { topics, questions, own = {} }: ExamChoice): readonly Slot[] {
   const random = randomFor(seed, "plan")
   const onTopic = <T extends BankItem>(items: readonly T[]): readonly T[] =>
@@ -126,7 +132,10 @@ function alternateFlaws(remaining: readonly Flaw[], previous?: Flaw): readonly F
   return [flaw, ...alternateFlaws(others, flaw)]
 }
 
-/** Students often sit in the order of the list. Within this distance, one's key never works on the other's exam. */
+/**
+ * How many of the preceding students in the class list count as neighbours, since students often sit in that order. A
+ * neighbour's solution to "Break this Raft" never works on a student's own paper.
+ */
 const neighbourDistance = 4
 
 /**
@@ -172,14 +181,18 @@ export function createPaperMaker(
     })
 }
 
-/** What a student sees of a position. Different moves can lead to the same one. */
+/**
+ * Returns a text by which duplicate questions are found. For "Break this Raft", it has only the roles, terms and logs,
+ * since different moves can lead to the same picture.
+ */
 function keyOf(question: ExamQuestion, rafts: ExamRafts): string {
   if (question.kind !== "break") return JSON.stringify(question)
   return JSON.stringify(positionOn(question, rafts).nodes.map(({ role, currentTerm, log }) => [role, currentTerm, log]))
 }
 
 /**
- * The teacher's own changes come first, and then the course's plain and subtle ones in turns.
+ * Chooses the changes for one question. The teacher's own are used first, and then the course's, alternating between
+ * plain and subtle ones.
  * @param forPaper  a generator with the same seed for all questions of an exam paper, so that no change is asked twice
  */
 function chooseChanges({ own, among, before }: Extract<Slot, { kind: "changes" }>, forPaper: Random, random: Random) {

@@ -17,7 +17,10 @@ import {
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
-/** @param number  the question's number, from 1 */
+/**
+ * Grades one question. If the teacher has entered points by hand, they replace the automatic result.
+ * @param number  the question's number, from 1
+ */
 export function gradeQuestion(question: ExamQuestion, number: number, answers: ExamAnswers, rafts: ExamRafts): Graded {
   const written = answerFieldsOf(question, number).map((field) => answers[field] ?? "")
   const graded = gradeAutomatically(question, written, rafts)
@@ -54,7 +57,10 @@ function gradeAutomatically(question: ExamQuestion, written: readonly string[], 
   }
 }
 
-/** Guessing gets about one of the four right, so the first right answer earns nothing. */
+/**
+ * Grades "Unsafe, slow or harmless?". Guessing gets about one of the four parts right, so the first right answer earns
+ * nothing.
+ */
 function gradeChanges(question: ChangesQuestion, written: readonly string[]): Graded {
   const parts = changesIn(question).map((change, i) => gradeChange(change, "abcd".charAt(i), written[i] ?? ""))
   const right = parts.filter(({ isRight }) => isRight).length
@@ -84,7 +90,9 @@ function gradeChange({ verdict, why }: OwnChange, part: string, answer: string) 
   return { isRight, remark, reviewNotes }
 }
 
-/** A verdict may be written in full, or as its first letter. */
+/**
+ * Reads "unsafe", "slow" or "harmless", written in full or as its first letter. Returns `undefined` for anything else.
+ */
 function readVerdict(text: string) {
   const word = withoutRemarks(text)
     .toLowerCase()
@@ -92,7 +100,10 @@ function readVerdict(text: string) {
   return verdicts.find((verdict) => word === verdict || word === verdict[0])
 }
 
-/** What the key gives for each of a question's fields. An explanation has a rubric instead. */
+/**
+ * Returns the answer key's text for each of a question's fields. An explanation has a rubric instead, so its list is
+ * empty.
+ */
 export function rightAnswers(question: ExamQuestion): readonly string[] {
   switch (question.kind) {
     case "break":

@@ -7,7 +7,10 @@ import { offeredMoves } from "../game/offers.ts"
 import { play } from "../game/play.ts"
 import { newPosition, nodeIn, type GameRaft, type Position } from "../game/position.ts"
 
-/** With three servers, there are so few choices that a neighbour's answer often works. */
+/**
+ * The servers in every exam question. There are five, because three would leave so few choices that a neighbour's
+ * answer would often work.
+ */
 export const serverIds: readonly string[] = ["n1", "n2", "n3", "n4", "n5"]
 
 /** The most entries that a history leaves in a log. */
@@ -35,9 +38,10 @@ interface History {
 }
 
 /**
- * Leaders come and go, and then all servers restart, so that their terms, votes and logs are all that there is to know.
- * @param opening  the kinds of move to make after that
- * @returns `null` if one of those is not possible
+ * Plays random elections, writes and replication, and then restarts all servers. After that, their terms, votes and
+ * logs are their whole state, so a picture can show all of it.
+ * @param opening  the kinds of move to make after the restarts
+ * @returns `null` if one of the `opening` moves is not possible
  */
 export function randomHistory(raft: GameRaft, opening: readonly MoveType[], random: Random): History | null {
   let history: History = { moves: [], position: newPosition(raft, serverIds.length) }

@@ -37,7 +37,7 @@ function serversInWord(word: string): readonly string[] {
   return digits.map((digit) => `n${digit}`)
 }
 
-/** The key for an answer that is a list of names. */
+/** The answer key for one part of the question, whose answer is a list of servers or of entries. */
 interface ListKey {
   readonly all: readonly string[]
   readonly right: readonly string[]
@@ -46,10 +46,15 @@ interface ListKey {
   readonly describe: (name: string) => string
 }
 
-/** Names, and signs that only separate them. Any other sign may mean "up to", "or" or "not", as in "n1-n4". */
+/**
+ * Matches an answer that has only names and separators. Any other sign may mean "up to", "or" or "not", as in "n1-n4".
+ */
 const plainList = /^[([{]?[\p{L}\p{N}\s,;&]*[)\]}]?\.?$/u
 
-/** The right list earns half of the question's points. One with a single name too many or too few earns one point. */
+/**
+ * Returns the points for one of the two parts. The right list earns half of the question's points. A list with a single
+ * name too many or too few earns one point.
+ */
 function pointsForList(mistakes: number, named: readonly string[]): number {
   if (mistakes === 0) return pointsFor.logs / 2
   return mistakes === 1 && named.length > 0 ? 1 : 0

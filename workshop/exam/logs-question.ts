@@ -1,6 +1,6 @@
 /**
- * "Who can win, and which entries are safe?" The answers follow from section 5.4.1 of the Raft paper alone. No Raft is
- * run to find them.
+ * Generates and solves the question "Who can win, and which entries are safe?", which shows five servers' logs. The
+ * answers follow from section 5.4.1 of the Raft paper alone, so no Raft is run to find them.
  */
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { Random } from "../lib/random.ts"
@@ -34,16 +34,17 @@ export const holdersOf = (logs: Logs, name: string): readonly ServerId[] => serv
 
 export const entryNamesIn = (logs: Logs): readonly string[] => [...new Set(logs.flat().map(({ command }) => command))]
 
+/** Whether an entry can still be lost, with the evidence that the answer key gives. */
 export type Fate =
   /** `rival` lacks the entry and can win now. As the leader, it can replace the entry everywhere. */
   | { readonly kind: "can be lost"; readonly rival: ServerId }
   /**
-   * `protectedBy` is the entry itself or one after it. A majority has it, and every log without it is less up to date
-   * than one that ends with it. So the next leader has it. That leader can only bring the other logs nearer to its own,
-   * so the same holds ever after.
+   * `protectedBy` is the entry itself or a later entry in the same log. A majority has `protectedBy`, and every log
+   * without it is less up to date than a log that ends with it. So the next leader has it. A leader only makes other
+   * logs more like its own, so the same holds for all later leaders.
    */
   | { readonly kind: "safe"; readonly protectedBy: string }
-  /** Neither proof applies. No exam paper has such an entry. */
+  /** Neither of the two arguments above applies. Logs with such an entry are not used on an exam paper. */
   | { readonly kind: "unclear" }
 
 export function fateOf(logs: Logs, name: string): Fate {
@@ -87,8 +88,10 @@ function hasLosingBranch(logs: Logs): boolean {
  */
 const copyCounts = [3, 4, 5]
 
+/** Whether each guess in `copyCounts`, except `allowedCount`, would earn no points for these logs. */
 function otherCountsMislead(logs: Logs, allowedCount: number): boolean {
-  // Quicker than `safeEntriesIn`, and the same if no entry is unclear.
+  // The safe entries are those that every possible winner has. This is quicker than `safeEntriesIn`, and gives the same
+  // result if no entry's fate is "unclear".
   const winners = winnersIn(logs)
   const safe = entryNamesIn(logs).filter((name) => winners.every((id) => holdersOf(logs, name).includes(id)))
 
@@ -105,8 +108,9 @@ const maxEntriesPerTerm = 2
 const maxCopiesPerTerm = 3
 
 /**
- * In each term, a server that can win leads, adds entries, and gets a part of its log to some others. So these logs can
- * really occur. An exam paper may need thousands of tries, for which `randomHistory` is too slow.
+ * Generates five logs that can really occur. In each term, a server that could win an election adds entries, and
+ * replicates a prefix of its log to some others. An exam paper may need thousands of tries, and `randomHistory`, which
+ * runs a real Raft, would be too slow for that.
  */
 function randomLogs(random: Random): Logs {
   let written = 0
@@ -117,7 +121,8 @@ function randomLogs(random: Random): Logs {
   const logs = serverIds.map(() => common)
 
   for (let term = 1; term <= lastLeaderTerm; term++) {
-    // Once the logs are sorted, those at indexes 2 to 4 can win. The one at 4 would only extend the newest log.
+    // With the logs sorted from least to most up to date, those at indexes 2 to 4 could get three votes. Index 4 is not
+    // chosen, since extending the newest log would create no conflict.
     logs.sort(compareLogs)
     const leader = random.pick([2, 3])
     const log = [...(logs[leader] ?? []), ...newEntries(term)].slice(0, longestLog)
@@ -136,7 +141,8 @@ function randomLogs(random: Random): Logs {
 }
 
 /**
- * Tries random logs until neither their lengths nor a fixed number of copies can take the place of reading the terms.
+ * Generates a question. It tries random logs until a student cannot get the answer by comparing lengths or counting
+ * copies, and has to read the terms.
  */
 export function makeLogsQuestion(random: Random): LogsQuestion {
   const allowedCount = random.pick(copyCounts)
@@ -149,7 +155,8 @@ export function makeLogsQuestion(random: Random): LogsQuestion {
     if (names.length > letters.length || !otherCountsMislead(logs, allowedCount)) continue
     if (names.some((name) => fateOf(logs, name).kind === "unclear")) continue
 
-    // With names in the order of writing, "A" would be a right answer on most exam papers.
+    // The entries get random letters. If they were named in the order of writing, the first letter would be a right
+    // answer on most exam papers.
     const newNames = random.shuffled(letters)
     const renamed = (log: Log): Log =>
       log.map(({ term, command }) => ({ term, command: newNames[names.indexOf(command)] ?? command }))

@@ -1,4 +1,7 @@
-/** An exam paper to practise on. It is a form, and its address holds the answers, so the page needs no script. */
+/**
+ * The page on which a student practises with a sample exam paper. It is an HTML form that sends its answers in the
+ * URL's query, so the page needs no script.
+ */
 import { html, titleView, type Markup } from "../web/markup.ts"
 import { gradeQuestion } from "./grading.ts"
 import { createPaperMaker, planExam, type ExamChoice } from "./exam-paper.ts"
@@ -9,7 +12,7 @@ import { gradedView, modelAnswerView, examQuestionView, type AnswerFieldView } f
 import { replayView } from "./views/replay-view.ts"
 import { sheetView } from "./views/sheet.ts"
 
-/** The same number gives everybody the same exam paper, so that students can talk about it. */
+/** Generates a practice paper. The same number gives everybody the same paper, so that students can talk about it. */
 export function practicePaper(number: number, choice: ExamChoice, rafts: ExamRafts): readonly ExamQuestion[] {
   const seed = `practice ${number}`
   return createPaperMaker(seed, planExam(seed, choice), rafts)("")
@@ -25,7 +28,7 @@ function gradeIfAnswered(
   return isAnswered && question.kind !== "explain" ? gradeQuestion(question, n, answers, rafts) : undefined
 }
 
-/** "Check" leads back to the top of its question, so a summary of the result is shown there. */
+/** Shows a summary of the result at the top of a question, which is where the page scrolls to after "Check". */
 function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Graded): Markup {
   const most = pointsFor[kind]
   return html`<p class="result">

@@ -29,7 +29,7 @@ const nonEmptyText = z.string().trim().min(1, "expected some text")
 const printedText = (maxLength: number) =>
   nonEmptyText.max(maxLength, `expected at most ${maxLength} characters, so that it fits the page: shorten it`)
 
-// An exam paper has the course's changes and explanations by their ids. It has a teacher's own in full, so that grading
+// `exam.json` stores the course's changes and explanations as ids. It stores a teacher's own in full, so that grading
 // needs no other file.
 export const ownChange = z.strictObject({ text: printedText(250), verdict: z.enum(verdicts), why: nonEmptyText })
 
@@ -65,7 +65,10 @@ export const explanationIn = ({ explanation }: ExplainQuestion): OwnExplanation 
 
 export const pointsFor: Readonly<Record<ExamQuestion["kind"], number>> = { break: 8, logs: 6, changes: 6, explain: 6 }
 
-/** For a win with more moves than the limit. No answer that misses the goal earns more. */
+/**
+ * The points for an answer that reaches the goal, but with more moves than the limit. No answer that misses the goal
+ * earns more than this.
+ */
 export const pointsForLongWin = 3
 
 export const totalPoints = (questions: readonly ExamQuestion[]): number =>
@@ -85,7 +88,10 @@ const parts: Readonly<Record<ExamQuestion["kind"], readonly string[]>> = {
 export const answerFieldsOf = ({ kind }: ExamQuestion, number: number): readonly string[] =>
   parts[kind].map((part) => `${number}${part}`)
 
-/** The field in which a person gives the points for a question. They replace the program's. */
+/**
+ * The name of the field in which the teacher enters a question's points by hand. Those points replace the automatic
+ * ones.
+ */
 export const pointsField = (number: number): string => `${number} points`
 
 /** What was written in each field. A field that is missing counts as empty. */
@@ -95,7 +101,7 @@ export type ExamAnswers = Readonly<Record<string, string>>
 export interface Graded {
   /** `null` until a person has graded an explanation. */
   readonly points: number | null
-  /** Why, for the student. A remark may be about one of the student's moves. */
+  /** The explanation of the points, for the student. A remark may be about one of the student's moves. */
   readonly remarks: readonly { readonly move?: string; readonly text: string }[]
   /** Why a person should review the answer: it may have a slip of the pen, or two meanings. */
   readonly reviewNotes: readonly string[]

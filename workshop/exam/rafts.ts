@@ -1,11 +1,13 @@
-/** The Rafts on which questions are made, and answers replayed. */
+/** Loads the Raft implementations that the exam runs to generate its questions and to grade answers. */
 import type { GameRaft } from "../game/position.ts"
 import { raftText } from "../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 
 export interface ExamRafts {
+  /** The correct Raft, which is the reference solution. */
   readonly real: GameRaft
+  /** Returns the reference solution with this flaw's planted bug. */
   readonly withFlaw: (flaw: Flaw) => GameRaft
 }
 
@@ -26,9 +28,10 @@ export async function loadExamRafts(): Promise<ExamRafts> {
 }
 
 /**
- * The reference leader ignores a refusal of entries that the follower has confirmed, since in a correct Raft that is a
- * late reply. With a flaw, the follower may really lack them. Figure 2's leader then sends them again, and so does the
- * one on the sheet of moves.
+ * Wraps a Raft so that its leader backs up after every refused AppendEntries of the current term, as Figure 2 and the
+ * printed sheet of moves say. The reference leader ignores a refusal of entries that the follower has already
+ * confirmed, since in a correct Raft such a reply is only late. With a flaw, the follower may really lack them. So the
+ * wrapper resets the follower's `matchIndex` before the leader sees the refusal.
  */
 const withEveryRefusalHeeded = (raft: GameRaft): GameRaft => ({
   ...raft,

@@ -15,10 +15,10 @@ const moveBoundary = /[;\n]|(?=\b(?:elect|write|restart|deliver)\b|\bn\d (?:copi
 /** The number of an item in a list, such as `1.` or `2)`. */
 const numbering = /(?<=^|[\s;,])\d+[.):]\s*(?=[a-z])/g
 
-/** What follows an arrow says what the move does. */
+/** Matches an arrow and the rest of the line, in which a student says what the move does. */
 const consequence = /(->|=>|→|⇒).*/
 
-/** Text in brackets, unless it only lists servers. */
+/** Matches a student's comment in parentheses. A list of servers, such as "(n2, n3)", is not a comment. */
 const comment = /\((?![n\d\s,]+\))[^)]*\)/g
 
 /** Words that do not change a move's meaning. A single letter is the name of a write. */
@@ -51,7 +51,7 @@ const longForms: readonly (readonly [pattern: RegExp, short: string])[] = [
   [/\bthe held\b/g, "the"],
 ]
 
-/** For text that is no move: words that give away which one was meant, and its form, with X and Y for the servers. */
+/** Keywords that suggest which move an unreadable text means, each with that move's form. X and Y stand for servers. */
 const clues: readonly (readonly [pattern: RegExp, form: string])[] = [
   [/deliver|arrive/, "deliver"],
   [/time|candidate/, "X times out"],
@@ -72,16 +72,17 @@ export function suggestMove(text: string): string | undefined {
 
 const hedge = /\?|\b(or|maybe|perhaps|possibly)\b/i
 
-/** A remark that consists of a server, an entry's letter or a verdict. */
+/** Matches a remark that could itself be an answer: just a server, an entry's letter or a verdict. */
 const answerInRemark = /[(>→⇒]\s*(and )?(n?\d|[a-z]|unsafe|slow|harmless)\s*(\)|$)/i
 
-/** Students add reasons in brackets or after an arrow, although the question does not ask for any. */
+/** Removes a student's remarks from an answer: text in parentheses, and everything after an arrow. */
 export const withoutRemarks = (answer: string): string =>
   answer.replace(/(?<=\S\s*)\([^)]*\)/g, "").replace(consequence, "")
 
 /**
- * A remark may be a part of the answer, as in "n1 (and n2)". Beside a right answer, it matters only if it offers a
- * second one.
+ * Whether an answer has a remark that the teacher should look at, since it may be part of the answer, as in "n1 (and
+ * n2)". Any remark on a wrong answer counts. A remark on a right answer counts only if it hedges, or offers a second
+ * answer.
  */
 export function hasDoubtfulRemark(answer: string, isRight: boolean): boolean {
   if (withoutRemarks(answer) === answer) return false
@@ -117,7 +118,10 @@ function hasPlainForm(part: string): boolean {
   return form === "" || plainForms.some((pattern) => pattern.test(form))
 }
 
-/** @returns `null` if the text cannot be read */
+/**
+ * Parses one piece of an answer, which may stand for several moves.
+ * @returns `null` if the text cannot be read
+ */
 function movesIn(text: string): readonly Move[] | null {
   const words = (text.match(/[\p{L}\p{N}]+/gu) ?? []).filter((word) => !filler.test(word))
   if (words.length === 0) {

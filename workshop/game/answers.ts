@@ -1,6 +1,6 @@
 /**
- * Answers the requests of the game's page that need a running Raft. On the site, this code runs in the browser. In a
- * clone or a kit, it runs on the server.
+ * Handles the requests of the game's page that need a running Raft. On the static website, this code runs in the
+ * browser. With `workshop play`, it runs in the local HTTP backend (`backend.ts`).
  */
 import type { Scene } from "../raft/scenes/scene.ts"
 import { playGame, sceneOf, type Game, type Playable, type Rafts } from "./game.ts"
@@ -11,22 +11,24 @@ import { nextMove, type MoveHint } from "./next-move.ts"
 import type { GameRaft } from "./position.ts"
 import { tryOn, type RaftTrial } from "./trial.ts"
 
+/** The response to each kind of request. */
 export interface GameAnswers {
   readonly game: Game
   readonly hint: MoveHint
-  /** The same moves on real Raft. */
+  /** The result of playing the same moves on the correct Raft. */
   readonly real: RaftTrial
   readonly scene: Scene
 }
 
+/** A request from the page. It carries the whole game so far, since the handler keeps no state. */
 export interface Question<Kind extends string = keyof GameAnswers> {
   readonly kind: Kind
   readonly level: string
-  /** In their written form. */
+  /** The player's moves as text, such as "write to n1; n1 copies to n2". */
   readonly moves: string
 }
 
-/** Loads a Raft by its name in the lab. */
+/** Loads a Raft by its name: `reference`, `reference-11`, or a planted bug's id. */
 export type LoadRaft = (name: string) => Promise<GameRaft>
 
 export async function raftsOf({ raft, real }: Playable, load: LoadRaft): Promise<Rafts> {

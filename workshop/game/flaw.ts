@@ -11,7 +11,7 @@ import { describeRefusal, describeUncounted, describeUnsaved, describeUnsure, de
 import { entryNames } from "../raft/scenes/replies.ts"
 
 export interface FlawDifference {
-  /** What the correct Raft does, as a clause. */
+  /** What the correct Raft does instead, as a clause such as "n2 keeps B". */
   readonly instead: string
   /**
    * - `does`: the correct Raft's code takes another decision.
@@ -21,7 +21,10 @@ export interface FlawDifference {
   readonly how: "does" | "waits" | "keeps"
 }
 
-/** What another Raft would have done in a step; `null` if it throws, as it may in a state that it would never reach. */
+/**
+ * Repeats a step on another Raft, with the same state and input. Returns `null` if that Raft throws, as it may in a
+ * state that it would never reach by itself.
+ */
 export function resultOn(raft: GameRaft, { before, input }: Step): Result | null {
   try {
     return respond(raft, before, input)
@@ -30,7 +33,10 @@ export function resultOn(raft: GameRaft, { before, input }: Step): Result | null
   }
 }
 
-/** What real Raft does in place of a step of the flawed Raft. */
+/**
+ * Says what the correct Raft would do differently in a step of the flawed Raft; `null` if the flaw makes no difference
+ * there.
+ */
 export function flawIn(step: Step, real: GameRaft): FlawDifference | null {
   const { state } = step.result
 

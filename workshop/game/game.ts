@@ -1,4 +1,9 @@
-/** A game is a level and a list of moves. This file works out everything else from those two. */
+/**
+ * The game "Break Raft": the player controls the network and the timers, and tries to make a Raft with one flaw (a
+ * planted bug) violate safety. A game is just a level and a list of moves, and this file computes everything else from
+ * those two. The game tells players "saved" for committed, "harm" for a safety violation, and "real Raft" for the
+ * correct one.
+ */
 import type { Note, Scene } from "../raft/scenes/scene.ts"
 import { flawIn } from "./flaw.ts"
 import { harmIn, type Goal, type Harm } from "./harm.ts"
@@ -13,7 +18,7 @@ import type { Message } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { requestOf, toSceneAction, type SceneAction } from "../raft/scenes/scene-action.ts"
 
-/** A level's Raft, and the same Raft without the flaw. */
+/** A level's two Raft implementations: the one with the flaw, and the correct one. */
 export interface Rafts {
   readonly flawed: GameRaft
   readonly real: GameRaft
@@ -23,12 +28,12 @@ export interface Rafts {
 export type Playable = GameSetup & { readonly goal?: Goal }
 
 export interface Game {
-  /** The moves that count. */
+  /** A narration for each move that was made successfully. */
   readonly narrations: readonly Narration[]
   readonly position: Position
-  /** A move that failed or changed nothing. It is taken back, and so are any after it. */
+  /** The narration of a move that failed or changed nothing. That move is undone, and later moves are ignored. */
   readonly refused: Narration | null
-  /** Set if the game is won, which ends it. */
+  /** The safety violation that the player has caused. If it is set, the game is won and over. */
   readonly harm: Harm | null
 }
 
@@ -50,14 +55,17 @@ export function playGame(level: Playable, rafts: Rafts, moves: readonly Move[]):
   return { narrations, position, refused: null, harm: null }
 }
 
-/** Refuses a move that the level does not offer. A URL can hold any move, and could otherwise beat the shortest win. */
+/**
+ * Plays a move, but refuses one that the level does not offer. A URL can hold any move, and could otherwise beat the
+ * shortest win.
+ */
 function playInLevel({ moveTypes }: GameSetup, raft: GameRaft, before: Position, move: Move): Played {
   const refused: Played = { move, before, steps: [], after: before, failure: { kind: "not in this level" } }
   const isAllowed = move.kind === "deliver" || moveTypes.includes(moveTypeOf(move))
   if (!isAllowed) return refused
 
   const played = play(raft, before, move)
-  // The reason for a failure says more than "not in this level".
+  // If the move fails anyway, report its own reason, which is more helpful than "not in this level".
   if (played.failure !== null) return played
   return isOffered(move, before, moveTypes) ? played : refused
 }
@@ -98,7 +106,8 @@ export function remarksOnFlaw({ steps }: Played, real: GameRaft): (step: Step) =
 }
 
 /**
- * The same game in the lab's actions, with a note after each move. Messages that the game loses stay in flight there.
+ * Converts a game to a scene that the lab can replay, with a note after each move. Messages that the game treats as
+ * lost stay in flight in the scene.
  */
 export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): Scene {
   const start = newPosition(rafts.flawed, level.servers)

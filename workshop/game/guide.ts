@@ -1,4 +1,7 @@
-/** The guided round on real Raft. It explains each word when it first appears. Words in `*stars*` are the new ones. */
+/**
+ * The "guided round" is the game's tutorial: six prescribed moves on the correct Raft. Its texts explain each term when
+ * it first appears. Words in `*stars*` are shown in bold.
+ */
 import { defaultSetup, type GameSetup } from "./level.ts"
 
 export const guide: GameSetup = { ...defaultSetup, id: "guide", title: "How Raft works", raft: "reference", start: "" }
@@ -6,7 +9,7 @@ export const guide: GameSetup = { ...defaultSetup, id: "guide", title: "How Raft
 export interface Lesson {
   /** What the player sees at this point. */
   readonly text: string
-  /** What to do next, and that move in its written form. */
+  /** `task` tells the player what to do next, and `move` is that move as `parseMoves` reads it. */
   readonly task: string
   readonly move: string
   /** Whether Raft refuses the move, so that it is taken back. */

@@ -41,7 +41,7 @@ export const leadersIn = ({ nodes }: Position): readonly RaftNode[] => nodes.fil
 export const hasWrite = ({ log }: RaftNode, { index, entry }: Pick<SavedWrite, "index" | "entry">): boolean =>
   entryAt(log, index)?.command === entry.command
 
-/** Election Safety (Figure 3). */
+/** Finds two leaders in one term, which violates Election Safety (Figure 3). */
 function twoLeaders(position: Position): Harm | null {
   const leaders = leadersIn(position)
   for (const leader of leaders) {
@@ -57,7 +57,7 @@ function twoLeaders(position: Position): Harm | null {
   return null
 }
 
-/** Leader Completeness (Figure 3). */
+/** Finds a leader that lacks a write committed in an earlier term, which violates Leader Completeness (Figure 3). */
 function lostWrite(position: Position): Harm | null {
   for (const leader of leadersIn(position)) {
     const promised = position.saved.filter(({ byLeader, term }) => byLeader && term < leader.currentTerm)
@@ -72,7 +72,7 @@ function lostWrite(position: Position): Harm | null {
   return null
 }
 
-/** State Machine Safety (Figure 3). */
+/** Finds two different writes applied at one index, which violates State Machine Safety (Figure 3). */
 function disagreement({ saved }: Position): Harm | null {
   for (const first of saved) {
     const second = saved.find((write) => write !== first && write.index === first.index)
@@ -91,7 +91,7 @@ const highlightConflict = ({ by, index, entry }: SavedWrite, other: SavedWrite):
   words: `saved ${entry.command}, not ${other.entry.command}`,
 })
 
-/** Section 8: a read must see every write that was saved before it began. */
+/** Finds a read that missed a write which was committed before the read began (section 8). */
 function staleRead({ nodes, saved, reads }: Position): Harm | null {
   for (const { server, savedBefore, answer } of reads) {
     if (!answer) continue

@@ -9,7 +9,7 @@ export interface GameSetup {
   /** The name in URLs and commands. It must never change. */
   readonly id: string
   readonly title: string
-  /** A name from the lab's `changedRafts`, or `reference`. */
+  /** The Raft to play on: `reference`, or the id of a planted bug (see `raft/loader/changed-rafts.ts`). */
   readonly raft: string
   /** The Raft without the flaw. */
   readonly real: "reference" | "reference-11"
@@ -20,15 +20,16 @@ export interface GameSetup {
 }
 
 export interface Level extends GameSetup {
+  /** Tells the player what this level's Raft does wrong. */
   readonly flaw: string
   readonly goal: Goal
-  /** The goal in this level's words. */
+  /** Tells the player the goal. */
   readonly task: string
   /** One sentence after a win: which rule would have stopped it, and in which project one writes that rule. */
   readonly victory: string
   /** Explains a word or a move that is new in this level. */
   readonly introduction?: string
-  /** Each says more than the one before. After the last, a hint is the next move. */
+  /** Hints, each more revealing than the one before. After the last, the game suggests the next move instead. */
   readonly hints: readonly string[]
   /** A shortest win, whose length earns a star; `null` if this Raft cannot be broken. */
   readonly solution: string | null
@@ -38,9 +39,12 @@ export interface Level extends GameSetup {
    * shortest win.
    */
   readonly claims?: readonly SafetyClaim[]
-  /** The export of a project that follows the rule. With this, a win can be replayed on the student's own Raft. */
+  /**
+   * The project, and the name of its export, in which a student implements this level's rule. If it is given, a win can
+   * be replayed on the student's own Raft.
+   */
   readonly decidedIn?: { readonly project: number; readonly name: string }
-  /** The part of the course that ends with this level. `chapter` is for project 11. */
+  /** The project (or chapter of project 11) after which a student is offered this level as a challenge. */
   readonly challenge?: { readonly project: number; readonly chapter?: number }
 }
 
@@ -48,7 +52,7 @@ export interface Level extends GameSetup {
 export interface TaughtRule {
   readonly name: string
   readonly text: string
-  /** In the paper. */
+  /** The section of the Raft paper that has the rule. */
   readonly section: string
 }
 

@@ -1,7 +1,7 @@
 /** The moves of the game, and their written form. `play.ts` says what each one does. */
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 
-/** The message that the network keeps back, instead of delivering it. */
+/** Which message of an exchange the player holds back, to deliver it in a later move. */
 export type Hold = "request" | "reply"
 
 export type Move =
@@ -9,20 +9,26 @@ export type Move =
   | { readonly kind: "elect"; readonly server: ServerId; readonly voters: readonly ServerId[] }
   /** A client sends the next write (A, B, …) to `server`. */
   | { readonly kind: "write"; readonly server: ServerId }
-  /** The leader `server` and `other` talk until neither learns anything new. */
+  /**
+   * The leader `server` replicates its log to `other`: they exchange messages until neither server changes any more.
+   */
   | { readonly kind: "copy"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
   | { readonly kind: "restart"; readonly server: ServerId }
   /** The election timer of `server` fires once. */
   | { readonly kind: "timeout"; readonly server: ServerId }
   /**
-   * The request of the candidate `server` reaches `other`, and the reply comes back. It can do so any number of times.
+   * The RequestVote of the candidate `server` reaches `other`, and the reply comes back. Repeating the move delivers a
+   * duplicate of the request.
    */
   | { readonly kind: "ask"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
   /** The held message arrives, and its reply comes back. */
   | { readonly kind: "deliver" }
   /** An operator asks the leader `server` to make all servers members (project 11). */
   | { readonly kind: "grow"; readonly server: ServerId }
-  /** A client reads from `server`, which can check with the servers in `reachable` only (project 11). */
+  /**
+   * A client reads from `server`. To confirm that it still leads, `server` can reach only the servers in `reachable`
+   * (project 11).
+   */
   | { readonly kind: "read"; readonly server: ServerId; readonly reachable: readonly ServerId[] }
 
 /** A kind of move that a level can offer. */
@@ -106,7 +112,7 @@ export function serversIn(move: Move): readonly ServerId[] {
   return "other" in move ? [move.server, move.other] : [move.server]
 }
 
-/** The same moves once for each permutation of the servers' names. */
+/** Returns the moves once for each permutation of the servers' names. */
 export function renamingsOf(moves: string, servers: readonly ServerId[]): readonly (readonly Move[])[] {
   return permutationsOf(servers).map((newNames) => {
     const renamed = moves.replace(/\bn\d\b/g, (id) => newNames[servers.indexOf(id)] ?? id)

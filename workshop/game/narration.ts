@@ -1,6 +1,6 @@
 /**
- * A narration is a move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a
- * server can send it.
+ * A narration is what the page shows for one move: the messages that travel, the position after each, and sentences
+ * that explain them. It is plain data, so the HTTP backend can send it as JSON.
  */
 import type { Message, Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
@@ -24,13 +24,15 @@ export interface Sentence {
   readonly isRefusal?: true
 }
 
-/** A message in flight. Its ends are servers, `client`, or `network` for one that is held back. */
+/**
+ * A message in flight. `from` and `to` are each a server's id, `client`, or `network` for a message that is held back.
+ */
 export interface MessageInFlight {
   readonly from: string
   readonly to: string
   readonly words: string
   readonly term: Term
-  /** Missing if the client is one of the ends. */
+  /** The Raft message. It is missing if the sender or the receiver is the client. */
   readonly message?: Message
 }
 
@@ -42,7 +44,7 @@ export interface Segment {
 }
 
 export interface Narration {
-  /** In its written form. */
+  /** The move as text, such as "n1 copies to n2". */
   readonly move: string
   readonly before: Position
   readonly segments: readonly Segment[]
@@ -78,7 +80,7 @@ export function narrate(
 
     const answer = flightToClient(step, earlier)
     if (answer) {
-      // The client knows only when the answer has arrived.
+      // While the answer travels to the client, the board must still show what the client knew before.
       const beforeAnswer = { ...step.after, saved: earlier.saved, reads: earlier.reads }
       segments.push({ flight, sentences, after: beforeAnswer })
       segments.push({ flight: answer, sentences: [], after: step.after })
@@ -110,7 +112,9 @@ function outcomeSentences(played: Played, segments: readonly Segment[]): readonl
   return isSilent ? [asEvent("No log changes.")] : outcome.map(asEvent)
 }
 
-/** Says why a term goes up by more than 1. */
+/**
+ * Explains why an election raises the candidate's term by more than 1: one of its voters was already in a later term.
+ */
 function describeTermJump({ action, before }: Step, { move, before: start }: Played): readonly string[] {
   if (action.type !== "timeout" || move.kind !== "elect") return []
 

@@ -1,4 +1,7 @@
-/** Explains positions that a player may take for a win. */
+/**
+ * A "near miss" is a position that a player may mistake for a win, such as two leaders in different terms. This file
+ * finds near misses, and explains why they are not wins.
+ */
 import { formatList } from "../lib/text/list.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { anyHarmIn, harmIn, hasWrite, leadersIn, type Goal } from "./harm.ts"
@@ -7,7 +10,10 @@ import type { Sentence } from "./narration.ts"
 import { writesIn, type Position } from "./position.ts"
 import { majorityOf } from "./reasons.ts"
 
-/** The near misses that a move brings about. The player has already read those that were there before it. */
+/**
+ * Returns sentences about the near misses that a move has caused. Those that existed before the move have been
+ * explained already.
+ */
 export function newNearMisses({ before, after }: Played, goal: Goal | undefined): readonly Sentence[] {
   if (goal === undefined) return []
 
@@ -35,7 +41,8 @@ function describeTwoLeaders(position: Position): string | null {
   const [newest, older] = leadersNewestFirst(position)
   if (!newest || !older) return null
 
-  // Not "has not heard of": a flawed server may have heard of the newer term, and gone back.
+  // The sentence does not claim that the older leader has not heard of the newer term. A flawed server may have heard
+  // of it, and gone back.
   return `${newest.id} leads term ${newest.currentTerm}, and ${older.id} still thinks that it leads term ${older.currentTerm}. That is normal, and no harm by itself: the terms differ.`
 }
 

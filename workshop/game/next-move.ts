@@ -1,4 +1,4 @@
-/** The last hint: what to do next, from wherever the player has got to. */
+/** Suggests the next move from any position. The game offers this once the level's written hints are used up. */
 import { harmIn } from "./harm.ts"
 import { fewestMovesOf, startOf, type Level } from "./level.ts"
 import { formatMove, renamingsOf, type Move } from "./moves.ts"
@@ -22,7 +22,10 @@ export const puzzleOf = ({ moveTypes, goal }: Level, raft: GameRaft): Puzzle => 
   isWon: (position) => harmIn(position, goal) !== null,
 })
 
-/** Following this advice always ends in a win, unless the level has none. */
+/**
+ * Returns the next move towards a win, or how many moves to undo first. Following this advice always ends in a win,
+ * unless the level has none.
+ */
 export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): MoveHint {
   const puzzle = puzzleOf(level, raft)
   const start = startOf(level, raft)
@@ -48,8 +51,8 @@ export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): 
 }
 
 /**
- * Every suffix of the level's solution, with the servers in any roles, shortest first. A search would take too long to
- * find the longer ones.
+ * Returns every suffix of the level's solution, under every renaming of the servers, shortest first. Trying these is
+ * quick, whereas a search would take too long to find the longer wins.
  */
 function endingsOf({ solution }: Level, servers: readonly string[]): readonly (readonly Move[])[] {
   const solutions = renamingsOf(solution ?? "", servers)

@@ -1,4 +1,7 @@
-/** Expands a move into the lab's actions, and performs them. It has no I/O, clock or randomness. */
+/**
+ * Carries out the game's moves. One move stands for several of the lab's actions, such as a timeout or the delivery of
+ * one message. This file has no I/O, clock or randomness.
+ */
 import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { isYes } from "../raft/scenes/scene.ts"
@@ -47,7 +50,8 @@ export interface Played {
   readonly before: Position
   readonly steps: readonly Step[]
   /**
-   * The position after the steps, even if the move failed. The game takes such a move back; a replay goes on from here.
+   * The position after the steps, even if the move failed. `playGame` discards it after a failure, whereas `playAll`
+   * continues from it.
    */
   readonly after: Position
   readonly failure: MoveFailure | null
@@ -67,7 +71,7 @@ export function play(raft: GameRaft, before: Position, move: Move): Played {
   return { move, before, steps: turn.steps, after: turn.position, failure }
 }
 
-/** Whether a move counts. One that fails or changes nothing is taken back. */
+/** Whether a move has succeeded and changed something. The game undoes any other move. */
 export const isEffective = ({ failure, before, after }: Played): boolean => failure === null && !isSame(before, after)
 
 /** Plays moves one after the other, and goes on after one that fails. */
@@ -106,10 +110,13 @@ const timeout: Input = { type: "electionTimeout" }
 const heartbeat: Input = { type: "heartbeatTimeout" }
 const restart: Input = { type: "restart" }
 
-/** A faulty Raft can keep two servers talking for ever. A correct one needs a few messages for each entry. */
+/**
+ * The most steps in one move. A faulty Raft can keep two servers exchanging messages for ever, whereas a correct one
+ * needs only a few messages for each entry.
+ */
 const maxSteps = 400
 
-/** One move in progress. */
+/** Carries out one move, and collects its steps. Each move's method returns why it failed, or `null` on success. */
 class Turn {
   readonly steps: Step[] = []
   position: Position
@@ -202,8 +209,8 @@ class Turn {
   }
 
   /**
-   * Repeats heartbeats, and delivers all messages between the two servers, until a round changes neither. So the
-   * outcome does not depend on how a Raft batches its entries.
+   * Replicates the leader's log to `other`. It repeats heartbeats, and delivers all messages between the two servers,
+   * until a round changes neither server. So the outcome does not depend on how a Raft batches its entries.
    */
   #copy(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
     const isBetween = ({ from, to }: Message): boolean => [from, to].every((id) => id === server || id === other)
@@ -233,7 +240,10 @@ class Turn {
     return hold === null ? null : { kind: "nothing to hold" }
   }
 
-  /** A move holds the first request that would be accepted, or the first reply that accepts one. */
+  /**
+   * Whether this is the message to hold back: the first request that its receiver would accept, or the first successful
+   * reply.
+   */
   #isToBeHeld(message: Message, hold: Hold | null): boolean {
     if (hold === "reply") return isYes(message)
     if (hold === null || isReply(message)) return false
@@ -278,7 +288,7 @@ class Turn {
     const isWaiting = (): boolean => this.position.reads.at(-1)?.answer === null
 
     const queue = this.#propose(server, `read ${reads.length + 1}`).filter(getsThrough)
-    // While an earlier read waits, the leader repeats its question only with a heartbeat.
+    // If an earlier read is still waiting, the leader sends no new Confirm until its next heartbeat, so trigger one.
     if (queue.length === 0 && reachable.length > 0 && isWaiting()) {
       const sent = this.#heartbeat(server)
       queue.push(...sent.filter(getsThrough))

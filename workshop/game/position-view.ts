@@ -16,7 +16,10 @@ export interface PositionOptions {
   readonly flight?: MessageInFlight | null | undefined
   /** Whether to keep room for messages. Default: yes. */
   readonly hasGutters?: boolean
-  /** In a level about votes, servers show whom they have voted for, and there is no client. */
+  /**
+   * Whether each server shows whom it has voted for. The client's line is then left out. Levels about elections use
+   * this.
+   */
   readonly showsVotes: boolean
 }
 
@@ -54,7 +57,7 @@ function clientView({ saved, reads }: Position, highlights: readonly Highlight[]
 const hasConfigurationEntry = ({ log }: RaftNode): boolean =>
   log.entries.some(({ command }) => command !== null && typeof command === "object")
 
-/** Which list of members a server uses, once there is more than one. */
+/** Says which configuration a server uses, in a game in which the membership can change. */
 function describeMemberList({ id, voters, oldVoters }: RaftNode, { nodes }: Position): string | undefined {
   const membersCanChange = nodes.some((node) => node.voters.length !== nodes.length || hasConfigurationEntry(node))
   if (!membersCanChange || !voters.includes(id)) return undefined
@@ -77,7 +80,10 @@ function messagesOnBoard(position: Position, flight: MessageInFlight | null): re
   return messages
 }
 
-/** The game has simpler words than the book. It draws only new entries, and leaves out the previous one's term. */
+/**
+ * Prepares a message for the game's board, which is simpler than the book's. It has `words` as its only text, and shows
+ * entries only if it carries some, without `prevLogTerm`.
+ */
 function inGameWords(message: Message, words: string): ShownMessage {
   const { carries, ...shown } = shownMessage(message)
   const hasEntries = carries !== undefined && carries.entries.length > 0

@@ -1,4 +1,7 @@
-/** A position of the game: everything that the outcome of the next move depends on. */
+/**
+ * The game's state, which is everything that the outcome of the next move depends on, and how a server's step changes
+ * it.
+ */
 import type {
   Effect,
   Entry,
@@ -14,9 +17,10 @@ import type { FullEffect } from "../../projects/11-the-rest-of-raft/contract.ts"
 
 export type GameEffect = Effect | Extract<FullEffect, { readonly type: "readable" | "notReadable" | "declined" }>
 
+/** What one step of a server returns: its new state and its effects. */
 export type Result = Stepped<RaftNode, GameEffect>
 
-/** A Raft as the lab runs it: that of projects 4 to 7, or project 11's `as-raft.ts`. */
+/** A Raft implementation that the game can run: that of projects 4 to 7, or project 11's `as-raft.ts`. */
 export interface GameRaft {
   initialNode(id: ServerId, servers: readonly ServerId[]): RaftNode
   step(node: RaftNode, event: RaftEvent): Result
@@ -28,7 +32,8 @@ export interface SavedWrite {
   readonly index: Index
   readonly entry: Entry & { readonly command: string }
   /**
-   * The first leader to apply it or, until there is one, the first server; and that server's term and role at the time.
+   * The first leader that applied the write or, if no leader has yet, the first server that did. `term` and `byLeader`
+   * describe that server at that time.
    */
   readonly by: ServerId
   readonly term: Term
@@ -52,7 +57,7 @@ export interface Position {
    */
   readonly voteRequests: readonly Message[]
   readonly saved: readonly SavedWrite[]
-  /** How many writes the leaders have taken. */
+  /** How many writes clients have sent so far. It decides the next write's name. */
   readonly writes: number
   readonly reads: readonly ClientRead[]
 }
@@ -97,7 +102,7 @@ export const isReply = ({ type }: Pick<Message, "type">): boolean => type.endsWi
 export const replyTo = (request: Pick<Message, "from">, result: Pick<Result, "effects">): Message | undefined =>
   messagesIn(result).find((message) => message.to === request.from && isReply(message))
 
-/** The clients' writes among some entries. Leaders add other entries for themselves. */
+/** Returns the names of the clients' writes in some entries, without no-op and configuration entries. */
 export const writesIn = (entries: readonly Entry[]): readonly string[] =>
   entries.map(({ command }) => command).filter((command) => typeof command === "string")
 
@@ -107,7 +112,7 @@ export function newReadAnswers(before: Position, after: Position): readonly (rea
   return unansweredBefore.map(({ answer }) => answer).filter((answer) => answer !== null)
 }
 
-/** The name of the write that follows `count` others. */
+/** Returns the name of a write, given how many came before it: A, B, C and so on. */
 export const writeName = (count: number): string => "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[count] ?? `W${count + 1}`
 
 /** The position after a server's step: with its new state, and what it has told the clients. */
@@ -145,7 +150,8 @@ function withSavedWrites(saved: readonly SavedWrite[], before: RaftNode, result:
     if (at === -1) {
       saved = [...saved, write]
     } else if (write.byLeader && !saved[at]?.byLeader) {
-      // In a flawed Raft, a follower can be ahead of its leader. Only the leader tells the client.
+      // In a flawed Raft, a follower can apply a write before its leader does. Record the leader instead, since only a
+      // leader tells the client.
       saved = saved.with(at, write)
     }
   }

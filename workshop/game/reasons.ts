@@ -1,4 +1,7 @@
-/** Why a server does not do something. Each reason is a fact about its state, so it is true of a flawed Raft too. */
+/**
+ * Puts into words why a server refuses a request, ignores a vote, or does not yet commit or answer a read. Each reason
+ * states a fact about the server's state, so it is true of a flawed Raft too.
+ */
 import type { Entry, Index, RaftNode } from "../../projects/03-planning/contract.ts"
 import { hasProject11 } from "../raft/scenes/reads.ts"
 import { entryName, refusalReasonOf } from "../raft/scenes/replies.ts"
@@ -8,7 +11,8 @@ import type { AnyMessage } from "../raft/scenes/scene.ts"
 export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1
 
 /**
- * A clause such as `n2 refuses to vote: …`. `null` if `node` only lacks the entries before the new ones, as is usual.
+ * Says why `node` refuses a request, in a clause such as `n2 refuses to vote: …`. Returns `null` if it only lacks the
+ * entries before the new ones, which is routine and not worth a sentence.
  */
 export function describeRefusal(node: RaftNode, request: AnyMessage): string | null {
   const reason = refusalReasonOf(node, request)
@@ -26,12 +30,12 @@ export function describeRefusal(node: RaftNode, request: AnyMessage): string | n
   }
 }
 
-/** A clause on a vote that a server does not count (section 5.2). */
+/** Says why a server does not count a vote (section 5.2). */
 export function describeUncounted(node: RaftNode, { from, term }: AnyMessage): string {
   const { id, role, currentTerm, votesGranted } = node
   const start = `${id} does not count this vote`
 
-  // This comes first, since it is also the reason of a Raft that pays no attention to a vote's term.
+  // The role is checked before the term, because this reason also holds for a flawed Raft that ignores a vote's term.
   if (role !== "candidate") return `${start}: ${id} is no longer a candidate`
   if (term < currentTerm) return `${start}: it is for term ${term}, and ${id} is in term ${currentTerm}`
   return votesGranted.includes(from) ? `${start}: it has counted ${from} already` : start
@@ -42,7 +46,7 @@ export function copiesOf({ id, voters, matchIndex }: RaftNode, index: Index): nu
   return voters.filter((server) => server === id || (matchIndex[server] ?? 0) >= index).length
 }
 
-/** A clause on an entry that a leader has, and does not commit (sections 5.3 and 5.4.2). */
+/** Says why a leader has not committed one of its entries (sections 5.3 and 5.4.2). */
 export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): string {
   const { id, currentTerm, voters, nextIndex } = leader
   const start = `${id} does not call ${entryName(entry)} saved yet`
@@ -56,22 +60,23 @@ export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): s
     return `${start}: as far as it knows, only ${copies} of ${voters.length} ${servers} ${verb} it`
   }
 
-  // Only a change of members is left as a reason, unless the Raft is a student's.
+  // A majority has this entry of the current term. A correct leader then waits only during a membership change. A
+  // student's Raft may wait for an unknown reason, and then no reason is given.
   if (entry.term === currentTerm) {
     return leader.oldVoters.length === 0 ? start : `${start}: it also needs a majority of the old members`
   }
   return `${start}: a majority has it, but it is from an earlier term. It waits for an entry from term ${currentTerm} to reach a majority`
 }
 
-/** A clause on a read that a leader has not answered (section 8). */
+/** Says why a leader has not answered a read (section 8). */
 export function describeWaiting(leader: RaftNode): string {
-  // A read has an index once this Raft, flawed or not, believes that it knows what is saved.
+  // A waiting read's `index` is `null` until the leader believes that its commit index is up to date.
   const isUnsure = hasProject11(leader) && leader.reading.waiting.at(-1)?.index === null
   return isUnsure
     ? describeUnsure(leader)
     : `${leader.id} does not answer the read yet: no majority has confirmed that it still leads`
 }
 
-/** A clause on a read that waits because its leader has not yet committed an entry of its own term. */
+/** Says that a read waits because the leader has not yet committed an entry of its own term. */
 export const describeUnsure = ({ id }: RaftNode): string =>
   `${id} does not answer the read yet: it has not saved an entry from its own term, so it cannot know what is saved`

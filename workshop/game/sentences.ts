@@ -1,4 +1,7 @@
-/** Says what happened in a move. Every sentence is read from the servers' states and messages, never from the level. */
+/**
+ * Writes the sentences that tell the player what happened in a move. They are derived only from the servers' states and
+ * messages. This code does not know which level is played, so it describes what a flawed Raft really did.
+ */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
@@ -17,8 +20,8 @@ import {
 import { describeMismatch, entryNames } from "../raft/scenes/replies.ts"
 
 /**
- * The sentences on one step.
- * @param earlier  the position before it
+ * Returns the sentences that describe one step of one server.
+ * @param earlier  the position before the step
  */
 export function describeStep(step: Step, earlier: Position): readonly string[] {
   const clauses = [
@@ -53,7 +56,8 @@ function describeAnswer({ input, before, result }: Step): string | null {
   }
   if (!reply) return `${before.id} does not reply`
 
-  // A flawed server may go back to the request's older term, which is then not its reason to refuse.
+  // A flawed server may adopt the request's older term. Then "the message is from an older term" would be a false
+  // reason for its refusal, so none is given.
   const termWentBack = result.state.currentTerm < before.currentTerm
   if (!isYes(reply)) return termWentBack ? null : describeRefusal(before, input)
   if (input.type === "RequestVote") return `${before.id} votes for ${input.from}`
@@ -147,7 +151,10 @@ function describeReads({ result: { state, effects }, after }: Step, earlier: Pos
   return clauses
 }
 
-/** The sentences on the position after a move: what is held, and what a leader still waits for. */
+/**
+ * Returns the sentences that close a move's narration: which message is now held back, or what the leader still waits
+ * for.
+ */
 export function describeOutcome({ move, before, after, steps }: Played): readonly string[] {
   if (after.held && !before.held) {
     const kind = isReply(after.held) ? "reply" : "request"
@@ -163,7 +170,8 @@ export function describeOutcome({ move, before, after, steps }: Played): readonl
   }
   if (move.kind !== "write" && move.kind !== "copy" && move.kind !== "deliver") return []
 
-  // Explain the write that the player expects to be saved: the new one, or else one with many copies.
+  // Explain why the write that the player expects to be committed is not. After `write`, that is the new write.
+  // Otherwise it is the last uncommitted write on a majority, or else the first uncommitted write.
   const unsaved = unsavedWrites(leader, after)
   const lastOnMajority = unsaved.findLast(({ index }) => copiesOf(leader, index) >= majorityOf(leader))
   const expected = move.kind === "write" ? unsaved.at(-1) : (lastOnMajority ?? unsaved[0])
@@ -215,8 +223,8 @@ export function describeMoveFailure(failure: MoveFailure, after: Position): stri
 }
 
 /**
- * A few words for a message on its way.
- * @param position  before it arrives
+ * Returns the short label that the board shows on a travelling message.
+ * @param position  the state before the message arrives
  */
 export function formatMessageLabel(message: AnyMessage, position: Position): string {
   switch (message.type) {

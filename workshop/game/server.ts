@@ -1,4 +1,7 @@
-/** The game's files, and the answers to its page. The lab's server serves both. */
+/**
+ * The game's part of the local HTTP backend: the page's files, and the handlers of its requests. `lab/lab-server.ts`
+ * serves both.
+ */
 import { join } from "node:path"
 import * as z from "zod"
 import { stages } from "../course/stages.ts"
@@ -20,26 +23,35 @@ import type { OtherPages } from "../lab/lab-server.ts"
 
 /** The data embedded in the game's page. */
 export interface GameData {
-  /** Whether this is the built site, where Raft runs in the browser. */
+  /** Whether the page is on the static website. That has no backend, so Raft runs in the browser. */
   readonly isSite: boolean
-  /** Whether the student had started no project when the server began. */
+  /** Whether the student had not started any project when the backend was started. */
   readonly isNewcomer?: boolean
-  /** How a visitor gets the course, if its address is known. */
+  /** The commands that clone the course's repository, if its URL is known. */
   readonly cloneCommands?: readonly string[]
   /** The names of the projects' folders, in order. */
   readonly projects: readonly string[]
 }
 
-/** What only a server can answer. */
+/**
+ * The responses of the backend. It handles two more kinds of request than the browser can, since they need the
+ * student's files.
+ */
 export interface ServerAnswers extends GameAnswers {
   readonly yours: YourRaftVerdict
-  /** The ids of the levels that were won in this clone. If the question's game is a win, it is added first. */
+  /**
+   * The ids of the levels that were won in this clone. If the request's moves win its level, that win is recorded
+   * first.
+   */
   readonly won: readonly string[]
 }
 
 export const gamePage = "play.html"
 
-/** The game's files belong beside the lab's: the page links to the lab, and on the site it loads the lab's Rafts. */
+/**
+ * Builds the game's files. They must be served in the same folder as the lab's: the page links to the lab, and on the
+ * static website it loads the lab's Raft modules.
+ */
 export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
   const folder = join(root, "workshop/game/page")
   const description = "A puzzle game. Each level's Raft lacks one rule, and you show what that costs."
@@ -49,7 +61,10 @@ export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
   )
 }
 
-/** The game, for the lab's server. A kit without suites has no Rafts to play with. */
+/**
+ * Returns the game's files and request handler, for the lab's HTTP server. A kit without suites has no planted bugs, so
+ * it gets no files.
+ */
 export async function gameOnServer(): Promise<OtherPages> {
   const handle: OtherPages["handle"] = (request) => {
     const question = gameQuestion.safeParse(request)

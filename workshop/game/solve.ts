@@ -67,8 +67,8 @@ export function solve({ raft: uncached, movesIn, isWon }: Puzzle, start: Positio
 const restart = { type: "restart" } as const
 
 /**
- * A search meets few different states of a single server, in very many combinations. So each step is computed only
- * once.
+ * Wraps a Raft, and caches the result of each step. A search meets only a few different states of a single server, in
+ * very many combinations, so most steps are repeats.
  */
 class CachingRaft implements GameRaft {
   readonly #raft: GameRaft

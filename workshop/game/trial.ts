@@ -1,4 +1,7 @@
-/** Replays a win on another Raft, and finds the step at which that Raft prevents the harm. */
+/**
+ * Replays a player's winning moves on another Raft (the correct one, or the student's), and finds the step at which
+ * that Raft prevents the safety violation. Such a replay is called a "trial".
+ */
 import { differenceIn, resultOn, type FlawDifference } from "./flaw.ts"
 import type { Playable, Rafts } from "./game.ts"
 import { anyHarmIn, type Harm } from "./harm.ts"
@@ -8,6 +11,7 @@ import { playAll, type Played } from "./play.ts"
 import { newPosition, type GameRaft } from "./position.ts"
 import { narrate, type Narration } from "./narration.ts"
 
+/** The step at which the replayed Raft first avoids the flawed Raft's mistake. */
 export interface TurningPoint extends FlawDifference {
   /** The move, counted from 0. */
   readonly at: number
@@ -23,7 +27,10 @@ export interface RaftTrial {
   readonly turningPoint: TurningPoint | null
 }
 
-/** Plays the moves on `raft`. Unlike in a game, a refused move keeps its effects, so no harm hides behind a refusal. */
+/**
+ * Plays the moves on `raft`. Unlike in a game, a move that fails is not undone, so a safety violation during that move
+ * is still found.
+ */
 export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: readonly Move[]): RaftTrial {
   const opening = parseMoves(level.start)
   const withOpening = playAll(raft, newPosition(raft, level.servers), [...opening, ...moves])

@@ -1,4 +1,7 @@
-/** Replays a win on the student's own Raft, and says what in their code decided. */
+/**
+ * Replays a player's winning moves on the student's own Raft, and says whether it stays safe, and which part of their
+ * code is responsible.
+ */
 import { loadCode, timeLimit } from "../raft/scenes/load-raft.ts"
 import { raftForStudent } from "../raft/scenes/scene.ts"
 import { runWithin } from "../suite/time-limit.ts"
@@ -13,7 +16,7 @@ export interface YourRaftVerdict {
   /** `null` if the student's code did not run to the end. */
   readonly trial: RaftTrial | null
   readonly outcome: "holds" | "breaks" | "undecided"
-  /** Names of code are in backticks. */
+  /** The verdict in words. Identifiers in it are in backticks. */
   readonly text: string
 }
 
@@ -34,7 +37,8 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
   const raft = recordUnwritten(unwritten, code.raft)
   const trial = runWithin(() => tryOn(raft, level, rafts, moves), timeLimit)?.value
 
-  // A kit without solutions has nothing to put in place of the student's later projects.
+  // Unwritten functions normally fall back to the reference, but a kit without solutions has no reference to fall back
+  // to.
   if (unwritten[0] !== undefined) return undecided(`These moves need more of your Raft: ${unwritten[0]}`)
   if (!trial) {
     return {
@@ -74,8 +78,8 @@ function judge({ broken, turningPoint }: RaftTrial, project: number, name: strin
   }
 
   const { at, instead, how, because } = turningPoint
-  // `because` lists the handlers and triggers that acted. It lacks those that only wait, and the functions of project
-  // 4.
+  // Name the handlers and triggers that acted, which `because` lists. If the Raft was right by waiting, or if a plain
+  // function of project 4 decided, `because` does not have the cause, so name the whole export.
   const acted = how === "does" ? because.filter((part) => part.startsWith(`${name}.`)) : []
   const names = acted.length > 0 ? acted : [name]
   const parts = names.map((part) => `\`${part}\``).join(" and ")

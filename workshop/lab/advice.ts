@@ -89,7 +89,7 @@ function canLeadToVote(message: Message, { nodes }: ClusterState): boolean {
   const receiver = nodes.find(({ id }) => id === message.to)
   if (message.type !== "RequestVote" || !receiver) return false
 
-  // An old leader steps down and votes later.
+  // A leader of an older term does not vote at once, but this request makes it step down, so it can vote later.
   return receiver.role === "leader" || expectedAnswer(message, receiver).accepts
 }
 

@@ -1,4 +1,4 @@
-/** The data and the commands that the live cluster's page exchanges with its server. */
+/** The data and the commands that the live cluster's page (`lab --cluster`) exchanges with its HTTP backend. */
 import * as z from "zod/mini"
 import type { Health } from "../raft/cluster/local-cluster.ts"
 
@@ -31,10 +31,11 @@ export interface ClusterData {
   /** The current time. All times are in milliseconds since the start. */
   readonly now: number
   readonly servers: readonly ServerData[]
-  /** For each point in time, how long each client had been waiting. */
+  /** Samples over time. Each says how long each client had been waiting for a reply, in milliseconds. */
   readonly waits: readonly { readonly at: number; readonly times: readonly number[] }[]
+  /** How many of the clients' requests have got a reply. */
   readonly answered: number
-  /** How many of those answers have been checked. */
+  /** How many of those replies have been checked for linearizability. */
   readonly checked: number
   /** `working`: clients are running. `checking`: they have stopped. Any other value is the result. */
   readonly end: "working" | "checking" | "passed" | { readonly violation: string }

@@ -1,4 +1,7 @@
-/** Explores all states of project 2's crossing, so that the traffic light page can show it without running its code. */
+/**
+ * Computes the graph of all states of project 2's crossing (a pair of traffic lights). The traffic light page gets this
+ * graph as data and only follows its edges, so the browser never runs the student's code.
+ */
 import { existsSync } from "node:fs"
 import type { CrossingEvent, Project, SetLight } from "../../projects/02-traffic-light/contract.ts"
 import { trafficLightStage } from "../course/stages.ts"
@@ -18,7 +21,10 @@ export interface CrossingGraph {
   readonly states: readonly GraphState[]
   /** Whether `states` contains all of the crossing's states. */
   readonly complete: boolean
-  /** The shortest path to a point where neither direction is red; `null` if there is none. */
+  /**
+   * The shortest sequence of events after which neither direction is red, as a path (see `events`); `null` if there is
+   * none.
+   */
   readonly accident: string | null
 }
 
@@ -40,7 +46,8 @@ const events: readonly CrossingEvent[] = [
 const stage = trafficLightStage
 
 /**
- * No correct crossing has this many states. If there are more, the state probably contains a number that keeps growing.
+ * The most states to explore. No correct crossing has this many, so beyond it the state probably contains a number that
+ * keeps growing.
  */
 const maxStates = 2_000
 
@@ -67,7 +74,10 @@ export async function loadCrossingGraph(name: string): Promise<CrossingGraph> {
   }
 }
 
-/** Includes the lights, because an accident may happen between two effects of the same step. */
+/**
+ * A node of the graph: the crossing's own state, and the colours that its commands have given the lights. The lights
+ * are tracked separately, because an accident may happen between two commands of the same step.
+ */
 interface Snapshot {
   readonly state: unknown
   readonly lamps: Lamps

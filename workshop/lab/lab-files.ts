@@ -20,8 +20,8 @@ export interface LabData {
   readonly changed: readonly ChangedRaft[]
   readonly scenes: Readonly<Record<string, Scene>>
   /**
-   * Whether this is the built site, where Raft runs in the browser and only the reference implementations are
-   * available.
+   * Whether the page is on the static website. That has no backend, so Raft runs in the browser, and the student's code
+   * is not available.
    */
   readonly isSite: boolean
 }

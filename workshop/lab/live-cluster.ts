@@ -1,4 +1,4 @@
-/** The server behind `lab --cluster`, which runs a cluster of real processes and reports on it to a page. */
+/** The HTTP backend of `lab --cluster`. It runs a cluster of real processes, and reports on them to a page. */
 import { setTimeout as wait } from "node:timers/promises"
 import { isDeepStrictEqual } from "node:util"
 import { isInterrupted, type After } from "../lib/clean-up.ts"
@@ -92,7 +92,10 @@ class LiveCluster {
     void this.#checkUntilStopped()
   }
 
-  /** @param started  resolves when the clients are running */
+  /**
+   * Checks the clients' replies until the command `check` stops the clients, and records the result in `#end`.
+   * @param started  resolves when the clients are running
+   */
   async #checkUntilStopped(started?: Promise<void>): Promise<void> {
     this.#end = "working"
     const stopped = new Promise<void>((resolve) => (this.#stop = resolve))

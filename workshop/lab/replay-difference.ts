@@ -10,7 +10,10 @@ import { isYes, type AnyMessage, type Note } from "../raft/scenes/scene.ts"
 /** The first step whose result differs from an earlier replay. */
 export interface ReplayDifference {
   readonly at: number
-  /** What differs, if it is a detail that only a note depends on. */
+  /**
+   * Names what differs, if that is a detail which matters only because a note may describe it. It is `null` if the
+   * step's visible result differs.
+   */
   readonly detail: string | null
   /** The state before the step, in the earlier replay. */
   readonly before: ClusterState
@@ -94,7 +97,8 @@ function differingDetail(note: Note, old: ClusterState, now: ClusterState): stri
 
   if (stepMessageKey(old) !== stepMessageKey(now)) return "the message that arrives"
 
-  const sent = now.frame?.sent.map(messageKey) ?? [] // further messages make no note false
+  // Only missing messages count. Additional ones do not make a note false.
+  const sent = now.frame?.sent.map(messageKey) ?? []
   const lacking = old.frame?.sent.find((message) => !sent.includes(messageKey(message)))
   return lacking ? `what ${lacking.from} sends to ${lacking.to}` : null
 }
@@ -128,8 +132,8 @@ function messageKey(message: AnyMessage): string {
 }
 
 /**
- * The last note for a replay that differs from the original run; `null` if it violates a property, which is shown
- * instead.
+ * Returns the closing text for a replay that differs from the scene's original run. Returns `null` if the replay
+ * violates a property, since the violation is shown instead.
  */
 export function describeEnding(states: readonly ClusterState[]): string | null {
   if (firstViolation(states) !== -1) return null

@@ -1,3 +1,4 @@
+/** The small HTTP server behind all local pages: the book, the lab, the game and the practice exam. */
 import { once } from "node:events"
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http"
 import { isIP, isIPv6, type AddressInfo } from "node:net"
@@ -23,7 +24,10 @@ export interface ListenOptions {
 export type FindFile = (path: string) => Promise<string | Uint8Array | undefined>
 
 export interface ServeOptions {
-  /** A request's path is only ever looked up, and never opened on the disk. So it cannot lead to any other file. */
+  /**
+   * The files to serve, by path. A request's path is only looked up here, and never opened on the disk, so it cannot
+   * lead to any other file.
+   */
   readonly files: Files
   /** Called for a path that `files` does not have. */
   readonly find?: FindFile | undefined
@@ -153,7 +157,8 @@ function refusalOf({ headers }: IncomingMessage, allowed: readonly string[]): st
   const { host = "", origin = `http://${host}` } = headers
   const allowedNames = allowed.map(hostnameOf)
 
-  // Another site can make its own name point to this machine. It cannot do that with a numeric address.
+  // Unknown host names are refused to prevent DNS rebinding, in which another site points its own name at this machine.
+  // A numeric address cannot be abused in that way.
   const name = hostnameOf(host)
   const withoutBrackets = name.replace(/^\[|\]$/g, "")
   const isNumeric = isIP(withoutBrackets) !== 0

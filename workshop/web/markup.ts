@@ -1,3 +1,7 @@
+/**
+ * Builds HTML safely from template strings. Throughout the pages, a function whose name ends in `View` returns such
+ * `Markup`.
+ */
 import { courseTitle } from "./navigation.ts"
 
 /** HTML that is safe to insert. All other values are escaped, because scenes may come from untrusted sources. */
@@ -26,7 +30,9 @@ function render(part: Part): string {
   return escape(String(part))
 }
 
-/** For SVG and Markdown, which are built as text. For HTML, use `html`. */
+/**
+ * Escapes text for SVG and Markdown, which are built as plain strings. For HTML, use `html`, which escapes by itself.
+ */
 export const escape = (text: string): string => text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)
 
 /**
@@ -49,8 +55,8 @@ export const formatDocument = (title: string, head: Markup, body: Part, rootClas
     </html>`.text
 
 /**
- * The middle of a page's header.
- * @param above  a small line over the title, which says where one is
+ * Shows a page's title in its header.
+ * @param above  a small line over the title, such as "Level 2 of 15"
  */
 export const titleView = (title: string, above: string): Markup =>
   html`<b class="course">${courseTitle}</b>
@@ -59,7 +65,8 @@ export const titleView = (title: string, above: string): Markup =>
 const styleOrTitleElement = /<(style|title)>[^]*?<\/\1>/g
 
 /**
- * Turns a picture's file into part of a page with `drawing.css`. As an image, it could not use the page's font or
+ * Converts the text of an SVG file to an inline `<svg>` element. The file's own styles and title are removed, so the
+ * page must include `drawing.css`. Unlike an `<img>`, an inline picture can use the page's font and its light or dark
  * theme.
  */
 export const inlinePicture = (svg: string, description: string): string =>

@@ -1,8 +1,8 @@
-/** What the header of the book, the game and the lab has. */
+/** The title and the links in the header that the book, the game and the lab share. */
 
 export const courseTitle = "Raft, in eleven projects"
 
-/** For a page that does not describe itself. */
+/** The description in a link's preview, for a page that has none of its own. */
 export const siteDescription = "Build the Raft consensus algorithm in eleven projects. Then try to break it."
 
 /** The paths are relative to the front page. */

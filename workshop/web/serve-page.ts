@@ -1,3 +1,4 @@
+/** What the commands that serve a page have in common: they print its URL, open a browser, and run until Ctrl-C. */
 import { spawn } from "node:child_process"
 import { withCleanUp, type After } from "../lib/clean-up.ts"
 import { print } from "../lib/text/output.ts"

@@ -1,7 +1,12 @@
-/** Keeps a page's open answers, and the steps of its pictures, while the reader visits the lab. */
+/**
+ * Saves a book page's state when the reader follows a picture's link to the lab, and restores it on their return. The
+ * state (the "bookmark") says which answers are unfolded, and which step each animated picture shows.
+ */
 import { positionOf, showStep } from "./player.ts"
 
-/** In the tab's storage. A project's page has two addresses. */
+/**
+ * The page's key in `sessionStorage`. `folder/` and `folder/index.html` are the same page, so they get the same key.
+ */
 const storageKey = (): string => `bookmark:${location.pathname.replace(/index\.html$/, "")}`
 
 const answers = (): readonly HTMLDetailsElement[] => [...document.querySelectorAll("details")]
@@ -21,7 +26,7 @@ export function saveBookmarkBeforeLab(): void {
   })
 }
 
-/** A bookmark is used once, so that a later reading begins with closed answers. */
+/** Restores the page's bookmark, if there is one, and deletes it, so that a later visit begins with folded answers. */
 export function restoreBookmark(): void {
   const saved = sessionStorage.getItem(storageKey())
   if (saved === null) return
@@ -34,6 +39,6 @@ export function restoreBookmark(): void {
     if (position > 0) showStep(player, position)
   }
 
-  // The open answers have moved the picture that the address names.
+  // Unfolding the answers has shifted the page, so scroll back to the picture that the URL's fragment names.
   document.getElementById(location.hash.slice(1))?.scrollIntoView()
 }

@@ -1,12 +1,16 @@
 /**
- * Steps through the pictures of `picture-view.ts`. All steps are in the page, one on top of the other, and `player.css`
- * animates the change from one to the next.
+ * Runs the book's animated pictures in the browser. A "player" is the element that `playerView` in `picture-view.ts`
+ * makes. It contains a drawing for every step, one on top of the other, and `player.css` animates the change from one
+ * to the next. An "answer" is a `<details>` element below a question, and may contain a player.
  */
 
-/** How long an answer's animation shows its first step, which the reader knows, and each later one, in milliseconds. */
+/**
+ * How long automatic playback shows each step, in milliseconds. The first step is brief, since the reader has already
+ * seen that picture.
+ */
 const pauses = { first: 700, later: 3200 }
 
-/** For each player that runs by itself, or waits to: the function that stops it. */
+/** The function that stops automatic playback, for each player that is playing or waiting to scroll into view. */
 const stoppers = new WeakMap<Element, () => void>()
 
 const stepsIn = (player: Element): readonly HTMLElement[] => [...player.querySelectorAll<HTMLElement>(".steps > *")]
@@ -14,7 +18,10 @@ export const positionOf = (player: Element): number =>
   stepsIn(player).findIndex(({ dataset }) => dataset.time === "now")
 const isAtEnd = (player: Element): boolean => positionOf(player) === stepsIn(player).length - 1
 
-/** Listens on the document, because VitePress replaces the page's content at every link. */
+/**
+ * Makes all players react to clicks and arrow keys. The listeners are on the document, because VitePress replaces the
+ * page's content whenever a link is followed.
+ */
 export function enablePlayers(): void {
   document.addEventListener("click", ({ target }) => {
     const button = target instanceof Element ? target.closest("button") : null
@@ -59,14 +66,17 @@ export function showStep(player: Element, position: number): void {
   player.querySelector("a")?.setAttribute("href", current.dataset.lab ?? "")
 }
 
-/** With reduced motion, nothing runs by itself, and an answer shows how its animation ends. */
+/**
+ * Starts an answer's player when the answer is unfolded, and rewinds it when the answer is folded. If the reader
+ * prefers reduced motion, the player jumps to its last step instead of playing.
+ */
 function playAnswer({ target: answer }: Event): void {
   if (!(answer instanceof HTMLDetailsElement)) return
 
   const player = answer.querySelector(".player")
   if (!player) return
 
-  // `bookmark.ts` has opened it, at the step where the reader left it.
+  // `bookmark.ts` has unfolded this answer and restored its step, which must not be changed.
   if (answer.open && positionOf(player) > 0) return
 
   stoppers.get(player)?.()

@@ -1,3 +1,4 @@
+/** The exam's essay questions, each with its rubric. */
 import type { BankItem } from "./topics.ts"
 
 /** A question that a person grades. */

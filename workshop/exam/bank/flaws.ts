@@ -1,21 +1,22 @@
 /**
- * The flawed Rafts that an exam asks the student to break. The printed sheet that explains the moves
- * (`views/sheet.ts`), and `text`, must say all that each one does.
+ * The flawed Rafts that the question "Break this Raft" uses. A "flaw" is the game's and the exam's word for a planted
+ * bug. A student sees only `text` and the printed sheet that explains the moves (`views/sheet.ts`), so those two must
+ * describe the Raft's behaviour completely.
  */
 import type { Goal } from "../../game/harm.ts"
 import type { MoveType } from "../../game/moves.ts"
 import type { BankItem } from "./topics.ts"
 
 export interface Flaw extends BankItem {
-  /** A name from the lab's `changedRafts`. */
+  /** The id of the planted bug: see `raft/loader/changed-rafts.ts`. */
   readonly raft: string
   readonly text: string
   readonly goal: Extract<Goal, "lost write" | "two leaders">
   /** The kinds of move that lead from a cluster without a leader to the position on the exam paper. */
   readonly opening: readonly MoveType[]
   /**
-   * The kinds of move in a shortest win from there. All exam papers have such a win, so they differ only in which
-   * servers to choose.
+   * The kinds of move in a shortest win from the position on the exam paper. Every student's paper has such a win, so
+   * the papers differ only in which servers to choose.
    */
   readonly plan: readonly MoveType[]
 }

@@ -1,3 +1,4 @@
+/** The exam's topics, and what all items in the question bank (this folder) have in common. */
 /** One topic for each of projects 4 to 7. */
 export const topics = ["log", "replication", "consensus", "elections"] as const
 
@@ -10,7 +11,10 @@ export interface BankItem {
   readonly topic: Topic
 }
 
-/** @throws Error if the exam papers are from a later version of the workshop */
+/**
+ * Looks up an item of the question bank.
+ * @throws Error if there is no such id, which happens with exam papers from a later version of the workshop
+ */
 export function findItem<T extends BankItem>(items: readonly T[], id: string): T {
   const item = items.find((candidate) => candidate.id === id)
   if (!item) throw new Error(`this version of the workshop has no question "${id}"`)

@@ -1,3 +1,4 @@
+/** The HTML page around an exam paper, an answer key or a practice paper. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"

@@ -1,4 +1,7 @@
-/** Shows all that a student needs to know about a cluster. */
+/**
+ * Draws and describes the cluster in an exam question: the servers' logs and states, what is committed, and any message
+ * in flight.
+ */
 import type { Entry, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { leadersIn } from "../../game/harm.ts"
@@ -25,7 +28,8 @@ export function logsView(logs: readonly (readonly Entry[])[], states: readonly O
   }))
 
   const room = Math.max(minColumns, ...logs.map(({ length }) => length))
-  const left = states.length === 0 ? labelX + 4 : logX // without states, the logs take their place
+  // Without roles and terms to show, the logs move left into that space.
+  const left = states.length === 0 ? labelX + 4 : logX
   return boardView(rows, { columns: columnsFor(rows, { room, left }) })
 }
 
@@ -35,7 +39,10 @@ export const startView = ({ nodes }: Position): Markup =>
     nodes.map((node) => ({ role: node.role, term: node.currentTerm, detail: describeVote(node) })),
   )
 
-/** What the board does not show, and a lost write depends on. */
+/**
+ * Describes the facts that the picture does not show, but that a student needs to lose a write: what is committed, what
+ * each leader has had confirmed, and which message is in flight.
+ */
 export function describePast(position: Position): string {
   const saved = writesIn(position.saved.map(({ entry }) => entry))
   const aboutSaved = saved.length === 0 ? "Nothing has been saved yet." : `Saved so far: ${formatList(saved)}.`

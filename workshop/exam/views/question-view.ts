@@ -1,4 +1,7 @@
-/** A question looks the same on paper, in practice, and when it is graded. Only the fields for the answers differ. */
+/**
+ * Makes the HTML of an exam question. It is the same on paper, in practice and when graded. Only the fields for the
+ * answers differ, so the caller supplies them.
+ */
 import { count } from "../../lib/text/style.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { flaws, type Flaw } from "../bank/flaws.ts"
@@ -20,7 +23,7 @@ import {
 import type { ExamRafts } from "../rafts.ts"
 import { describePast, logsView, startView } from "./position-view.ts"
 
-/** Makes the field for an answer of so many lines. */
+/** Makes the field in which a student answers. `lines` is its height. */
 export type AnswerFieldView = (field: string, lines: number) => Markup
 
 const linesForMoves = 7
@@ -141,8 +144,8 @@ export const rubricView = (question: ExplainQuestion): Markup =>
     </ol>`
 
 /**
- * The points for an answer, and why.
- * @param replay  takes the place of the remarks on single moves
+ * Shows the points for an answer, and the remarks that explain them.
+ * @param replay  a move-by-move replay. If it is given, the remarks on single moves are left out, since it has them
  */
 export function gradedView(question: ExamQuestion, { points, remarks }: Graded, replay?: Markup): Markup {
   const most = pointsFor[question.kind]
@@ -159,7 +162,10 @@ export function gradedView(question: ExamQuestion, { points, remarks }: Graded, 
   </div>`
 }
 
-/** The key's answer, where the remarks do not give it already. */
+/**
+ * Shows a model answer: one solution for "Break this Raft", or the rubric for an explanation. The other two kinds of
+ * question need none, since the remarks of their grading state the right answer.
+ */
 export function modelAnswerView(question: ExamQuestion): Markup | undefined {
   if (question.kind === "explain") return rubricView(question)
   return question.kind === "break" ? html`<p>One answer that works: <code>${question.solution}</code></p>` : undefined

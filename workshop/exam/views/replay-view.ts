@@ -24,7 +24,7 @@ export function replayView(question: BreakQuestion, number: number, { remarks }:
     const highlights = harmIn(position, flaw.goal)?.highlights ?? []
     const id = `move-${number}-${i + 1}`
 
-    // With `form=""`, the choice is not sent with the answers.
+    // `form=""` keeps these radio buttons out of the practice page's form, so they are not submitted with the answers.
     return html`<input
         type="radio"
         form=""

@@ -1,8 +1,12 @@
+/**
+ * The "sheet of moves": the printed page of an exam paper that explains the moves and the rules that the servers
+ * follow.
+ */
 import { html, type Markup } from "../../web/markup.ts"
 
 /**
- * The game's moves, told so that a student can play them on paper. The tests hold a second, independent reading of this
- * text, and compare it with the replay: see `workshop/tests/exam/by-the-sheet.ts`.
+ * Each move, with an explanation that lets a student play it on paper. `workshop/tests/exam/by-the-sheet.ts` implements
+ * this text independently, and a test compares that with the real Raft.
  */
 const moves = [
   [

@@ -1,3 +1,4 @@
+/** The first two levels, which show why commits and elections both need a majority. */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
 export const majorities: LevelGroup = {

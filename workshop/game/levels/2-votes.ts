@@ -1,3 +1,4 @@
+/** The levels about granting and counting votes. */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
 export const votes: LevelGroup = {

@@ -1,3 +1,4 @@
+/** The levels about leaders that have been replaced, and the conflicting logs that they leave behind. */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
 export const oldLeaders: LevelGroup = {

@@ -1,12 +1,19 @@
+/**
+ * The levels about delayed messages. One of them cannot be broken, so each offers `claims`: reasons why it might be
+ * safe.
+ */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
-/** Each level explains its new move, since a student may come to it straight from a project. */
+/**
+ * The introductions to the two new moves. Every level repeats one, since a student may come to it straight from a
+ * project.
+ */
 const holdReply =
   "Messages can be late. Here, you can let a server's request arrive, but hold back the reply to it, and deliver that later."
 const holdRequest =
   "Messages can be late. Here, you can hold back a leader's request before it arrives, and deliver it later."
 
-/** The right reason in one level, and a wrong one in the others. */
+/** A reason for "it cannot be broken". It is right in the level `no-reply`, and wrong in the others. */
 const likeTheNetwork = "By losing or delaying messages, I could make real Raft behave just like this one."
 
 export const lateMessages: LevelGroup = {

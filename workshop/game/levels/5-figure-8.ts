@@ -1,3 +1,4 @@
+/** The level about Figure 8 of the Raft paper: committing an entry from an earlier term. */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
 export const figureEight: LevelGroup = {

@@ -1,3 +1,4 @@
+/** The levels about reads and membership changes. */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The part of the address after `#` holds the whole game: `late-post/write-to-n1+n1-copies-to-n2`. The moves of a win
- * are encoded, so that a friend who gets the link does not read the solution in it.
+ * Reads and writes the URL's fragment, which holds the whole game: `#late-post/write-to-n1+n1-copies-to-n2`. The moves
+ * of a win are in Base64, so that a friend who gets the link does not read the solution in it.
  */
 
 export interface GameAddress {
@@ -10,7 +10,10 @@ export interface GameAddress {
   readonly moves: string
   /** The reason that was chosen for "it cannot be broken", counted from 0. */
   readonly claim: number | null
-  /** Whether the game was played in this tab. The history remembers that over a reload; a link does not carry it. */
+  /**
+   * Whether the game was played in this tab, as opposed to arriving in somebody's link. It is kept in `history.state`,
+   * which survives a reload but is not part of a link.
+   */
   readonly isOwn: boolean
 }
 

@@ -3,7 +3,7 @@ import { html, type Markup } from "../../web/markup.ts"
 import type { Position } from "../position.ts"
 import { sentencesIn, type MessageInFlight, type Sentence, type Narration } from "../narration.ts"
 
-/** In milliseconds: long enough to read a few words. */
+/** How long a message travels, in milliseconds. It is long enough to read a few words. */
 const flightTime = 850
 
 /** What has happened so far, and the message that is travelling. */
@@ -14,7 +14,7 @@ interface NarrationFrame {
 }
 
 export class NarrationAnimator {
-  /** Set while a narration plays. */
+  /** What to draw just now; `null` unless a narration is playing. */
   frame: NarrationFrame | null = null
   /** Identifies the current call of `play`, so that an earlier call notices that it was skipped. */
   #run: symbol | null = null
@@ -24,7 +24,10 @@ export class NarrationAnimator {
     this.#draw = draw
   }
 
-  /** Resolves after the narration has ended or was skipped. With reduced motion, that is at once. */
+  /**
+   * Plays a narration, and resolves when it has ended or was skipped. If the player prefers reduced motion, it ends at
+   * once.
+   */
   async play(narration: Narration): Promise<void> {
     this.skip()
     const run = Symbol()
@@ -53,7 +56,10 @@ export class NarrationAnimator {
   }
 }
 
-/** Plain events run on as one paragraph. The flaw, a near miss and a failure each stand out below it. */
+/**
+ * Shows sentences grouped by kind. Ordinary events share one paragraph. The flaw, near misses and failures each get a
+ * highlighted paragraph below it.
+ */
 export function sentencesView(sentences: readonly Sentence[]): Markup {
   const paragraphs: Markup[] = []
   for (const kind of ["event", "flaw", "near miss", "failure"] as const) {

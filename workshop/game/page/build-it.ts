@@ -8,7 +8,10 @@ const { isSite, isNewcomer = false, cloneCommands = [], projects } = pageData as
 
 const pageOf = (project: number): string => `../projects/${projects[project - 1] ?? ""}/`
 
-/** Is shown above "Now build it", which would otherwise send a newcomer into the middle of the course unwarned. */
+/**
+ * Tells a student who has not started any project to begin with project 1. It is shown above "Now build it", which
+ * leads to a project in the middle of the course.
+ */
 export function whereToBeginView(project: number | undefined): Markup | false {
   if (!isNewcomer || project === undefined) return false
 
@@ -19,7 +22,8 @@ export function whereToBeginView(project: number | undefined): Markup | false {
 }
 
 /**
- * A student is sent to the project's page. A visitor has no clone yet, and is told how to begin.
+ * Shows the "Now build it" button. In a clone, it links to the project's page. On the static website, the visitor has
+ * no clone yet, so it opens instructions for getting one.
  * @param project  the number of the project that the game has just spoken of
  */
 export function buildItView(project = 1): Markup {

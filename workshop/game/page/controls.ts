@@ -71,7 +71,10 @@ function buttonView(move: string, { row, button }: Label, suggested: string | nu
   </button>`
 }
 
-/** The bottom row of buttons. It is there in play and after a win, so that Undo never moves. */
+/**
+ * The bottom row of buttons: Undo, followed by `more`. It is shown both during play and after a win, so that Undo never
+ * moves.
+ */
 export const toolsView = (moves: number, more?: Markup | false): Markup =>
   html`<div class="tools">
     <button id="undo" data-do="undo" aria-disabled="${String(moves === 0)}">Undo</button>

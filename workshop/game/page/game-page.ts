@@ -1,4 +1,6 @@
-/** Chooses the screen from the address, and passes clicks and keys to it. */
+/**
+ * The entry point of the game's page. It chooses the screen from the URL, and passes clicks and keys to that screen.
+ */
 import { createQueue } from "../../lib/concurrency.ts"
 import { runAndShowErrors, isFramed, onClick, onSave } from "../../web/page/common.ts"
 import { focusFirst, makeRoomFor, uncoverNarration } from "../../web/page/frame.ts"
@@ -15,21 +17,25 @@ import { addToProgress, loadProgress } from "./progress.ts"
 import { showView, type GameScreen } from "./screen.ts"
 
 let screen: GameScreen = menuScreen
-/** A student who comes for one level, and takes the guided round first, is led back to that level. */
+/** The level that was opened last. A student who leaves it to take the tutorial is led back to it afterwards. */
 let lastLevel: Level | undefined
-/** Until the player does something, the top of the screen stays in view, since it has the flaw and the goal. */
+/**
+ * Whether the player has clicked anything on this screen. Until then the page does not scroll, since its top shows the
+ * flaw and the goal.
+ */
 let hasActed = false
 let lastClicked = ""
 const enqueue = createQueue()
 
 function draw(): void {
   showView(screen.view())
-  // While messages travel, there may be no button for the focus. It waits on `#controls` until there is.
+  // While an animation plays, there may be no button to focus, so the focus is parked on `#controls`. Move it to a
+  // button once there is one.
   if (document.activeElement?.id === "controls") focusFirst("#controls .next", ".suggested")
   if (hasActed) uncoverNarration()
 }
 
-/** Does one thing at a time, so that two quick taps make two moves in the right order. */
+/** Runs `work`, and then redraws. Calls are queued, so that two quick taps make two moves in the right order. */
 function run(work: () => Promise<void> | void): Promise<void> {
   return enqueue(async () => {
     await runAndShowErrors(work)
@@ -106,7 +112,7 @@ document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
 showSiteHeader("Game")
 addEventListener("hashchange", () => void run(openAddress))
 
-// The front page plays one level in a frame, and every link leads out of it.
+// The front page embeds one level in an iframe. Links must open in the whole window, and not inside the iframe.
 if (isFramed) {
   const base = document.createElement("base")
   base.target = "_top"
@@ -116,7 +122,8 @@ if (isFramed) {
 if (!isSite) {
   onSave(() => void run(() => screen.onSave?.()))
 
-  // The browser stores progress for each port, and the port may differ from last time. The server knows earlier wins.
+  // `localStorage` is separate for each port, and the port may differ from last time. So earlier wins are fetched from
+  // the backend.
   await runAndShowErrors(async () => {
     const won = await queryServer({ kind: "won", level: "", moves: "" })
     addToProgress("won", won)

@@ -1,4 +1,7 @@
-/** The guided round: one move at a time, on real Raft. */
+/**
+ * The screen of the tutorial (the "guided round", see `guide.ts`), in which the player makes prescribed moves on the
+ * correct Raft.
+ */
 import { html, type Markup } from "../../web/markup.ts"
 import type { Game } from "../game.ts"
 import { guide, lastLesson, lessons, movesBefore, type Lesson } from "../guide.ts"
@@ -83,7 +86,8 @@ export class GuideScreen implements GameScreen {
     const brief = briefView(this.#done)
     if (frame) return { head, brief, board, narration: sentencesView(frame.sentences), controls: skipView }
 
-    // A lesson says in its own words what has happened. Only a refusal is quoted.
+    // The lesson's text already says what has happened, so only the sentences about a refusal are taken from the
+    // narration.
     const narration = refused ?? narrations.at(-1)
     const refusal = narration ? sentencesIn(narration).filter(({ isRefusal }) => isRefusal) : []
     return {

@@ -1,3 +1,4 @@
+/** The screen on which a level is played. */
 import type { Level } from "../level.ts"
 import type { GameAddress } from "./address.ts"
 import { LevelState } from "./level-state.ts"

@@ -11,7 +11,10 @@ import { query, queryServer, isSite } from "./query.ts"
 import { addToProgress, loadProgress } from "./progress.ts"
 import { NarrationAnimator } from "./animator.ts"
 
-/** The winning moves on another Raft. `at` is the move that the board shows. */
+/**
+ * A replay of the winning moves on the correct Raft (`real`) or on the student's (`yours`). `at` is the index of the
+ * move that the board shows.
+ */
 export type WinReplay =
   | { readonly on: "real"; readonly trial: RaftTrial; readonly at: number }
   | (YourRaftVerdict & { readonly on: "yours"; readonly at: number })
@@ -27,6 +30,7 @@ export class LevelState {
   chosen: string | null = null
   /** How many of the level's hints have been given, and whether the newest is on the screen. */
   hints = { given: 0, isOpen: false }
+  /** The suggested next move, if the player has asked for one; `thinking` while the search runs. */
   advice: MoveHint | "thinking" | null = null
   /** For "it cannot be broken": `choosing` while the reasons are on the screen, then the index of the chosen one. */
   claim: number | "choosing" | null = null
@@ -56,7 +60,10 @@ export class LevelState {
     return typeof this.claim === "number" && this.level.claims?.[this.claim]?.isRight === true
   }
 
-  /** Somebody else's win is a challenge: the level opens at its start. */
+  /**
+   * Opens the game in a URL. If that is somebody else's win, it is kept as a challenge, and the level opens at its
+   * start.
+   */
   async open(address: GameAddress): Promise<void> {
     const { moves, claim, isOwn } = address
     this.isOwn = isOwn
@@ -79,7 +86,10 @@ export class LevelState {
     this.#setClaim(this.challenge.claim)
   }
 
-  /** On the front page, a visitor is shown the next move for as long as they follow the solution. */
+  /**
+   * The move to highlight when the game is embedded in the front page: the solution's next move, as long as the visitor
+   * has followed the solution. Otherwise `null`.
+   */
   get guidedMove(): string | null {
     if (!isFramed) return null
 
@@ -106,7 +116,8 @@ export class LevelState {
   async rewindTo(count: number): Promise<void> {
     const { hints } = this
     await this.#load(this.moves.slice(0, Math.max(0, count)))
-    this.hints = hints // somebody who starts over to follow a hint still needs it
+    // `#load` closes the hint, but a player who starts over to follow it still needs to see it.
+    this.hints = hints
   }
 
   /** Shows the level's next hint or, once all have been given, searches for the next move. */

@@ -38,7 +38,10 @@ export function levelView(state: LevelState): View {
   return isWon ? { ...view, ...winView(state, game, options) } : { ...view, controls: controlBarView(state, game) }
 }
 
-/** Whether the player cannot yet know if this level can be broken. */
+/**
+ * Whether to offer the button "Can't be broken". Several levels have `claims`, and exactly one of them is unbreakable.
+ * Once the player has won that level, the others no longer offer the button.
+ */
 function isInDoubt(level: Level): boolean {
   if (level.claims === undefined) return false
 
@@ -137,7 +140,8 @@ function controlBarView(state: LevelState, { position, narrations }: Game): Mark
   )
   const suggested = advice !== "thinking" && advice?.kind === "move" ? advice.move : state.guidedMove
 
-  // While messages travel, the board is behind `position`. A server that is drawn as a candidate has no leader's moves.
+  // During an animation, the board shows an earlier state than `position`. If the chosen server's role is about to
+  // change, its buttons are hidden, so that a server drawn as a candidate does not offer a leader's moves.
   const drawn = state.animator.frame?.position ?? position
   const isRoleChanging = chosen !== null && nodeIn(drawn, chosen).role !== nodeIn(position, chosen).role
   if (isRoleChanging) return html`${skipView}${toolsView(narrations.length, levelToolsView(state))}`

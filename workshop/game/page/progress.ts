@@ -1,12 +1,18 @@
-/** What the player has won. It is kept in the browser; if that is not allowed, until the page is closed. */
+/**
+ * Stores which levels the player has won, in `localStorage`. If the browser does not allow that, the progress is kept
+ * in memory until the page is closed.
+ */
 import * as z from "zod/mini"
 
 const schema = z.object({
   hasSeenGuide: z.boolean(),
   won: z.array(z.string()),
-  /** Won in as few moves as possible, or with the first reason that was chosen. */
+  /**
+   * The levels that have earned a star: won in the fewest moves, or with the right reason for "it cannot be broken" at
+   * the first try.
+   */
   starred: z.array(z.string()),
-  /** A wrong "it cannot be broken" costs the level's star. */
+  /** The levels for which the player gave a wrong reason for "it cannot be broken". They can no longer earn a star. */
   misjudged: z.array(z.string()),
 })
 

@@ -99,7 +99,7 @@ function twoLeadersIn(servers: readonly ServerData[]): readonly Highlight[] {
 
   const highlights: Highlight[] = []
   for (const { id, term } of winners) {
-    // Comparing the ids finds each pair only once.
+    // Requiring the larger id keeps each pair of leaders from being found twice.
     const rivals = winners.filter((winner) => winner.term === term && winner.id > id)
     for (const rival of rivals) highlights.push(...highlightTwoLeaders({ id }, rival, term))
   }

@@ -33,7 +33,7 @@ export function controlsView(node: RaftNode, state: ClusterState, next: SceneAct
     <div class="moves">${actionsView(node, button)}</div>`
 }
 
-/** Takes the place of the buttons until a server is chosen. */
+/** Shows a prompt instead of the buttons, until a server is chosen. */
 export function promptView(state: ClusterState): Markup {
   const hasMessages = deliverableMessages(state).length > 0
   const target = hasMessages ? "a message to deliver or lose it, or a server" : "a server"
@@ -77,13 +77,19 @@ function choicesView(node: RaftNode, button: Button): Markup | false {
   </details>`
 }
 
-/** The messages that can still arrive, the likeliest first: those of the latest term, and among them the newest. */
+/**
+ * Returns the messages that can still be delivered, in the order in which a reader is likely to want them: by
+ * descending term, and within a term the newest first.
+ */
 export function deliverableMessages({ inFlight, nodes }: ClusterState): readonly Message[] {
   const deliverable = inFlight.filter((message) => isPossible({ type: "deliver", message }, nodes))
   return deliverable.toReversed().toSorted((a, b) => b.term - a.term)
 }
 
-/** Only the most likely message is visible at first, since there may be hundreds. */
+/**
+ * Shows the buttons for the messages in flight to a server. There may be hundreds, so all but the suggested or most
+ * relevant message are folded away.
+ */
 function inboxView({ id }: RaftNode, state: ClusterState, next: SceneAction | null, button: Button): Markup {
   const incoming = deliverableMessages(state).filter(({ to }) => to === id)
   const deliveries = incoming.map((message) => {
@@ -113,6 +119,7 @@ function messageView(action: MessageAction, message: Message, { nodes }: Cluster
   const lose = button({ ...action, type: "drop" }, "Lose", name)
   const duplicate = canDuplicate && button({ ...action, type: "duplicate" }, "Twice", `deliver ${name} and keep a copy`)
 
-  // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
+  // `data-once` keeps these buttons from getting the focus back after a redraw. Once a message is gone, a button with
+  // the same id stands for an older message.
   return html`<div class="message" data-once style="${termStyle(message.term)}">${deliver}${lose}${duplicate}</div>`
 }

@@ -184,7 +184,7 @@ document.addEventListener("change", ({ target }) => {
   draw()
 })
 
-/** After a file is saved, the same events are applied to the new graph. */
+/** Fetches the graph of the student's changed code, and redraws the page with the same events applied to it. */
 async function refresh(): Promise<void> {
   graph = (await post({})) as CrossingGraph
   draw()

@@ -8,7 +8,10 @@ import { commandName, isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { requestOf } from "../../raft/scenes/scene-action.ts"
 
-/** A message of a Raft behind `--program` has none of the usual fields, only a name and a description. */
+/**
+ * Whether a message comes from a Raft behind `--program`. Such a message has a name and a description instead of the
+ * usual fields.
+ */
 export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
   "body" in message
 
@@ -99,7 +102,10 @@ export function describeAction(action: Action): Markup {
   return html`<b>${action.server}</b> ${text[requestOf(action) ?? action.type]}`
 }
 
-/** `reading` is shown in parts. The others are the workshop's bookkeeping for a Raft behind `--program`. */
+/**
+ * The fields of a server that the lab does not list. `reading` is split up by `readingOf` instead. The others are the
+ * workshop's own bookkeeping for a Raft behind `--program`.
+ */
 const hiddenFields = new Set([
   "reading",
   "report",
@@ -128,7 +134,10 @@ const quotesAndBrackets = /["{}[\]]/g
 const formatValue = (value: unknown): string =>
   JSON.stringify(value).replace(quotesAndBrackets, "").replaceAll(",", ", ")
 
-/** The parts of `reading` that matter without leases. As one field, it is too long to compare. */
+/**
+ * Splits project 11's `reading` into separate fields, since as a whole it is too long to compare by eye. The fields for
+ * leases are left out.
+ */
 const readingOf = ({ reading: { waiting, round, confirmed, acks } }: FullNode) => ({
   "waiting reads": waiting.map(({ read }) => read),
   round,

@@ -24,7 +24,10 @@ export interface Guide {
   readonly action: SceneAction | null
   /** Whether the reader is only watching a scene with notes. */
   readonly isWatching: boolean
-  /** Whether later steps are hidden, because the reader is predicting. */
+  /**
+   * Whether the reader is being asked for a prediction. Later steps are then hidden, since they would give the answer
+   * away.
+   */
   readonly isAsking: boolean
   /** The servers that are isolated at this point in the scene. */
   readonly isolated: readonly string[]
@@ -32,7 +35,10 @@ export interface Guide {
   readonly backTo: number | undefined
 }
 
-/** Where the current step lies among the scene's notes and the other steps that have something to tell. */
+/**
+ * Where the current step lies among the scene's "stops", which are the steps that the "Next" button leads to: those
+ * with a note, the first violation, and the like. All numbers are step indexes.
+ */
 interface NotePosition {
   /** Whether any notes apply to the current branch and the selected Raft. */
   readonly hasNotes: boolean
@@ -49,14 +55,14 @@ interface NotePosition {
   readonly endsAt: number
   /** The step that the "Next" button leads to. */
   readonly nextStop: number | undefined
-  /** The step from which "Next" leads here. Beyond the last stop, it is the step before. */
+  /** The step that the "Back" button leads to: the previous stop or, after the last stop, simply the previous step. */
   readonly previousStop: number
 }
 
 interface GuideContent extends NotePosition {
   /** Asks the reader to predict a reply. */
   readonly question: Markup | null
-  /** Given only when there is nothing else to tell. */
+  /** The suggested next action. It is given only when there is no note or question to show. */
   readonly advice: Advice | null
   readonly isWatching: boolean
 }
@@ -211,7 +217,7 @@ function isolatedIn({ scene, tree, replay, at }: LabSession): readonly string[] 
   return nextNote.away.filter((id) => !connected.includes(id))
 }
 
-/** Takes the place of the notes from the step at which they no longer describe the selected Raft. */
+/** Shows a notice instead of the scene's notes, from the step at which they no longer describe the selected Raft. */
 function departureView(states: readonly ClusterState[], departure: number, isEnd: boolean): Markup {
   const ending = isEnd && describeEnding(states)
   const endingNote = ending && html`<p class="note">${ending}</p>`

@@ -1,3 +1,4 @@
+/** The state of the lab's page, and the operations that change it. `lab-page.ts` draws it. */
 import { createQueue } from "../../lib/concurrency.ts"
 import type { LabData } from "../lab-files.ts"
 import { isNotable } from "../../raft/scenes/replay.ts"
@@ -74,7 +75,7 @@ export class LabSession {
     this.#draw = draw
   }
 
-  /** The current position, which lags behind the tree's position if the replay stopped early. */
+  /** The index of the step that is shown. It is lower than `tree.at` if the replay stopped early. */
   get at(): number {
     return Math.min(this.tree.at, this.replay.states.length - 1)
   }
@@ -113,7 +114,10 @@ export class LabSession {
     return { ...scene, raft: savedRaft, actions, notes: notes.filter(({ at }) => at <= shared) }
   }
 
-  /** Adds or removes a note at the current position. From then on, all notes describe the current Raft. */
+  /**
+   * Sets the note at the current step, or removes it if `text` is empty. From then on, all notes describe the current
+   * Raft.
+   */
   annotate(text: string): void {
     const { at } = this
     const { notes, ...rest } = this.toScene()
@@ -159,7 +163,7 @@ export class LabSession {
     if (action) await this.goTo(addAction(this.tree, action))
   }
 
-  /** Changes the position or branch and shows the result. */
+  /** Moves to another step or branch, and shows the result. */
   async goTo(to: Partial<ActionTree>): Promise<void> {
     this.tree = { ...this.tree, ...to }
     this.pendingAction = null
@@ -174,7 +178,7 @@ export class LabSession {
     if (this.#pendingReplays === 0) this.#draw()
   }
 
-  /** Replays what has changed. Calls are handled one at a time. */
+  /** Replays the current branch on the current Raft, and redraws the page. Calls are handled one at a time. */
   async refresh(): Promise<void> {
     this.#pendingReplays++
     document.body.ariaBusy = "true"
@@ -214,7 +218,7 @@ export class LabSession {
     await this.goTo(this.difference ? { at: this.difference.at } : {})
   }
 
-  /** Moves to a position step by step, or jumps there if called again before arriving. */
+  /** Moves to step `to`, showing each step on the way. If it is called again before arriving, it jumps there. */
   async walk(to: number): Promise<void> {
     const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
     this.running = null

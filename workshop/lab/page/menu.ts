@@ -26,7 +26,10 @@ function changedOptions(changed: readonly ChangedRaft[], chosen: string): readon
 const button = (name: string, label: string, what: string): Markup =>
   html`<button id="${name}" data-do="${name}">${label}<small>${what}</small></button>`
 
-/** Includes the page's path, since `#…` alone would link to an element of the page. */
+/**
+ * Makes a link to this page with another fragment. It includes the page's path, since `#…` alone would link to an
+ * element of the page.
+ */
 function link(hash: string, label: string, isCurrent: boolean): Markup {
   const ariaCurrent = isCurrent && html`aria-current="true"`
   return html`<a class="button" href="${location.pathname}#${hash}" ${ariaCurrent}>${label}</a>`
@@ -44,10 +47,16 @@ export function menuView(session: LabSession): Markup {
   return html`${titleView(scene.title, whose)} ${stop}${scenes}${more}`
 }
 
-/** A page of the book, and a place in it. Anything else in a link could lead to another site. */
+/**
+ * Matches a book page's path with an anchor. Only such a `from` is linked to, since any other value could lead to
+ * another site.
+ */
 const placeInBook = /^(docs|projects)\/[\w/-]+\.html#[\w-]+$/
 
-/** Leads back to the picture from which the reader has come. Its link names it in `from`. */
+/**
+ * Shows a link back to the book's picture from which the reader has come. The URL's `from` parameter names that
+ * picture.
+ */
 export function backLinkView(): Markup | false {
   const from = new URLSearchParams(location.hash.slice(1)).get("from") ?? ""
   return placeInBook.test(from) && html`<a class="back" href="../${from}">‹ Back to the text</a>`

@@ -19,7 +19,7 @@ export const deliveredMessage = (action: Action | null | undefined): Message | n
 
 interface Delivery {
   readonly request: RaftRequest
-  /** As it is before the request arrives. */
+  /** The receiving server's state before the request arrives. */
   readonly receiver: RaftNode
 }
 
@@ -33,7 +33,7 @@ function deliveryIn(action: Action | null | undefined, { nodes }: ClusterState):
   return receiver ? { request, receiver } : null
 }
 
-/** Returns every position at which the next action delivers a request. */
+/** Returns the index of every step after which the next action delivers a RequestVote or an AppendEntries. */
 export function requestsIn(states: readonly ClusterState[]): readonly number[] {
   const positions: number[] = []
   for (const [at, state] of states.entries()) {
@@ -118,7 +118,8 @@ function highestIndexOnMajority({ id, log, voters, matchIndex }: RaftNode): numb
 }
 
 /**
- * Returns the position of the last action that changed a field such as `n1 votedFor` or `n1 log.3`; 0 if there is none.
+ * Returns the index of the last step, up to `at`, that changed a field such as `n1 votedFor` or `n1 log.3`; 0 if there
+ * is none.
  */
 export function lastChangeOf(states: readonly ClusterState[], at: number, field: string): number {
   const [id, name = "", index] = field.split(/[ .]/)

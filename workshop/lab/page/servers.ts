@@ -46,14 +46,20 @@ export function serversView(
 const messageIn = (action: Action | null): Message | undefined =>
   action && "message" in action ? action.message : undefined
 
-/** All messages. The first is the one that the chosen server's button delivers. */
+/**
+ * Returns the messages to draw while the reader acts by hand: all that can be delivered, beginning with the one that
+ * the chosen server's button delivers.
+ */
 function messagesByHand(state: ClusterState, next: Action | null, { chosen }: ServerSelection): readonly Message[] {
   const isNext = (message: Message): number => Number(message === messageIn(next))
   const isForChosen = ({ to }: Message): number => Number(to === chosen)
   return deliverableMessages(state).toSorted((a, b) => isForChosen(b) - isForChosen(a) || isNext(b) - isNext(a))
 }
 
-/** A scene leaves many messages in flight for good. Returns those that it goes on with, then those just sent. */
+/**
+ * Returns the messages to draw while the reader watches a scene: those that a later step uses, and then those just
+ * sent. A scene leaves many other messages in flight for good.
+ */
 function messagesInScene(
   { inFlight, frame }: ClusterState,
   later: readonly ClusterState[],
@@ -93,7 +99,7 @@ const fields = {
 const maxListedEntries = 12
 
 /**
- * A line for each server. Each field leads to the step that last changed it.
+ * Lists each server's fields, as buttons. A click on a field goes to the step that last changed it.
  * @param chosen  the server whose role, term and last entries are listed too
  */
 export function fieldsView({ nodes }: ClusterState, chosen: string | null): Markup {

@@ -13,7 +13,10 @@ import { describeAction, fieldsOf, referencesView, paraphrase } from "./descript
 import { isSame } from "../../lib/is-same.ts"
 import { formatActions } from "../../raft/scenes/notation.ts"
 
-/** @param backTo  the step that undoes "Next", which may have taken several */
+/**
+ * Shows the buttons that move backward and forward by one step.
+ * @param backTo  the step that "Back" leads to. It undoes "Next", which may have taken several steps
+ */
 export function stepperView({ replay: { actions }, at }: LabSession, backTo: number | undefined): Markup {
   const isAtStart = String(at === 0)
   const back =
@@ -82,7 +85,7 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
 
 /**
  * Shows where two replays differ.
- * @param position  the current position
+ * @param stepIndex  the step that the page shows
  */
 export function differenceView(
   { at, detail, before, old, now }: ReplayDifference,

@@ -1,3 +1,4 @@
+/** Draws the lab's timeline as SVG: the servers' events and messages over the steps of a replay. */
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
@@ -97,7 +98,7 @@ export function timelineView(timeline: Timeline): Markup {
   </svg>`
 }
 
-/** Marks the current position and dims the later steps. */
+/** Marks the current step, and dims the later steps. */
 export function cursorView(timeline: Timeline): Markup {
   const x = xOf(timeline, timeline.at)
   const triangle = `M${x - 6} -9h12l-6 7z` // above the diagram, clear of n1's labels
@@ -183,7 +184,7 @@ function arrowView(
   const to = pointOf(timeline, step, message.to)
 
   if (type === "drop") {
-    // It ends between its receiver's line and the one before, so that it seems to reach no server.
+    // A lost message's arrow ends half a line short of its receiver, so that it seems to reach no server.
     const lineGap = yOf(timeline, "n2") - yOf(timeline, "n1")
     const end = { x: to.x, y: to.y - (Math.sign(to.y - from.y) * lineGap) / 2 }
     return {

@@ -50,13 +50,13 @@ export interface Chosen {
   readonly allowsEdgeCases: boolean
   /** Describes the edge case in which the cluster starts, if `withClusterForSeed` has changed it. */
   readonly edgeCase?: string
-  /** With `--program`. It must be closed. */
+  /** The running adapter, if `--program` was given. The caller must close it. */
   readonly program?: Program
   /** The error of a function that is not written yet, if the Raft has called one. */
   readonly unwritten: () => Error | undefined
   /**
-   * Call this before a verdict. It throws if the Raft is not to blame: a function is not written yet, or an adapter is
-   * at fault.
+   * Throws if a failure would not be the Raft's fault: a function is not written yet, or the adapter of `--program` has
+   * broken the protocol. Call this before reporting any result.
    */
   readonly verify: () => void
 }
@@ -164,7 +164,7 @@ async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "wh
   const { planted } = change
   const { isSafe } = change.raft
 
-  // A Raft whose flaw is in the disk does not export project 6.
+  // The one Raft whose bug is in its simulated disk does not export project 6, so that is taken from the reference.
   const loaded = raftFromBundle(await change.bundle())
   const { consensus } = planted ? loaded : await loadRaft(referenceSource)
   const raft = { ...loaded, consensus }

@@ -15,7 +15,10 @@ const isFailure = (property: string): boolean =>
 /** The kinds of violation, worst first. */
 const ranks = { figure3: 0, otherSafetyViolation: 1, serverStops: 2, brokenInvariant: 3 }
 
-/** The worst violation has the lowest rank. Invariants come last, in the order of their list. */
+/**
+ * Returns a number for sorting violations, in which the worst is the lowest. Invariants come last, in the order of
+ * their list.
+ */
 export function rankOf({ property }: Violation, { invariants }: TestingWithInvariants): number {
   if (figure3Descriptions.has(property)) return ranks.figure3
 
@@ -25,8 +28,8 @@ export function rankOf({ property }: Violation, { invariants }: TestingWithInvar
 }
 
 /**
- * Violations of one kind are one finding. The kind is the property, and for an exception or a hang also where it
- * occurs.
+ * Returns a violation's kind. Violations of the same kind are reported as one finding. The kind is the property's name,
+ * and for an exception, hang or exit also where it occurs.
  */
 export function kindOf({ property, what }: Violation): string {
   if (!isFailure(property)) return property
@@ -43,8 +46,9 @@ export interface Focus<R extends Raft> {
 }
 
 /**
- * Lets a schedule go on after a violation of a kind that is not wanted. An event that causes such an exception is lost.
- * The five properties of Figure 3 still end a schedule, since anything may follow once one of them is broken.
+ * Wraps the Raft, the properties and the tools so that they ignore violations of the kinds that are not wanted. If a
+ * step throws an unwanted exception, its event is dropped. The five properties of Figure 3 are never ignored, since
+ * anything may follow once one of them is violated.
  */
 export function focusOn<R extends Raft>(
   isWanted: (kind: string) => boolean,

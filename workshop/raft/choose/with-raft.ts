@@ -1,3 +1,7 @@
+/**
+ * The common start of the commands that test a Raft, such as `search` and `simulate`: load the Raft and the tools, and
+ * print which were chosen.
+ */
 import type { CodeSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -27,7 +31,8 @@ export async function withRaft<T, Tools extends object>(
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
-    // A program saves its own state, and so does a Raft with a bug in its disk. Only the reference tools allow that.
+    // Two kinds of Raft decide for themselves what survives a crash: one behind `--program`, and the one with a bug in
+    // its disk. Only the reference tools support that.
     const hasOwnDisk = chosen.program !== undefined || "restart" in chosen.raft
     if (hasOwnDisk && options.tools === "mine") {
       throw new UsageError(

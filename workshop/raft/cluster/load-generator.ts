@@ -26,7 +26,7 @@ export const clients = sessions.length
 /** Only clients with a session increment this counter, so every INCR that got a reply was applied exactly once. */
 const counter = "total"
 
-/** In milliseconds. */
+/** How often `checkDuring` checks the clients' history, in milliseconds. */
 const checkInterval = 10_000
 
 /** The operations on a set of short-lived keys, which can be checked separately and then discarded. */
@@ -63,7 +63,7 @@ export class LoadGenerator {
   #isClosed = false
   /** The number of INCR commands sent. */
   #incrementsSent = 0
-  /** The values that they returned. */
+  /** The values that the INCR commands returned. */
   readonly #counts = new Set<number>()
   #largestCount = 0
 
@@ -85,7 +85,7 @@ export class LoadGenerator {
     this.#running = this.#runClients()
   }
 
-  /** If a client fails, `check` reports the error. */
+  /** Runs all clients until they are stopped. It never rejects: if a client fails, `check` reports the error. */
   #runClients(): Promise<unknown> {
     return Promise.allSettled(this.#randoms.map((random, i) => this.#runClient(i, random)))
   }

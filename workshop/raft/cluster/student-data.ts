@@ -1,14 +1,17 @@
 /**
- * A student changes the code between runs, and switches between their own and the reference solution. Each version may
- * store data in its own way, or store it wrongly. The servers cannot tell such data from a damaged disk, so the
- * commands remember which code wrote it.
+ * Helpers for the data folders of local servers. Above all, this file records which code wrote a folder. A student
+ * changes the code between runs, and switches between their own and the reference solution. Each may store data in its
+ * own format, or wrongly, and a server cannot tell such data from a damaged disk.
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { hashFiles, writeFiles } from "../../lib/files.ts"
 import { stateFolder } from "../../lib/root.ts"
 
-/** The record of which code wrote some data. It is kept elsewhere, since the data's folder belongs to the servers. */
+/**
+ * The record of which code wrote a data folder. The record is kept in the workshop's state folder, since the data
+ * folder belongs to the servers.
+ */
 export class DataOrigin {
   readonly #file: string
 

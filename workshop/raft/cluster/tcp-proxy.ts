@@ -8,7 +8,10 @@ export class TcpProxy {
   readonly #ends = new Map<Socket, Socket>()
   #isPartitioned = false
   #silent = false
-  /** Sees what is sent over later connections, as an eavesdropper would. */
+  /**
+   * If set, this is called with the data that the connecting server sends, on every connection that is opened
+   * afterwards.
+   */
   onData: ((bytes: Buffer) => void) | undefined
 
   static async open(to: number): Promise<TcpProxy> {

@@ -1,3 +1,6 @@
+/**
+ * The error for a real cluster that misbehaves, and a way to wait for a condition that throws this error on a timeout.
+ */
 import { setTimeout as wait } from "node:timers/promises"
 import type { Operation } from "../linearizability/index.ts"
 
@@ -12,7 +15,7 @@ export class ClusterViolation extends Error {
   }
 }
 
-/** In milliseconds. */
+/** The pause between two calls of `poll`, in milliseconds. */
 const pollInterval = 25
 
 /**

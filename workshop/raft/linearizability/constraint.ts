@@ -20,7 +20,10 @@ export interface Constraint {
   readonly newValue: string | undefined
 }
 
-/** An operation that got no reply may or may not have taken effect. */
+/**
+ * Converts an operation to a constraint. An operation that got no reply is not required, since it may never have taken
+ * effect.
+ */
 export function toConstraint(operation: Operation): Constraint {
   const { invoked, returned } = operation
   const required = returned !== null

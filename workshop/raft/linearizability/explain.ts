@@ -1,3 +1,4 @@
+/** Formats a counterexample to linearizability as text for the terminal. */
 import type { Operation } from "../../../projects/09-simulation/contract.ts"
 
 const columns = 64

@@ -1,3 +1,4 @@
+/** The search at the heart of the linearizability checker: it looks for a valid order of the operations on one key. */
 import { allows, usefulConstraints, type Constraint, type Problem, type Value } from "./constraint.ts"
 
 /** A call or a return. */
@@ -9,7 +10,7 @@ interface Event {
 
 /** The state of a partially built order just before an event. */
 interface SearchState {
-  /** The position of that event. */
+  /** The index of that event in the list of all events. */
   readonly at: number
   readonly value: Value
   /** The pending operations that can still change the value. */

@@ -1,3 +1,4 @@
+/** The linearizability checker for client histories of reads, writes and compare-and-set operations. */
 import type { Operation } from "../../../projects/09-simulation/contract.ts"
 import { groupBy, toConstraint } from "./constraint.ts"
 import { explain } from "./explain.ts"
@@ -17,7 +18,7 @@ export type LinearizabilityResult =
       readonly explanation: string
     }
 
-/** A search with this many steps takes a few seconds. */
+/** The default limit on search steps for each key. A search of this length takes a few seconds. */
 const defaultSteps = 100_000
 
 /**

@@ -1,7 +1,11 @@
+/**
+ * Decides whether the operations on one key are linearizable and, if they are not, narrows them down to a small
+ * counterexample.
+ */
 import { weaken, type Constraint, type Problem } from "./constraint.ts"
 import { findOrder } from "./find-order.ts"
 
-/** More operations than this are too many for a useful explanation. */
+/** The largest counterexample that is shrunk. A larger one would be too long for a useful explanation anyway. */
 const maxExplained = 64
 
 /** The search steps allowed for each attempt to remove an operation from an explanation. */

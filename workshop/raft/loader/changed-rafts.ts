@@ -40,10 +40,13 @@ export interface Planted {
 
 const loadableStages = [...raftStages, fullStage]
 
-/** The correct variants that `changedRafts` lists. They look like bugs. */
+/** The ids of the correct variants that `changedRafts` lists. They were chosen because they look like bugs. */
 const safeVariants = ["silent-to-the-past"]
 
-/** The chapters that `as-raft.ts` enables. A bug in another of project 11's files would change nothing in the lab. */
+/**
+ * The files of the project 11 chapters that the lab runs (see `as-raft.ts`). A bug in any other file of project 11
+ * would change nothing in the lab.
+ */
 const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
 
 const voteNotSaved: RaftChange = {
@@ -141,7 +144,7 @@ export function changedRafts(): readonly ChangedRaft[] {
 }
 
 /**
- * Also finds the planted bugs that are not on the list.
+ * Finds a changed Raft for the lab by its id. It also finds the planted bugs that `changedRafts` does not list.
  * @throws UsageError if the lab cannot run such a Raft
  */
 export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft

@@ -1,8 +1,9 @@
 /**
- * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind
- * of name, or a membership change. So `search` and `simulate` end with runs in edge-case clusters. Each differs from a
- * new cluster in a single way, which one sentence describes. Only the Raft is wrapped, so anyone's tools can run it,
- * and a trace still has n1 to n3 and small indexes.
+ * Builds "edge-case clusters", which start in an unusual state: with a large term or index, a long log, unusual server
+ * names, or a membership change in progress. Some bugs need such a state, and a new cluster never reaches it in a short
+ * run. So `search` and `simulate` end with runs in these clusters.
+ * ¶ Each differs from a new cluster in a single way, which one sentence describes. Only the Raft is wrapped, so
+ * anyone's tools can run it, and a trace still has n1 to n3 and small indexes.
  */
 import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
@@ -20,7 +21,7 @@ export const edgeCaseSeed = (seed: number): number => firstSeed + (seed % (seedC
 
 export interface EdgeCaseCluster {
   readonly raft: Raft
-  /** What the reader of a trace must know. */
+  /** A sentence that tells the reader of a trace how this cluster differs from a new one. */
   readonly what: string
 }
 
@@ -39,7 +40,7 @@ const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: Server
   initialNode: (id) => ({ ...raft.initialNode(id, ids), ...fields(id) }),
 })
 
-/** A number that is about to gain a digit or a bit. */
+/** Returns a number 2 to 4 below a power of ten or of two, so that a short run makes it gain a digit or a bit. */
 function nearlyRound(random: Random): number {
   const round = random.pick([10, 100, 256, 1000, 2 ** 16, 1e6, 2 ** 31, 2 ** 32])
   const distance = 2 + random.below(3)
@@ -51,7 +52,10 @@ const lateTerm: CreateCluster = (raft, ids, random) => {
   return { raft: beginningWith(raft, ids, () => ({ currentTerm })), what: `The servers begin in term ${currentTerm}.` }
 }
 
-/** A few more entries than a limit that someone might choose, such as 100 or 1024. */
+/**
+ * Returns a list of entries that is slightly longer than a limit that someone might choose, such as 10, 100, 256 or
+ * 1024.
+ */
 function manyEntries(random: Random): readonly Entry[] {
   const length = random.pick([12, 103, 103, 260, 1030, 1030])
   return Array.from({ length }, (_, i) => ({ term: 1, command: `old ${i + 1}` }))
@@ -77,7 +81,8 @@ const longLogs: CreateCluster = (raft, ids, random) => {
 }
 
 const longConflict: CreateCluster = (raft, ids, random) => {
-  if (ids.length < 3) return longLogs(raft, ids, random) // the others are no majority
+  // With fewer than three servers, those other than n1 are no majority, and could not have committed an entry.
+  if (ids.length < 3) return longLogs(raft, ids, random)
 
   const entries = manyEntries(random)
   const sharedLength = random.pick([0, 0, entries.length - 3])
@@ -108,7 +113,10 @@ const changingMembers: CreateCluster = (raft, ids, random) => {
   }
 }
 
-/** Names that contain each other, that are numbers, that differ only in case, and that end alike. */
+/**
+ * Unusual ways to name the nth server. The names are prefixes of each other (n1, n10, n11, or 1, 11, 111), are numbers
+ * from 0, differ only in case, or have the same ending.
+ */
 export const edgeCaseNames: readonly ((n: number) => ServerId)[] = [
   (n) => `n${n.toString(2)}`,
   (n) => "1".repeat(n),
@@ -149,7 +157,10 @@ const afterSnapshot: CreateCluster = (raft, ids, random) => {
   }
 }
 
-/** Changes names and indexes between the tools and the Raft. Fields that the Raft has added stay as they are. */
+/**
+ * A translation between what the tools see and what the Raft sees: `name` maps a server's id, and `shift` is added to
+ * every log index. Fields that the Raft has added are not translated.
+ */
 interface View {
   readonly name: (id: ServerId) => ServerId
   readonly shift: Index
@@ -163,7 +174,7 @@ function translated(raft: Raft, inward: View, outward: View): Raft {
       const innerEvent = "from" in event ? translateMessage(inward, event) : event
       const { state, effects, because } = raft.step(translateNode(inward, node), innerEvent)
 
-      // The tools see no base, and have no snapshot to send.
+      // The tools see a log that starts at index 0 and have no snapshot to send, so requests for one are dropped.
       const shown = effects.filter(({ type }) => type !== "needSnapshot")
       return {
         state: translateNode(outward, state),

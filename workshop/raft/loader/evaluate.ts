@@ -1,9 +1,13 @@
+/** Runs a bundled module in this process, and maps its stack traces back to the student's files. */
 import { SourceMap, type SourceMapPayload } from "node:module"
 import { Script } from "node:vm"
 import { deepFreeze } from "../../suite/freeze.ts"
 import type { Location } from "../../lib/location.ts"
 
-/** The source maps of the evaluated modules, in base 64. Stack traces call the module at position N `bundle-N.cjs`. */
+/**
+ * The source maps of the evaluated modules, in Base64. In a stack trace, the module whose map has index N is called
+ * `bundle-N.cjs`.
+ */
 const maps: string[] = []
 
 /**
@@ -28,7 +32,10 @@ export function evaluate(text: string, require: NodeJS.Require): unknown {
 /** Matches a line of a stack trace, and captures the file, the row and the column. */
 const stackFrame = /^ +at (.+):(\d+):(\d+)\)?$/gm
 
-/** Matches a path from its last `projects/` on, unless it leads to a given file. */
+/**
+ * Matches a path from its last `projects/` on, unless it leads into a project's `given/` folder, which has the provided
+ * code.
+ */
 const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
 
 /** The topmost stack frame in a student's project, in any language, such as `projects/04-the-log/index.ts:12`. */

@@ -1,3 +1,7 @@
+/**
+ * Finds the code that a command or a page is asked to run: the student's, the reference solution, or the code in a
+ * folder.
+ */
 import { importedStages } from "../../course/project-files.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import { findSubject, codeSourceForTool, referenceSource, type CodeSource } from "../../run/code-source.ts"

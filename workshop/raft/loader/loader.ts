@@ -42,7 +42,10 @@ import { withInvariants, type ReferenceTesting, type TestingWithInvariants } fro
 /** Loads packages at run time, so they do not have to be bundled. */
 const ourRequire = createRequire(join(root, "package.json"))
 
-/** A simulation replies to clients using this project's `serve`. */
+/**
+ * The import name of project 6. The simulator replies to clients with that project's `serve`, which must come from the
+ * Raft under test. So this import is not bundled, but supplied when the simulator is loaded.
+ */
 const simulatedProject = "#06-consensus"
 
 interface EntryPoint {
@@ -162,7 +165,10 @@ export const loadClient = (source: CodeSource) => loadEntry(source, "client")
 export const loadSimulation = (source: CodeSource, raft: WithConsensus): Promise<Simulation> =>
   loadSimulationWith(source, raft)
 
-/** Hunts run only on the reference simulator, since project 9's contract has no hook for a nemesis. */
+/**
+ * Loads the code for hunts, which are simulations that a nemesis attacks. It is always the reference simulator, since
+ * project 9's contract has no hook for a nemesis.
+ */
 export const loadHunting = (raft: WithConsensus): Promise<Hunting> => loadSimulationWith(referenceSource, raft)
 
 type WithConsensus = Pick<RaftUnderTest, "consensus">
@@ -176,7 +182,10 @@ function loadSimulationWith(source: CodeSource, { consensus }: WithConsensus): P
 export const loadNemeses = async (source: CodeSource): Promise<Partial<Simulation>> =>
   await loadSimulationWith(source, await loadRaft(referenceSource))
 
-/** Project 9's tickets. They are loaded as a bundle, and not imported, so that a kit has them only in sealed form. */
+/**
+ * Loads project 9's tickets (its bug reports). They are loaded as a bundle and not imported, so that a kit can have
+ * them in sealed (encrypted) form only.
+ */
 export const loadTickets = () => loadEntry(referenceSource, "tickets")
 
 /** Evaluates a bundled Raft. */
@@ -187,12 +196,12 @@ export async function loadMutantRaft(stage: Stage, mutant: Bug | Variant): Promi
   return raftFromBundle(await mutantText(stage, mutant))
 }
 
-/** A correct Raft that differs from the reference in each project. */
+/** Loads a "mixture": a correct Raft that combines variants, so that it differs from the reference in each project. */
 export async function loadMixture(mixture: Mixture): Promise<RaftUnderTest> {
   return raftFromBundle(await editedRaft(mixture, "raft"))
 }
 
-/** The entry that includes a stage's mutants. */
+/** Returns the entry point with which a stage's planted bugs and variants are bundled. */
 export const entryFor = (stage: Stage): EntryName => (stage === fullStage ? "full" : "raft")
 
 export const mutantText = (stage: Stage, mutant: Bug | Variant) =>
@@ -235,8 +244,8 @@ export async function bundleForSandbox(source: CodeSource, name: string): Promis
 }
 
 /**
- * Raft functions may return shared constants. If a student's project 8 changed one, it would report violations that it
- * caused itself.
+ * Appends code to a bundle that freezes its constants. Raft's functions may return shared constants, and if a student's
+ * project 8 changed one, it would report violations that it had caused itself.
  */
 const withFrozenConstants = memoize(async (text: string) => {
   const constants = await constantsIn(text)
@@ -271,7 +280,8 @@ export async function bundleEntry(
     return { text: outputFiles[0]?.text ?? "", fallbacks }
   }
 
-  // A suite needs about a hundred bundles, and building them would take most of its time.
+  // Bundles of the reference are cached on disk. A suite needs about a hundred, and building them would take most of
+  // its time.
   const key = JSON.stringify([entries[entry], edits])
   const name = createHash("sha256").update(key).digest("hex").slice(0, 32)
   return { text: await cachedBundle(root, join(stateFolder, "bundles", name), key, make), fallbacks: [] }

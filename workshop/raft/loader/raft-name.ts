@@ -8,6 +8,7 @@ interface Changed {
   readonly id: string
 }
 
+/** A Raft as somebody has written it, without a planted change. */
 interface Written {
   readonly kind: "written"
   /** `mine`, `reference` or a folder. */

@@ -44,7 +44,10 @@ export interface TestingWithInvariants extends Testing, Pick<ReferenceTesting, "
   ): Result
 }
 
-/** Checking the invariants is slow, and broken ones tend to show up early. */
+/**
+ * By default, only this many steps are checked against the invariants. Checking is slow, and an invariant tends to
+ * break early if it breaks at all.
+ */
 const defaultWatchedSteps = 50_000
 
 /**
@@ -136,7 +139,10 @@ function observeSteps(raft: ExtendedRaft, observe: (step: Step) => void): Extend
   return { ...raft, step, restart: observedRestart }
 }
 
-/** The first step that breaks an invariant often comes long before there are two leaders or an entry is lost. */
+/**
+ * Returns a closing line for a trace, which names the first action that breaks an invariant, or "" if there is none.
+ * That action often comes long before there are two leaders or an entry is lost.
+ */
 function describeFirstBrokenInvariant(
   { replay }: Testing,
   safety: readonly Property[],

@@ -1,3 +1,7 @@
+/**
+ * Wrappers around a Raft implementation. They mix several Rafts in one cluster, detect unwritten functions and mutated
+ * input, and add source locations to exceptions.
+ */
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { deepFreeze, isMutation } from "../../suite/freeze.ts"
 import { studentFrameOf } from "./evaluate.ts"
@@ -13,8 +17,8 @@ export function mixRafts(raftOf: (id: string) => Raft): Raft {
 }
 
 /**
- * Notes whether a Raft calls a function that is not written yet. The tools cannot tell us: they may be a student's, and
- * turn every exception into a violation in their own words.
+ * Wraps a Raft, and records the error if it calls a function that is not written yet. That error cannot be caught
+ * outside the tools: they may be a student's, and they turn every exception into a violation with their own wording.
  */
 export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensus">>(raft: R) {
   let unwritten: Error | undefined
@@ -61,7 +65,7 @@ export function withLocations<Args extends readonly unknown[], Result>(
   }
 }
 
-/** Freezing takes time, so only the first steps are checked. A `step` that mutates its input usually does so early. */
+/** How many steps get frozen input. Freezing takes time, and a `step` that mutates its input usually does so early. */
 const checkedSteps = 50_000
 
 /**

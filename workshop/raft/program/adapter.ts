@@ -19,10 +19,12 @@ import {
   type Reply,
 } from "./protocol.ts"
 
-/** A call to a server, and the calls before it. The first is a `start`. */
+/**
+ * A linked list of the calls to one server, from the latest back to its `start`. Calls and replies are lines of JSON.
+ */
 export interface CallHistory {
   readonly call: string
-  /** `null` if it is too long to keep. */
+  /** The reply to this call; `null` if it is longer than `longestKept`. */
   readonly reply: string | null
   readonly before: CallHistory | null
   readonly length: number
@@ -32,8 +34,8 @@ export interface CallHistory {
 const longestKept = 4_000
 
 /**
- * A search never goes back, so it would not notice randomness. Some incarnations of servers are therefore repeated, up
- * to this many calls.
+ * The most calls of an incarnation that are repeated to test that the adapter is deterministic. The test is needed
+ * because a search never repeats a call by itself, and so would not notice randomness.
  */
 const longestRepeated = 1_000
 
@@ -56,13 +58,13 @@ const isFailure = (reply: Reply | ServerFailure): reply is ServerFailure => "kin
 export class Adapter {
   readonly #process: AdapterProcess
   /**
-   * Where each of the program's servers is now. A server is missing after a failure, which leaves it in an unknown
-   * state.
+   * For each of the program's servers, the calls that have led to its current state. A server has no entry after a
+   * failure, which leaves it in an unknown state.
    */
   readonly #current = new Map<ServerId, CallHistory>()
   /**
-   * The answers to recent calls, by the calls before them. Shrinking asks mostly what it has asked before, and it takes
-   * long to wait for a hang.
+   * A cache of replies, keyed first by the server's earlier calls and then by the call. Shrinking mostly repeats
+   * earlier calls, and waiting for the same hang again would take long.
    */
   readonly #answers = new Map<CallHistory | null, Map<string, Answer>>()
   #cacheSize = 0
@@ -78,8 +80,8 @@ export class Adapter {
   /**
    * Makes a call to a server that is in the state after `before`.
    * @param read  converts the reply. An `AdapterError` from it also counts as the adapter's fault
-   * @throws AdapterError, and from then on at every call: the tools catch what a step throws, but not what a start
-   *   throws
+   * @throws AdapterError if the adapter breaks the protocol. Every later call throws the same error, because the tools
+   *   swallow an exception from `step`, but let one from a server's start through
    */
   call<T>(
     before: CallHistory | null,
@@ -136,7 +138,9 @@ export class Adapter {
     }
   }
 
-  /** Runs `work`, unless the adapter has been at fault before. */
+  /**
+   * Runs `work`, and remembers an `AdapterError` from it. If there has been such an error before, throws that instead.
+   */
   #guarded<T>(work: () => T): T {
     if (this.#fault) throw this.#fault
 

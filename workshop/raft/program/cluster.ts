@@ -1,4 +1,7 @@
-/** What the servers of one run have shown so far. */
+/**
+ * Collects what the servers of a Raft behind `--program` have reported during one run. It is used to infer what a
+ * single reply leaves out: see this folder's README.
+ */
 
 import type { Entry, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import { Commands } from "./commands.ts"

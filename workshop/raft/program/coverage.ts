@@ -1,4 +1,7 @@
-/** What the runs of a program have tested, and what they have not. */
+/**
+ * Records which situations have occurred in the runs of a Raft behind `--program`, so that the report can say what was
+ * tested and what was not.
+ */
 
 import type { Entry, RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { Assumptions } from "./assumptions.ts"
@@ -7,8 +10,8 @@ import { choiceIn, type ProgramNode } from "./program-node.ts"
 import type { Reply } from "./protocol.ts"
 
 /**
- * A field that a reply has had, or something that has happened in a run. What depends on one is untested until it
- * occurs.
+ * An optional field that some reply has had, or a situation that has occurred in some run. Any check that depends on it
+ * counts as untested until then.
  */
 type Occurrence =
   | ("vote" | "save" | "apply" | "reset" | "base" | "choices")
@@ -28,7 +31,10 @@ const neverTested =
 
 export class Coverage {
   readonly occurred = new Set<Occurrence>()
-  /** The first time that a candidate gave up its own vote after it had lost. */
+  /**
+   * Describes the first time that a candidate withdrew its vote for itself after losing the election, if that has
+   * happened.
+   */
   givenUpVote: string | undefined
 
   /** @param event  `null` for a restart */

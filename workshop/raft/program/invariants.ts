@@ -26,8 +26,8 @@ const invariant = (name: string, broken: Invariant["broken"]): Invariant => ({
 })
 
 /**
- * An invariant that needs more than two states. `program-raft.ts` checks it, and this only reads the report that it
- * leaves.
+ * Makes an invariant that `program-raft.ts` checks, because it needs more than a server's states before and after a
+ * step. The returned invariant only reads the result from the server's `report`.
  */
 const reportedInvariant = (name: string): Invariant =>
   invariant(name, ({ before, after }) => {
@@ -37,7 +37,10 @@ const reportedInvariant = (name: string): Invariant =>
 
 const majority: Always = { kind: "always", of: "state", name: majorityFirst, broken: earlyCommit }
 
-/** A search stops at a broken property. After a broken invariant, it goes on to see whether a property breaks too. */
+/**
+ * The invariants and additional safety properties for a Raft behind `--program`. A search stops at the first violated
+ * property. After a broken invariant, it goes on to see whether a property is violated too.
+ */
 export const programInvariants: Invariants = {
   // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely violates safety.
   invariants: [
@@ -70,7 +73,10 @@ function earlyCommit({ before, after, nodes }: Transition): string | null {
   return `${id} considers entry ${commitIndex} committed, but it is only on ${holders.join(", ")}`
 }
 
-/** The consistency check of the first entry after a snapshot depends on this term (section 7). */
+/**
+ * Finds a new snapshot whose term differs from that of the last entry that it replaces. The consistency check for the
+ * first entry after the snapshot depends on this term (section 7).
+ */
 export function wrongSnapshotTerm(before: ProgramNode, after: ProgramNode): Violation | null {
   const { id, log, snapshotIndex: index, snapshotTerm } = after
   if (index === before.snapshotIndex && snapshotTerm === before.snapshotTerm) return null
@@ -82,7 +88,10 @@ export function wrongSnapshotTerm(before: ProgramNode, after: ProgramNode): Viol
   return { property: snapshotsAreCommitted, what }
 }
 
-/** A term that is lost without a vote does no harm. Nor does a vote that moves to the server that has won the term. */
+/**
+ * Describes how a server has forgotten or changed its vote within a term; `null` if it has not. Two harmless cases are
+ * allowed: going back from a term in which it had not voted, and moving its vote to the server that has won the term.
+ */
 export function forgottenVote(before: RaftNode, { id, currentTerm, votedFor, leader }: RaftNode): string | null {
   if (before.votedFor === null || currentTerm > before.currentTerm) return null
 
@@ -108,9 +117,10 @@ export function hasLostElection(before: RaftNode, after: RaftNode): boolean {
 }
 
 /**
- * Conflicting entries that stay behind a snapshot contradict it, so the log is one that no leader ever had. Entries
- * that do not conflict may have been counted by the leader, which is certain to have sent them if they are from the
- * current term.
+ * Checks what a server does with the rest of its log when it installs a snapshot (Figure 13). If the log conflicts with
+ * the snapshot, the later entries must go, or the log would be one that no leader ever had. If it agrees, they must
+ * stay, since the leader may have counted them. The second case is reported only if the log ends in the current term,
+ * because only then is the leader certain to have sent them.
  */
 function wrongEntriesAfterSnapshot(before: RaftNode, after: RaftNode): string | null {
   if (!isProgramNode(before) || !isProgramNode(after) || after.report.call === "start") return null

@@ -19,15 +19,17 @@ interface OpaqueMessage extends Pick<Message, "from" | "to" | "term"> {
   readonly name: string
   readonly text: string
   readonly body: unknown
-  /** With those options: counts the messages from one server to another. */
+  /**
+   * With `--ordered` or `--no-duplicates`: the message's number among those from its sender to its receiver, from 1.
+   */
   readonly serial?: number
 }
 
-/** One server's messages. This outlasts a restart. */
+/** Which serial numbers one server has sent and received. This record is kept when the server restarts. */
 export interface Traffic {
   /** The last serial number sent to each server. */
   readonly sent: Readonly<Record<ServerId, number>>
-  /** A bit for each serial number received from each server. */
+  /** For each sender, a bit set in which bit N is 1 if the message with serial number N has been received. */
   readonly heard: Readonly<Record<ServerId, bigint>>
 }
 
@@ -44,7 +46,7 @@ export function isDiscarded(event: RaftEvent, { heard }: Traffic, { ordered }: A
 
 const highestBit = (bits: bigint): number => bits.toString(2).length - 1
 
-/** What `isPossible` needs to know of the assumptions. */
+/** Returns the fields of a `ProgramNode` from which `isPossible` tells whether a crash or a delivery is allowed. */
 export function limitsFor(
   { heard }: Traffic,
   { ordered, restarts }: Assumptions,
@@ -81,8 +83,8 @@ export function trafficAfter(
 }
 
 /**
- * The tools pass a message on without looking at more than its type and addresses. Whatever shows one asks for its
- * `text`.
+ * Wraps a program's message in a `send` effect. The cast is safe, because the tools look only at a message's type,
+ * sender and receiver, and code that displays a message uses its `text`.
  */
 const toEffect = (message: OpaqueMessage): Effect => ({ type: "send", message: message as unknown as Message })
 

@@ -69,7 +69,7 @@ export function observe(
   requireConsistent(before, request, reply, log)
 
   const snapshotIndex = base?.index ?? 0
-  // Some Rafts count from 0 again after a restart.
+  // A snapshot's entries are committed, even if the Raft reports a commit index of 0 after a restart.
   const commitIndex = Math.max(snapshotIndex, countCommitted(before, reply, log, cluster))
   // The tools apply what is committed. `lastApplied` never goes down, even where a Raft lets its commit index do so.
   const lastApplied = event === null ? 0 : Math.max(before.lastApplied, commitIndex)
@@ -93,7 +93,10 @@ export function observe(
   return { node, added }
 }
 
-/** An adapter does not say whom a server takes for the leader, so that is inferred from what the server receives. */
+/**
+ * Infers which server this one takes for the leader, from the messages that it receives. An adapter does not report
+ * that.
+ */
 function leaderAfter(before: RaftNode, event: RaftEvent | null, { role, term }: Reply): ServerId | null {
   if (role === "leader") return before.id
   if (isFromLeader(event, term)) return event.from
@@ -103,8 +106,9 @@ function leaderAfter(before: RaftNode, event: RaftEvent | null, { role, term }: 
 }
 
 /**
- * Some Rafts learn of a commit before they have the entry. The entries that they do have may be about to be replaced,
- * so these count only if they are the committed ones, or if the server applies them.
+ * Returns how many entries of a server's log count as committed. That is normally the reply's `commit`, but some Rafts
+ * report a commit index beyond the end of their log. Their entries may be about to be replaced, so an entry then counts
+ * only if it matches what other servers have committed, or if this server applies it.
  */
 function countCommitted(
   before: RaftNode,
@@ -145,7 +149,10 @@ function requireConsistent({ voters }: RaftNode, request: AdapterCall, reply: Re
   }
 }
 
-/** What happened to the entries and to a client's command, if one was proposed. */
+/**
+ * Returns the effects that follow from the new state: `accepted` or `refused` if a command was proposed, and `apply`
+ * for each newly committed entry.
+ */
 export function effectsOnLog(
   before: RaftNode,
   proposed: Json | undefined,

@@ -1,4 +1,4 @@
-/** An adapter's process, which is started again when a Raft has brought it down, or when it asks for that. */
+/** Runs an adapter's process, and restarts it after it has exited or hung, or when it asks for that with `retire`. */
 
 import { join } from "node:path"
 import { Worker } from "node:worker_threads"
@@ -16,8 +16,8 @@ const advice: Readonly<Record<Fault["kind"], string>> = {
 }
 
 /**
- * In seconds. Once a program has hung, it will do so many times while its trace is shrunk, so it gets little more than
- * it needs.
+ * After a first hang, a reply may take only this many seconds, plus three times the slowest reply so far. The program
+ * will hang many more times while the failing schedule is shrunk, and the full time limit would make that slow.
  */
 const limitAfterHang = 0.2
 
@@ -30,7 +30,10 @@ export class AdapterProcess {
   #firstCall: string | undefined
   /** In seconds: the longest that an answer has taken. */
   #slowest = 0
-  /** What a dying program prints is shown once. Shrinking would repeat it dozens of times. */
+  /**
+   * Whether the program's standard error is shown. It is hidden after the first failure, since shrinking would repeat
+   * the same output dozens of times.
+   */
   #stderr: Stderr = "inherit"
 
   constructor(command: Command, limits: Limits) {
@@ -51,7 +54,9 @@ export class AdapterProcess {
   }
 
   /**
-   * @returns the reply, or how the program came to its end, and then all its servers are gone
+   * Makes one call.
+   * @returns the reply's line, or a failure if the program has exited or hung. After a failure, all its servers are
+   *   gone
    * @throws AdapterError
    */
   ask(call: string): string | ServerFailure {
@@ -109,7 +114,8 @@ export class AdapterProcess {
 
     const pipe = new Pipe(this.#launcher.open(this.#command, process.cwd(), this.#stderr))
     this.#pipe = pipe
-    // A new program's first call gets the long time limit for starting, so use that up.
+    // A new process gets the long start-up time limit for its first call. Spend that on a call that is known to work,
+    // so that a hang in the real call is noticed quickly.
     if (this.#firstCall !== undefined) this.repeat([this.#firstCall])
     return pipe
   }
@@ -141,7 +147,10 @@ const shellWord = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g
 
 const unquote = (word: string): string => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2")
 
-/** Plain words and quotes need no shell. Without one in between, Windows can end the program when the workshop ends. */
+/**
+ * Splits a command line into words, or returns it whole if it needs a shell. A shell is avoided where possible, because
+ * with one in between, Windows does not end the program when the workshop ends.
+ */
 export function parseCommand(line: string): Command {
   const needsShell = shellSyntax.test(line.replace(literalQuote, ""))
   if (needsShell) return line

@@ -1,21 +1,34 @@
-/** What the tools see of a program's server. The lab's page uses this file too. */
+/**
+ * The state of one server of a Raft behind `--program`, as project 8's and 9's tools see it. The lab's page uses this
+ * file too.
+ */
 
 import type { Json, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Action, Violation } from "../../../projects/08-testing/contract.ts"
 
-/** Its `log` is always whole, with the entries that a snapshot has replaced, so that no property has to skip them. */
+/**
+ * A server's state. Its `log` is always complete, including the entries that a snapshot has replaced, so that no
+ * property has to skip them.
+ */
 export interface ProgramNode extends RaftNode {
   /** The Raft's own log begins after this entry. */
   readonly snapshotIndex: number
   /** The term that the Raft itself has for that entry; `null` if its adapter does not know. */
   readonly snapshotTerm: number | null
-  /** Whether the server has moved on since it was last seen in this state. */
+  /**
+   * Whether the adapter's reply was marked `stale`: the server's real state may have changed since this one was
+   * observed.
+   */
   readonly isStale: boolean
-  /** Whether it has had a choice since it started, which may delay a command. */
+  /**
+   * Whether the server may append a proposed command in a later call. That is allowed once it has been given one of its
+   * `choices`, which may delay commands.
+   */
   readonly mayAppendLate: boolean
   /** Whether its adapter knows of snapshots at all, and whether it may be asked for one now. */
   readonly hasSnapshots: boolean
   readonly canSnapshot: boolean
+  /** The names of the additional actions that the adapter offers for this server, such as holding back a thread. */
   readonly choices: readonly string[]
   readonly canCrash: boolean
   /** On an ordered network: the serial number of the last message that it has received from each server. */

@@ -13,7 +13,10 @@ export interface StateMachine {
   readonly index: number
   /** Whether a command was applied since the last snapshot was asked for or restored. */
   readonly hasNewCommands: boolean
-  /** Nothing is judged after a fault, or after a snapshot of entries that nobody was seen to commit. */
+  /**
+   * Set once this state machine can no longer be checked: after a violation, or after it has restored a snapshot of
+   * entries that no server was seen to commit.
+   */
   readonly isUnverifiable?: true
 }
 
@@ -30,7 +33,7 @@ export interface Applied {
 type Item = { readonly command: string; readonly index?: number } | Restore
 
 /**
- * Goes through a reply's `apply`.
+ * Checks each item of a reply's `apply` against the committed entries, and returns the state machine afterwards.
  * @param node  the state after the call
  */
 export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: ClusterHistory): Applied {
@@ -148,7 +151,10 @@ const commandsIn = ({ commands }: Restore): readonly string[] => (commands ?? []
 /** Formats a command as it was proposed, without the `=` that `Commands.encode` may add. */
 const formatCommand = (text: string): string => clip(text.replace(/^=/, ""), 60)
 
-/** A long list shows its end, where two lists most often differ. */
+/**
+ * Formats a list of commands. Of a long list, only the last eight are shown, since two lists most often differ at the
+ * end.
+ */
 function formatCommands(texts: readonly string[]): string {
   const last = texts.slice(-8).map(formatCommand)
   if (texts.length > last.length) return `${texts.length} commands, ending with ${last.join(", ")}`

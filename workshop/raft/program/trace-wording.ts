@@ -46,7 +46,10 @@ export function isEquivalent(a: Message, b: Message): boolean {
   return "text" in a && "text" in b && a.text === b.text
 }
 
-/** If the state is the same object as before, the program was not called, and its report is an old one. */
+/**
+ * Returns the report of the call that a step made. If the state is the same object as before, no call was made, and the
+ * result is `undefined`.
+ */
 function reportOf({ before, after }: Transition): ProgramNode["report"] | undefined {
   return after !== before && isProgramNode(after) ? after.report : undefined
 }

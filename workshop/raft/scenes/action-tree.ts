@@ -1,3 +1,4 @@
+/** The lab's undo history, which is a tree of the sequences of actions that the reader has tried. */
 import type { SceneAction } from "./scene-action.ts"
 import { formatAction } from "./notation.ts"
 
@@ -7,7 +8,7 @@ export type Branch = readonly SceneAction[]
 export interface ActionTree {
   readonly branches: readonly Branch[]
   readonly current: number
-  /** The current position in the current branch, as a number of actions. */
+  /** How many actions of the current branch have been played. */
   readonly at: number
 }
 
@@ -19,7 +20,10 @@ export function currentBranch({ branches, current }: ActionTree): Branch {
   return branches[current] ?? []
 }
 
-/** Adds an action at the current position, or follows a branch that continues with it. */
+/**
+ * Adds an action after the current step. If a branch already continues with that action, switches to that branch
+ * instead.
+ */
 export function addAction(tree: ActionTree, action: SceneAction): ActionTree {
   const { branches, current, at } = tree
   const branch = currentBranch(tree)

@@ -1,4 +1,7 @@
-/** Replays a scene's actions on a Raft, and records what each one changed. */
+/**
+ * Replays a scene's actions on a Raft, and records what each action changed. One action is one "step", and `at` is
+ * always an index into the actions or the states.
+ */
 import type { Entry, Log, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
@@ -31,7 +34,10 @@ export interface Frame {
 export interface ClusterState {
   readonly nodes: readonly RaftNode[]
   readonly inFlight: readonly Message[]
-  /** The last action, and what it did; `null` at the start and for an impossible action. */
+  /**
+   * The last action, and the record of what it changed. Both are `null` at the start, and `action` is also `null` if
+   * the action was impossible.
+   */
   readonly action: Action | null
   readonly frame: Frame | null
 }
@@ -71,8 +77,8 @@ export const emptyFrame: Frame = {
 type Restart = (before: RaftNode) => RaftNode
 
 /**
- * For a suggested action: how likely one of project 11's requests is, and how likely a proposal repeats the last
- * command.
+ * The probabilities for a random suggestion: that it is one of project 11's requests, and that a proposal repeats the
+ * last command.
  */
 const chances = { project11Request: 0.15, repeatedCommand: 0.5 }
 

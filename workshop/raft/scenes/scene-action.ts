@@ -133,7 +133,10 @@ export function toSceneAction(action: Action, world: Pick<World, "inFlight">): S
   return request === "choose" ? toExactProposal(action) : { type: request ?? "propose", server: action.server }
 }
 
-/** How a message is identified depends on which other messages are in flight. */
+/**
+ * Converts an action on a message to a scene's action, which identifies the message by its type, sender and receiver,
+ * and by how many newer such messages are in flight.
+ */
 export function toMessageAction(
   type: MessageAction["type"],
   message: Message,

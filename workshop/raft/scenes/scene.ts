@@ -16,6 +16,7 @@ import { formatActions, parseActions } from "./notation.ts"
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | Confirm | ConfirmResponse
 
+/** Whether a message is a reply that grants or accepts its request. */
 export function isYes(answer: AnyMessage): boolean {
   if ("voteGranted" in answer) return answer.voteGranted
   if ("success" in answer) return answer.success
@@ -68,7 +69,10 @@ export const referenceAndStudentNames = [
 export const describeChange = ({ what, isSafe }: { readonly what: string; readonly isSafe: boolean }): string =>
   `the reference Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${what}`
 
-/** A course scene that was written for the reference Raft opens on the student's. */
+/**
+ * Returns the Raft on which a course scene opens: the student's own if the scene was written for the reference, and
+ * otherwise the scene's.
+ */
 export const raftForStudent = ({ raft }: Pick<Scene, "raft">): string =>
   referenceAndStudentNames.find(([reference]) => reference === raft)?.[1] ?? raft
 
@@ -142,7 +146,7 @@ export async function toLink(scene: Scene): Promise<string> {
   return toBase64Url(await transform(bytes, new CompressionStream("deflate-raw")))
 }
 
-/** Pages use this file too, and browsers have no `Buffer`. */
+/** Encodes bytes as URL-safe Base64. It does not use `Buffer`, because this file also runs in the browser. */
 function toBase64Url(bytes: Uint8Array): string {
   const text = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
   return text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "")

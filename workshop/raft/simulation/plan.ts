@@ -66,7 +66,8 @@ export function faultsOf(
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   const plan: FaultPlan = { from, until, perMinute, lasting: { kind: "uniform", from: 200, to: 3_000 } }
   const shortFaults = scheduleFaults(plan, ids, createRandom(seed).fork("faults"))
-  if (servers <= 2) return [...shortFaults] // the others would be no majority
+  // With one of two servers down, the rest would be no majority, so the long crash is left out.
+  if (servers <= 2) return [...shortFaults]
 
   const longCrash: Fault = { kind: "crash", server: ids[seed % servers] ?? "n1", at: from, for: (until - from) / 2 }
   return [...shortFaults, longCrash]
@@ -91,18 +92,21 @@ export type RunPlan = { readonly servers: number } & (
 
 export const usualServers = 5
 
-/** Most bugs show soonest with three servers. Some need a majority of three, an even number, or more than five. */
+/**
+ * The cluster sizes that successive hunts cycle through. Most bugs show soonest with three servers, but some need a
+ * majority of three, an even number of servers, or more than five.
+ */
 const huntSizes = [7, 3, 5, 3, 4, 3, 5, 3] as const
 
 /**
- * A long run takes about as long as this many hunts. It finds bugs that need hundreds of entries, a pause or a slow
- * disk.
+ * One seed in this many is a long run with random faults instead of a hunt. A long run takes about as long as this many
+ * hunts, and finds bugs that need hundreds of entries, a pause or a slow disk.
  */
 export const longRunEvery = 40
 
 /**
- * The run that a seed stands for.
- * @param isOneOfMany  whether this is `--until-failure`, which varies what was not asked for
+ * Decides which kind of run a seed stands for.
+ * @param isOneOfMany  whether this is `--until-failure`, which varies the options that the user has not given
  */
 export function planRun(asked: SimulationRequest, seed: number, isOneOfMany: boolean): RunPlan {
   // One seed in every `longRunEvery` is a long run, and the others are hunts.

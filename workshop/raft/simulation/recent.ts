@@ -1,13 +1,16 @@
 /**
- * Project 8's properties read every log from its start, which is simple, and fast enough for a search. In a long
- * simulation, that takes more time with every step. They held before the step, so it is enough to show them the part of
- * the logs that it changed.
+ * Speeds up the safety checks of a long simulation. Project 8's properties read every log from its start, which takes
+ * longer with every step. Since the properties held before a step, it is enough to show them the ends of the logs, from
+ * just before the first entry that the step changed, committed or applied.
  */
 import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Transition, Property } from "../../../projects/08-testing/contract.ts"
 import { figure3Descriptions } from "../loader/safety-properties.ts"
 
-/** The same properties, with the same verdicts and messages. Only those of Figure 3 are changed. */
+/**
+ * Wraps the properties of Figure 3 so that they read only the ends of the logs. Their verdicts and messages stay the
+ * same. Other properties are returned unchanged.
+ */
 export function onRecentEntries(properties: readonly Property[]): readonly Property[] {
   /** All properties look at the same transition in turn, so its recent part is computed once. */
   let last: { readonly whole: Transition; readonly recent: Transition } | undefined
@@ -68,8 +71,8 @@ function withoutFirstEntries(
 }
 
 /**
- * How many entries at the start of the log a step has left alone. That takes about as long as the Raft took to copy
- * them.
+ * Counts the entries at the start of the log that a step has left unchanged. Counting is linear, but costs no more than
+ * the Raft's own copying of those entries.
  */
 function countUnchanged(before: RaftNode, after: RaftNode): Index {
   if (before.log === after.log) return before.log.entries.length

@@ -15,12 +15,13 @@ export interface SimulationSetup {
   readonly hunting: Hunting
   readonly raft: Raft
   /**
-   * Whether the Raft is behind `--program`. If it fails to make progress, that is not held against it, since the
-   * simulator's timers may not suit it.
+   * Whether the Raft is behind `--program`. Such a Raft does not fail for lack of progress, since the simulator's
+   * timers may not suit it.
    */
   readonly isProgram: boolean
   /**
-   * Whether only safety is judged. An edge-case cluster may lack a quorum, need a snapshot, or take long to catch up.
+   * Whether the cluster starts in an edge-case state (see `loader/edge-case-clusters.ts`). Then only safety is judged,
+   * since such a cluster may lack a quorum, need a snapshot, or take long to catch up.
    */
   readonly isEdgeCase?: boolean
   /** The properties to check, if they are not project 8's. */
@@ -95,7 +96,8 @@ function hunt({ hunting, raft, wanted }: SimulationSetup, { servers }: RunPlan, 
   const options = { seed, servers, raft, nemesis: hunting.swarmNemesis, ...wanted }
   const hunted = hunting.hunt(options)
 
-  // Of hundreds of hunts, one is shown. Running it again costs less than keeping the events of all.
+  // The trace is made on demand, by running the hunt again. Only one of hundreds of hunts is shown, so that costs less
+  // than recording them all.
   const trace: FinishedRun["trace"] = () => {
     const lines: string[] = []
     hunting.hunt({ ...options, onEvent: (event) => lines.push(JSON.stringify(event)) })
@@ -125,7 +127,8 @@ function longRun(
     node: raft,
     network: rates.network,
     faults: faultsOf(simulation, rates, duration, servers, seed),
-    ...(notLive !== null && { recovery: duration }), // a deadline for recovery that the run never passes
+    // If the run is too short to check liveness, give it a recovery deadline that it never reaches.
+    ...(notLive !== null && { recovery: duration }),
     onTrace: (line) => {
       if (lines.length % linesPerTimeReport === 0) onTime?.(() => parseEvent(line).at)
       lines.push(line)
@@ -199,7 +202,8 @@ export function trySeeds(
 }
 
 /**
- * Whether no client got a reply, in a run that may have been too short for one, or with a program that may be too slow.
+ * Whether a run in which no client got a reply can be excused: the run may have been too short, or the Raft behind
+ * `--program` too slow.
  */
 function isIdleForGoodReason({ result, hunted, slow, notLive }: SimulationVerdict): boolean {
   if (result.statistics.operations.answered !== 0) return false

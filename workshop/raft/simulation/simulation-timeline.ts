@@ -1,3 +1,4 @@
+/** Formats the events of a simulation with random faults as a table for the terminal. */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Fault, Summary, TraceEvent } from "../../../projects/09-simulation/contract.ts"
 import { formatCell, formatTable, type Row, type FaultState, describeFaultState } from "./table.ts"

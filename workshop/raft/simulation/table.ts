@@ -47,7 +47,7 @@ export interface Row {
   readonly note: string
 }
 
-// In characters.
+// The widths of the time column and of a server's column, in characters.
 const timeWidth = 9
 const minCellWidth = 10
 

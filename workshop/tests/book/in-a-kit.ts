@@ -1,5 +1,6 @@
 /**
- * The book's part of `kit.e2e.test.ts`, which has made a kit already. A build is slow, so all these checks share one.
+ * Tests of `workshop book` in a student's kit. `kit.e2e.test.ts` calls these functions, since it has already made a
+ * kit. A build of the book is slow, so the checks share one.
  */
 import { expect, onTestFinished } from "vitest"
 import { filesIn } from "../../lib/files.ts"
@@ -17,7 +18,8 @@ export async function expectBookToWork(student: Repository): Promise<void> {
   student.write("README.md", "# Mine\n\nA <b>note, and [a secret](private/key.md).")
   student.write("private/key.md", "secret")
 
-  // Without its pages of code, the book is built sooner. `site/book.test.ts` reads a whole one.
+  // Remove the links to source files, so that the book has fewer pages and is built sooner. `site/book.test.ts` tests a
+  // complete book.
   for (const path of filesIn("projects", student.path).filter((file) => file.endsWith(".md"))) {
     student.write(path, student.read(path).replace(/\]\([^)]*\.ts\)/g, "]"))
   }
@@ -44,7 +46,8 @@ export async function expectBookToWork(student: Repository): Promise<void> {
   expect(await second.waitFor(/^([^]*)http:/)).not.toContain("Building")
   await second.end()
 
-  // A changed page, as `update` brings it, does. The lab starts that build when the book is asked for.
+  // A changed page, such as `update` brings, does cause a build. `lab` starts that build when a page of the book is
+  // requested.
   student.write("docs/learn/after.md", "# Corrected")
   const lab = await start("lab")
   await fetch(await lab.waitFor(/(http:\S+\/)lab\//))

@@ -1,7 +1,11 @@
+/** Checks that the book's HTTP server gives away no other files of the repository. */
 import { get, type IncomingMessage } from "node:http"
 import { expect } from "vitest"
 
-/** Unlike `fetch`, this sends the path as it is, and any host name. */
+/**
+ * Returns the status code of a GET request. Unlike `fetch`, this does not normalize the path, and allows any Host
+ * header.
+ */
 async function statusOf(address: string, path: string, headers = {}): Promise<number | undefined> {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(address, { path, headers }, resolve).on("error", reject)

@@ -1,3 +1,4 @@
+/** Tests which files the book is built from: the course's pages, but no student's work and no private files. */
 import { mkdirSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

@@ -1,4 +1,7 @@
-/** What a student gets who has learned answers by heart, and does not read the position. */
+/**
+ * Tests that a student who has learned answers by heart, and does not look at the cluster in the question, gets few
+ * points.
+ */
 import { expect, test } from "vitest"
 import { Random } from "../../lib/random.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
@@ -50,7 +53,10 @@ function byNewestLog(a: Node, b: Node): number {
   return lastTerm(b) - lastTerm(a) || b.log.entries.length - a.log.entries.length
 }
 
-/** L is the leader, or else the server with the newest log. If a message is on its way, d is at its other end. */
+/**
+ * Turns a recipe into an answer by naming its servers. L is the leader, or else the server with the newest log. If a
+ * message is in flight, d is the server at its other end.
+ */
 function recite(recipe: string, position: Position): string {
   const { nodes, held } = position
   const leader = leadersIn(position)[0] ?? nodes.toSorted(byNewestLog)[0]

@@ -68,7 +68,8 @@ describe.each(flaws)("the flaw $id", (flaw) => {
     const everything = { ...puzzle, movesIn: (position: Position) => offeredMoves(position, sheetMoves) }
     const lengthOf = (found: Solution): number | null => (found.kind === "win" ? found.moves.length : null)
 
-    // Any one or two of the key's moves may be left, in so far as the others can be made first.
+    // Compare the pruned search with a full one near the end of a win: make all of the key's moves except one or two,
+    // and search from there.
     for (const [i, one] of solution.entries()) {
       for (const other of solution.slice(i)) {
         const made = solution.filter((move) => move !== one && move !== other)

@@ -1,6 +1,6 @@
 /**
- * For each change that the exam calls unsafe, moves that violate safety on the planted bug of the same id. With n5,
- * there are five servers.
+ * For each change that the exam calls unsafe, moves of the game (see `game/moves.ts`) that violate safety on the
+ * planted bug with the same id. Moves that mention n5 are played with five servers, and the others with three.
  */
 export const witnesses: Readonly<Record<string, string>> = {
   "log-prev-term-ignored": "elect n1 with n2; write to n1; elect n2 with n3; write to n2; write to n2; n2 copies to n1",

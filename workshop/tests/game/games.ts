@@ -27,11 +27,14 @@ export const solutionOf = ({ solution }: Level): readonly Move[] => parseMoves(s
 export interface RandomGame {
   /** The moves that count. They end with the win, if there is one. */
   readonly moves: readonly Move[]
-  /** Games that end with a move that is taken back. */
+  /** For each random move that the game refused: the moves up to then, followed by the refused move. */
   readonly refused: readonly (readonly Move[])[]
 }
 
-/** Few random moves would ever meet a flaw. So the moves of the solution are mixed in, in their order. */
+/**
+ * Plays a random game. The moves of the level's solution are mixed in, in their order, since purely random moves would
+ * seldom trigger the flaw.
+ */
 export function randomGame(
   level: Level,
   { flawed }: Rafts,

@@ -1,4 +1,4 @@
-/** The last hint never leaves a player stuck. */
+/** Tests the game's "Next move" hint: following it always leads to a win. */
 import { expect, test } from "vitest"
 import { playGame } from "../../game/game.ts"
 import { levels } from "../../game/levels/index.ts"

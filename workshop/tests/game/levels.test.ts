@@ -1,4 +1,7 @@
-/** Each level can be won in the advertised number of moves and no sooner, and only because of its flaw. */
+/**
+ * Tests that each level of the game can be won in the advertised number of moves and no sooner, and only because of its
+ * flaw.
+ */
 import { describe, expect, test } from "vitest"
 import { playGame, sceneOf } from "../../game/game.ts"
 import { guide, lessons, movesBefore } from "../../game/guide.ts"

@@ -1,4 +1,7 @@
-/** The game's page as the built site has it, in a browser the size of a phone. */
+/**
+ * Tests the game's page, as the static website has it, in a browser. The window has the size of a phone unless a test
+ * says otherwise.
+ */
 import { gzipSync } from "node:zlib"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"

@@ -1,4 +1,7 @@
-/** Every sentence of the game is true. The checks for each kind of sentence are in the files `*-checks.ts`. */
+/**
+ * Tests that every sentence that the game shows is true. The checks for each kind of sentence are in the files
+ * `*-checks.ts`.
+ */
 import { expect, test } from "vitest"
 import { playGame, sceneOf, type Rafts } from "../../game/game.ts"
 import { levels } from "../../game/levels/index.ts"
@@ -9,7 +12,7 @@ import { replayInLab, levelOf, raftsFor, randomGame, solutionOf } from "./games.
 
 const seeds = Array.from({ length: 6 }, (_, seed) => seed)
 
-/** n1 ends up with A in the place of B, which it had saved. No server ever applies A. */
+/** A game in which n1's committed entry B is overwritten by A, although no server ever applies A. */
 const overwrite =
   "elect n3 with n2; write to n3; elect n2 with n1; n2 copies to n3; elect n3 with n1; n2 copies to n1; n3 copies to n1; elect n1 with n3; write to n2; n2 copies to n3; n1 copies to n2; elect n3 with n1"
 

@@ -1,4 +1,4 @@
-/** A win, replayed on a student's own Raft. */
+/** Tests the game's local backend: replaying a win on the student's own Raft, and recording wins. */
 import { expect, test } from "vitest"
 import * as z from "zod"
 import { levels } from "../../game/levels/index.ts"

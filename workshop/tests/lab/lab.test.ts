@@ -131,7 +131,8 @@ const deposed = "t2 V23 v32"
 const newWrite = `${deposed} A23 a32 A23 a32 p2 A23 a32`
 
 /**
- * For each listed Raft that no search examines: the servers, the actions, and the property that the last one violates.
+ * A handwritten counterexample for each planted bug of project 11 that the lab lists, since no search runs those Rafts.
+ * The last action violates `property`.
  */
 const counterexamples: Readonly<Record<string, { servers: number; actions: string; property: string }>> = {
   "cfg-jump": {

@@ -41,7 +41,10 @@ interface Claim {
   readonly isTrue: (state: ClusterState, groups: readonly string[]) => boolean
 }
 
-/** Phrases in the notes that a test can read. They check `firstDifference` by other means than its own. */
+/**
+ * Phrases in the notes whose truth a test can check directly against the cluster's state. This tests `firstDifference`
+ * independently of how it compares replays.
+ */
 const claims: readonly Claim[] = [
   {
     phrase: /(n\d) leads term (\d)/,

@@ -1,4 +1,7 @@
-/** Reads `workshop book` in a fresh clone. The clone gets the pages that `npm run docs` has built, to save a build. */
+/**
+ * Tests the pages that `workshop book` serves in a fresh clone. The clone gets the pages that `npm run docs` has built,
+ * to save a build.
+ */
 import { once } from "node:events"
 import { cpSync } from "node:fs"
 import { join } from "node:path"
@@ -18,7 +21,10 @@ import { addPrivateFiles } from "../classroom/leaks.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
 
-/** Its folder has a # in its name, so the tests fail if private files or a student's work cause a build. */
+/**
+ * A student's clone. Its folder has a # in its name, where the book cannot be built. So the tests fail if private files
+ * or a student's work trigger a build.
+ */
 const clone = new SharedClone()
 const newcomer = new SharedClone()
 const introduction = "docs/learn/introduction.html"

@@ -1,4 +1,7 @@
-/** Tests the board, which draws a row with each server's log in the lab and the game. */
+/**
+ * Tests the board, which draws a row with each server's log in the lab and the game. Actions such as `t1` (n1 times
+ * out) and `V12` (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/notation.ts`.
+ */
 import { expect, test } from "vitest"
 import { replayOnReference } from "../../maintenance/pictures/pictures.ts"
 import { firstViolation, violationOf } from "../../raft/scenes/replay.ts"
@@ -12,7 +15,8 @@ import { parseActions } from "../../raft/scenes/notation.ts"
 
 const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: parseActions(actions) })
 
-// Each highlight is written as its server, then the entry's index and the label, if it has them.
+// Each highlight is written as its server, then the entry's index and the label, if it has them. So "n2 both counted
+// its vote" is the label "both counted its vote" on n2's row: both leaders counted n2's vote.
 test.each([
   {
     property: "Election Safety",

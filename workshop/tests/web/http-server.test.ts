@@ -1,3 +1,4 @@
+/** Tests which Host and Origin headers the pages' HTTP server accepts, with and without `--allow-host`. */
 import { get } from "node:http"
 import { text } from "node:stream/consumers"
 import { describe, expect, onTestFinished, test } from "vitest"

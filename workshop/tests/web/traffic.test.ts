@@ -1,3 +1,7 @@
+/**
+ * Tests how the board lays out messages in flight. A "gutter" is the strip below a server's row in which one message is
+ * drawn.
+ */
 import { expect, test } from "vitest"
 import { columnsFor } from "../../web/board/draw-row.ts"
 import type { ShownMessage } from "../../web/board/message.ts"

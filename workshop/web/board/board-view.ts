@@ -8,7 +8,9 @@ import { describeShownMessage, type ShownMessage } from "./message.ts"
 import { describeRow, type Row } from "./row.ts"
 import { layOutTraffic } from "./traffic.ts"
 
-/** Makes each row a button, with the server's name in `data-server`. */
+/**
+ * Which server is selected. If a board has a selection, each row is a button, with the server's name in `data-server`.
+ */
 export interface ServerSelection {
   readonly chosen: string | null
   /** The server that the reader is told to choose. */
@@ -34,7 +36,10 @@ export function boardView(
   return html`<div class="board" style="--width:${columns.width}px">${above ?? indexesView(columns)}${servers}</div>`
 }
 
-/** The rows lie on one drawing of all messages. Their gap is a percentage, so that it is scaled with that drawing. */
+/**
+ * Shows the servers' rows on top of one SVG drawing of all messages. The gap between rows is a percentage, so that it
+ * scales with that drawing.
+ */
 function trafficView(
   servers: readonly Row[],
   messages: readonly ShownMessage[],

@@ -22,7 +22,10 @@ import { box, boxHeight, group, lines, path, termColour, translate, type Span } 
 export const gutterHeight = 64
 export const rowGap = 6
 
-/** The server below whose row a message is drawn, so that it is next to its receiver, on the side of its sender. */
+/**
+ * Chooses a message's gutter, and returns the server whose row is above that gutter. The gutter is next to the
+ * receiver, on the side of the sender.
+ */
 export function gutterOf({ from, to }: Pick<ShownMessage, "from" | "to">, servers: readonly string[]): string {
   // The client is above all servers, and has no gutter of its own.
   const beside = servers.indexOf(to === "client" ? from : to)
@@ -61,7 +64,10 @@ export function drawMessage(message: ShownMessage, columns: Columns, route: Rout
   return group(`in-flight ${motion}`.trim(), translate(0, route.gutter, labels, bubble), drawArrow(route, message))
 }
 
-/** A bubble seems to pass between the two rows around it. If it does not, a free second line says so. */
+/**
+ * Returns the lines in a message's bubble. A reader assumes that a message passes between the two rows around it. If it
+ * does not, and the second line is free, that line names the sender or the client.
+ */
 function wordsOnRoute({ from, to, words }: ShownMessage, route: Route): readonly string[] {
   if (words.length > 1) return words
   if (to === "client") return [...words, "to the client"]
@@ -104,7 +110,10 @@ function fitsColumns(carried: CarriedEntries, columns: Columns): boolean {
   return carried.prevIndex >= 0 && x >= columns.left && x + width <= columns.width
 }
 
-/** Entries are drawn in the logs' own columns. The tip points at the entry that the receiver checks. */
+/**
+ * Draws a bubble with the entries of an AppendEntries, in the same columns as the logs. Its tip points at the entry
+ * that the receiver checks.
+ */
 function drawCarried(carried: CarriedEntries, columns: Columns, pointing: Direction): string {
   const { prevIndex, entries } = carried
   const bubble = drawBubble(spanOfCarried(carried, columns), middleOf(columns, Math.max(1, prevIndex)), pointing)
@@ -124,7 +133,10 @@ function drawPrevious({ prevIndex, prevTerm }: CarriedEntries, columns: Columns)
   return group(colour, box(span, words, "dashed"))
 }
 
-/** Estimates for a bubble's two lines, since text cannot be measured without a browser. */
+/**
+ * The estimated width of a character in a bubble's first and second line, since text cannot be measured without a
+ * browser.
+ */
 const characterWidth = { first: 8, second: 6.2 }
 
 function drawWords([first = "", second = ""]: readonly string[], columns: Columns, pointing: Direction): string {
@@ -139,7 +151,10 @@ function drawWords([first = "", second = ""]: readonly string[], columns: Column
   return drawBubble(span, span.x + 22, pointing) + lines(span, shown.filter(Boolean))
 }
 
-/** The arrow goes straight through a gutter between its two ends, and otherwise around the servers, on their left. */
+/**
+ * Draws a message's arrow. It goes straight through the gutter if the sender and the receiver are on either side of it,
+ * and otherwise around the servers, on their left.
+ */
 function drawArrow({ from, to, gutter }: Route, { motion, term = 0 }: ShownMessage): string {
   const sign = Math.sign(to - from)
   const turn = 6 * sign

@@ -44,7 +44,10 @@ interface ColumnOptions {
   readonly most?: number
 }
 
-/** Longer logs get narrower entries. If that is not enough, only their ends are shown, or the highlighted entry. */
+/**
+ * Lays out the columns for these rows. Longer logs get narrower entries. If that is not enough, only the ends of the
+ * logs are shown, or the part with the highlighted entry.
+ */
 export function columnsFor(
   rows: readonly Row[],
   { room = 4, left = logX, most = (room * widePitch) / minPitch }: ColumnOptions = {},
@@ -64,7 +67,7 @@ export function columnsFor(
 /** Whether all entries show their term as a bare number. */
 export const isNarrow = ({ pitch }: Columns): boolean => pitch - gap < minWidthForTerm
 
-/** Such as "term 1", or only the number if a box has no room for both. */
+/** Returns a label such as "term 1", or only the number if the box has no room for both. */
 export function nameNumber(name: string, number: number, { width }: Span): string {
   const inFull = `${name} ${number}`
   return inFull.length * characterWidth.secondLine <= width ? inFull : String(number)

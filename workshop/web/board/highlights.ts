@@ -95,7 +95,7 @@ const indexedEntries = ({ log }: RaftNode): readonly IndexedEntry[] =>
   log.entries.map((entry, i) => ({ index: log.base.index + i + 1, entry }))
 
 interface CommittedEntry extends IndexedEntry {
-  /** The term of the first server that committed or applied the entry, at that time. */
+  /** The current term of the server that first committed or applied the entry, at the time when it did. */
   readonly term: Term
 }
 

@@ -3,19 +3,19 @@ import type { Index, Term } from "../../../projects/03-planning/contract.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 import { shownEntry, type ShownEntry } from "./row.ts"
 
-/** As in a `Row`, a missing field is not drawn. */
+/** A message as the board draws it. A field that is missing is not drawn. */
 export interface ShownMessage {
   /** A server, or `client`. */
   readonly from: string
   readonly to: string
-  /** Default: who sends it to whom. */
+  /** The caption beside the bubble. Default: the sender and the receiver, as in "n1 to n2". */
   readonly label?: string | undefined
   readonly term?: Term | undefined
   /** A third line, under the label and the term. */
   readonly detail?: string | undefined
-  /** What it says, in one or two lines. */
+  /** The text in the bubble, in one or two lines. */
   readonly words: readonly string[]
-  /** Drawn in place of the words, if the board has columns for them. */
+  /** The entries of an AppendEntries. They are drawn instead of `words` if the board has columns for their indexes. */
   readonly carries?: CarriedEntries | undefined
   /** For a page that lets the reader click on it: the value of its `data-message`. */
   readonly id?: number

@@ -6,7 +6,10 @@ import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { commandName } from "../../raft/scenes/scene.ts"
 
-/** A missing field is not drawn. Pages leave out what the reader has not met yet, and what is not known. */
+/**
+ * One server as the board draws it. A field that is missing is not drawn: pages leave out what the reader has not met
+ * yet, and what is not known.
+ */
 export interface Row {
   readonly id: string
   readonly role?: string | undefined
@@ -16,7 +19,7 @@ export interface Row {
   readonly log?: ShownLog | undefined
   /** Whether the server is cut off, or not running. */
   readonly isUnreachable?: boolean
-  /** A few words at the row's end. A highlight's words take their place. */
+  /** A few words at the row's end. A highlight's label is shown instead, if there is one. */
   readonly tag?: string | undefined
   readonly highlight?: Highlight | undefined
 }
@@ -36,10 +39,11 @@ export interface ShownEntry {
 
 /** Points at a server, and perhaps at one of its entries, that is involved in a violation. */
 export interface Highlight {
-  /** A server, or `client`. */
+  /** The id of the server to highlight, or `client`. */
   readonly on: string
+  /** The text to show on that row, such as "also won term 1". */
   readonly words?: string
-  /** The index in the log to point at. If it is empty, `missing` is drawn there, as an empty box. */
+  /** The log index to point at. If the log has no entry there, `missing` is drawn as a dashed box. */
   readonly index?: Index
   readonly missing?: ShownEntry
   /** Whether this server is only evidence, and not the one at which the property is violated. */
@@ -67,7 +71,10 @@ export function rowOf(
 
 export const shownEntry = (entry: Entry): ShownEntry => ({ label: labelOf(entry), term: entry.term })
 
-/** An entry's command in a few letters. A configuration has `both` lists of servers, or only the `new` one. */
+/**
+ * Returns a short label for an entry's command. A configuration entry is `both` if it is joint (old and new servers),
+ * and otherwise `new`.
+ */
 export function labelOf({ command }: Entry): string {
   const isConfiguration = typeof command === "object" && command !== null && "oldVoters" in command
   if (!isConfiguration) return commandName(command)

@@ -9,8 +9,9 @@ import type { Row } from "./row.ts"
 import { text } from "./shapes.ts"
 
 /**
- * Gutters are there even while they are empty, so that no server moves under the reader's finger. A screen has room for
- * one between each two of three servers. More servers share one gutter, below the last.
+ * Whether the board has a single gutter, below the last row, instead of one between every two rows. A screen has room
+ * for separate gutters only with up to three servers. Gutters keep their space while empty, so that no server moves
+ * under the reader's finger.
  */
 const sharesOneGutter = (servers: number): boolean => servers > 3
 
@@ -24,7 +25,7 @@ export interface Traffic {
   readonly rows: readonly Row[]
   /** The distance between two rows, in pixels. */
   readonly gap: number
-  /** Of all rows and gutters together. */
+  /** The height of all rows and gutters together, in pixels. */
   readonly height: number
   readonly drawn: readonly ShownMessage[]
   /** SVG text, with the first row's upper edge at y = 0. */
@@ -70,7 +71,11 @@ export function layOutTraffic(rows: readonly Row[], messages: readonly ShownMess
   }
 }
 
-/** Unlike a picture, a board has no caption to explain a heartbeat's lone box, or boxes with bare numbers. */
+/**
+ * Makes a message show words instead of entry boxes if the boxes would be unclear: for a heartbeat, which has only the
+ * box of the previous entry, and when the boxes are too narrow for labels. Unlike a picture in the book, a board has no
+ * caption to explain them.
+ */
 function inWordsIfUnclear(message: ShownMessage, columns: Columns): ShownMessage {
   if (!message.carries) return message
 

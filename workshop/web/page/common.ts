@@ -59,8 +59,8 @@ export function onClick(name: string, handle: (value: string, event: MouseEvent)
 }
 
 /**
- * Sends a request to the lab's server.
- * @throws Error with the server's message
+ * Sends a request to the local HTTP backend, and returns its response.
+ * @throws Error with the backend's message
  */
 export async function post(request: unknown): Promise<unknown> {
   const response = await fetch("api", { method: "POST", body: JSON.stringify(request) }).catch(() => null)
@@ -75,9 +75,9 @@ export async function post(request: unknown): Promise<unknown> {
 }
 
 /**
- * Calls `listener` whenever the code may have changed: after a save, and when the server or the reader comes back.
- *
- * A browser opens only six connections to a server, and listening takes one. So hidden tabs and the book's frames do
+ * Calls `listener` whenever the student's code may have changed: after a file is saved, after reconnecting to the
+ * backend, and when the tab becomes visible again.
+ * ¶ A browser opens only six connections to a host, and listening takes one. So hidden tabs and the book's iframes do
  * not listen, or a few of them would keep every other page from loading.
  */
 export function onSave(listener: () => void): void {

@@ -1,4 +1,7 @@
-/** What the game and the lab put around the board. The styles are in `frame.css`. */
+/**
+ * Helpers for the layout around the board in the game and the lab: panels, focus and scrolling. The styles are in
+ * `frame.css`.
+ */
 import { countGutters } from "../board/traffic.ts"
 import { html, type Markup } from "../markup.ts"
 
@@ -12,7 +15,10 @@ export function panelView(name: string, content: Markup): Markup {
     </div>`
 }
 
-/** On a wide screen, a board with more servers is drawn smaller, so that its moves stay in sight. */
+/**
+ * Tells the stylesheet how many servers and gutters the board has. On a wide screen, a board with more of them is drawn
+ * smaller, so that its buttons stay in sight.
+ */
 export function makeRoomFor(servers: number, { gutters = countGutters(servers) } = {}): void {
   document.body.style.setProperty("--servers", String(servers))
   document.body.style.setProperty("--rows", String(servers + gutters))

@@ -1,3 +1,6 @@
+/**
+ * The type of the items in the exam question "Unsafe, slow or harmless?". Each describes one change to Raft's rules.
+ */
 import type { BankItem } from "../topics.ts"
 
 export const verdicts = ["unsafe", "slow", "harmless"] as const
@@ -6,14 +9,14 @@ export type ChangeVerdict = (typeof verdicts)[number]
 
 /** A change to Raft, for the student to judge. */
 export interface RuleChange extends BankItem {
-  /** Every exam paper has as many subtle changes as plain ones. */
+  /** Whether the change is one of the harder ones. Every exam paper has as many subtle changes as plain ones. */
   readonly isSubtle: boolean
   readonly text: string
   readonly verdict: ChangeVerdict
   /**
-   * For an unsafe change, a sequence of events that ends in a safety violation. The tests replay one on the planted bug
-   * of the same id. For the others, an argument that holds for every run, since a search that finds nothing is no
-   * proof.
+   * The reason for the verdict. For an unsafe change, it is a sequence of events that ends in a safety violation, and
+   * the tests replay such a sequence on the planted bug with the same id. For a safe change, it is an argument that
+   * holds for every run, since a search that finds nothing is no proof.
    */
   readonly why: string
 }

@@ -1,3 +1,4 @@
+/** All changes to Raft's rules that the question "Unsafe, slow or harmless?" can ask about. */
 import type { RuleChange } from "./change.ts"
 import { consensus } from "./consensus.ts"
 import { elections } from "./elections.ts"

@@ -15,12 +15,15 @@ export class NemesisError extends Error {
   override readonly name = "NemesisError"
 }
 
-/** More than every kind of attack on every server and message of a step. */
+/**
+ * The most attacks that a nemesis may return for one step. It is enough for every kind of attack on every server and
+ * message.
+ */
 const maxAttacks = 100
 
 /**
- * The nemesis gets frozen data, and the simulator gets copies of its attacks. Those that are not in `attack.ts` cause a
- * `NemesisError`.
+ * Wraps a nemesis so that it cannot cheat. The nemesis gets frozen data, and the simulator gets validated copies of its
+ * attacks. An attack that `attack.ts` does not define causes a `NemesisError`.
  */
 export function withFairPlay(create: CreateNemesis): CreateNemesis {
   return (random) => {

@@ -22,7 +22,8 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
   const rows = rowsOf(run)
   const keyTime = keyTimeOf(run)
 
-  // What follows that time shows why the attack went no further, or why the cluster did not recover.
+  // The rows after the key time are shown too, since they tell why the attack went no further, or why the cluster did
+  // not recover.
   const center = rows.findLastIndex(({ at }) => at <= keyTime)
   const to = Math.min(rows.length, Math.max(maxRows, center + Math.ceil(maxRows / 2)))
   const from = Math.max(0, to - maxRows)
@@ -32,8 +33,9 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
 }
 
 /**
- * The time that matters most: that of the violation; or, if the cluster did not recover, of the last attack that never
- * ends. Without a violation, it is that of the last of the ticket's preconditions that the run has met.
+ * Returns the time around which a shortened table is centred. For a safety violation, it is the time of the violation.
+ * If the cluster did not recover, it is the time of the last attack that never ends. Without a violation, it is the
+ * time at which the run met the last of the ticket's preconditions that it reached.
  */
 function keyTimeOf({ violation, happenings, reached = [] }: Shown): Millis {
   if (!violation) return reached.at(-1)?.at.now ?? 0

@@ -10,8 +10,8 @@ import { NemesisError, withFairPlay } from "./fair-play.ts"
 import type { Precondition, Ticket } from "../../loader/ticket.ts"
 
 /**
- * Project 9, rules 61 to 63. One successful run must not be enough, because the best nemeses that strike at random won
- * about one run in ten.
+ * A nemesis wins a ticket if it breaks the Raft in `runsToWin` of `runsPerTicket` runs (project 9, rules 61 to 63). One
+ * run must not be enough, because the best nemeses that strike at random succeed in about one run in ten.
  */
 export const runsPerTicket = 20
 export const runsToWin = 8
@@ -46,21 +46,24 @@ export function runOnce({ hunting, ticket, raft, nemesis }: HuntSetup, seed: num
 /** A summary of one nemesis's runs with successive seeds. */
 export interface TicketResult {
   readonly runs: number
-  /** The seeds of those that broke the Raft. */
+  /** The seeds of the runs that broke the Raft. */
   readonly broken: readonly number[]
   /** Whether the nemesis never attacked. */
   readonly isIdle: boolean
-  /** How many reached each precondition, up to the first one that is rare. The later ones would give the bug away. */
+  /**
+   * How many runs reached each precondition. The list ends with the first precondition that too few runs reached
+   * (`isRare`), since the later ones would give the bug away.
+   */
   readonly counts: readonly {
     readonly precondition: Precondition
     readonly reached: number
     readonly isRare: boolean
   }[]
-  /** How many ended without a majority. */
+  /** How many runs ended with a majority of the servers down. */
   readonly withoutMajority: number
   /** The run that broke the Raft soonest. */
   readonly earliestViolation: TicketRun | undefined
-  /** Of the other runs, the first that came furthest. */
+  /** Among the runs without a violation, the first that reached the most preconditions. */
   readonly nearMiss: TicketRun | undefined
 }
 
@@ -111,7 +114,7 @@ export function runSeeds(
   }
 }
 
-/** A run's happenings are large, so they are not kept. */
+/** Reduces a run to what the counts need. Its list of events (`happenings`) is too large to keep for every run. */
 const summaryOf = ({ happenings, reached, lacksMajority }: TicketRun) => ({
   isIdle: happenings.every((happening) => happening.type !== "step" || happening.attacks.length === 0),
   reached: reached.length,
@@ -146,7 +149,7 @@ function requireRepeatable(first: TicketRun, again: TicketRun): void {
   )
 }
 
-/** One line for each counter. */
+/** Formats a result as lines such as "in 3 of 20 runs, the Raft broke". */
 export function formatCounts({
   runs,
   counts,

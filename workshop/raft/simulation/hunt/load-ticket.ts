@@ -1,3 +1,4 @@
+/** Loads what is needed to run a nemesis against one of project 9's tickets (its bug reports). */
 import { memoize } from "../../../lib/memoize.ts"
 import { referenceSource } from "../../../run/code-source.ts"
 import { raftText } from "../../loader/changed-rafts.ts"
@@ -5,7 +6,7 @@ import { loadHunting, loadRaft, loadTickets, raftFromBundle } from "../../loader
 import type { TicketName } from "../../loader/ticket.ts"
 import type { HuntSetup } from "./judge-ticket.ts"
 
-/** All tickets share one copy of the simulator, which then has to be optimized only once. */
+/** Loads the tickets and the simulator once. With one shared copy, V8 has to optimize the simulator only once. */
 const loadShared = memoize(async () => {
   const { tickets } = await loadTickets()
   const hunting = await loadHunting(await loadRaft(referenceSource))

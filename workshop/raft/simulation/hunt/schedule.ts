@@ -69,8 +69,8 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
 }
 
 /**
- * Keeps the crashes, the steps that change something, and those that send a message to one that does. Most heartbeats
- * go.
+ * Removes the steps that have no influence on the run, such as most heartbeats. It keeps the crashes, the steps that
+ * change a server's state, and the steps that send a message which a kept step receives.
  */
 function withoutIdleSteps(run: readonly Happening[]): readonly Happening[] {
   const heard = new Set<RaftEvent>()

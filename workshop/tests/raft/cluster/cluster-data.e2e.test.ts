@@ -1,4 +1,7 @@
-/** Data that other code has left must not make correct code look faulty. */
+/**
+ * Tests that `cluster` and `run` notice a data folder that different code has written, so that such data does not make
+ * correct code look faulty.
+ */
 import { beforeEach, expect, test } from "vitest"
 import { adviceFor } from "../../../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
 import { freePort } from "../../../lib/ports.ts"

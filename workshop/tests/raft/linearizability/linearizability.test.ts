@@ -1,3 +1,7 @@
+/**
+ * Tests the linearizability checker: against brute force on small histories, and on large histories with one wrong
+ * read.
+ */
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import { Random } from "../../../lib/random.ts"
@@ -44,7 +48,7 @@ function apply(state: string | null, operation: Operation): string | null | unde
 
 const values = fc.constantFrom("1", "2", "3")
 
-/** An operation stays unanswered if two coins both say so: one time in four. */
+/** Random times for an operation. It gets no reply if two random booleans are both true, which is one time in four. */
 const times = fc
   .tuple(fc.nat(12), fc.nat(6), fc.boolean(), fc.boolean())
   .map(([invoked, duration, coin1, coin2]) => ({ invoked, returned: coin1 && coin2 ? null : invoked + duration }))
@@ -142,8 +146,8 @@ test.each([
 })
 
 test("a search that takes too long is inconclusive and does not count as a pass", () => {
-  // A valid order would be a path that uses each of these edges once. There is no such path, but there are many long
-  // dead ends.
+  // Each compare-and-set is an edge from one value to another, and a valid order would be a path that uses every edge
+  // once. There is no such path, but there are many long dead ends.
   const names = ["0", "1", "2", "3", "4", "5", "6", "7"]
   const pairs = names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const))
   const changes = [[null, "0"] as const, ...pairs, ["1", "0"] as const, ["1", "0"] as const]

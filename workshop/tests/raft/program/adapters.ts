@@ -1,4 +1,7 @@
-/** The adapters in docs/adapters, with edits that plant bugs. */
+/**
+ * Helpers for the tests of `--program`. They copy the example adapters in docs/adapters, and plant bugs in the copies
+ * by replacing text.
+ */
 
 import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs"

@@ -1,4 +1,7 @@
-/** What is inferred from replies (see workshop/raft/program/README.md), in steps that a search reaches only rarely. */
+/**
+ * Tests what `--program` infers from an adapter's replies (see workshop/raft/program/README.md). The replies are
+ * scripted, since a search reaches these situations only rarely.
+ */
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { loadTesting } from "../../../raft/loader/loader.ts"

@@ -1,4 +1,7 @@
-/** `--program`, with the adapters in docs/adapters. Each planted bug has a seed that finds it at once. */
+/**
+ * Tests `--program` with the example adapters in docs/adapters, as they are and with planted bugs. Each bug comes with
+ * a seed that finds it at once.
+ */
 import { spawn } from "node:child_process"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -16,7 +19,10 @@ import {
   type Edit,
 } from "./adapters.ts"
 
-/** Starts `workshop …` in a process of its own, since the adapter shares its standard error. */
+/**
+ * Starts `workshop …` in a process of its own. The adapter writes to the workshop's standard error, which only a
+ * separate process lets the test capture.
+ */
 const start = (...args: readonly string[]) => spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), ...args])
 
 const countsTwice = [

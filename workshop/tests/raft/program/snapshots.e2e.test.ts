@@ -1,4 +1,7 @@
-/** `--program` with snapshots. Each planted bug has a seed that finds it at once. */
+/**
+ * Tests `--program` on a Raft with snapshots (`compacting.py`), as it is and with planted bugs. Each bug comes with a
+ * seed that finds it at once.
+ */
 import { expect, test } from "vitest"
 import {
   expectSameInLab,
@@ -132,7 +135,10 @@ const compactsAtOnce = inCompacting(
   "        super().decide(last)\n        self.decided >= self.base and self.compact()\n",
 )
 
-/** A follower that has an entry of the leader's own term knows that two of three servers have it. */
+/**
+ * An edit that lets a follower commit an entry of the leader's term before the leader does. That is safe with three
+ * servers, since the two of them are a majority.
+ */
 const followerCommits = inRaft(
   "min(sync.decided, length - 1)",
   "length - 1 if self.epoch_before(length) == self.epoch else min(sync.decided, length - 1)",

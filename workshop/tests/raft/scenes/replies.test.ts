@@ -1,3 +1,7 @@
+/**
+ * Tests the reasons that the lab and the game give for a server's reply. Actions such as `t1` (n1 times out) and `V12`
+ * (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/notation.ts`.
+ */
 import { expect, test } from "vitest"
 import { describeRefusal } from "../../../game/reasons.ts"
 import { paraphrase } from "../../../lab/page/descriptions.ts"

@@ -1,3 +1,4 @@
+/** Tests how a simulation's timeline shows faults that overlap. */
 import { expect, test } from "vitest"
 import type { TraceEvent } from "../../../../projects/09-simulation/contract.ts"
 import { formatTimeline } from "../../../raft/simulation/simulation-timeline.ts"
