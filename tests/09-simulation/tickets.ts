@@ -60,7 +60,7 @@ const ticketA: Ticket = {
   bug: "ticket-a",
   preconditions: [
     {
-      what: "two servers were candidates in the same term",
+      description: "two servers were candidates in the same term",
       hint: "Both leaders were candidates in that term first. Usually the first candidate's request arrives before anybody else times out. What was it like that night?",
       find: firstStep((seen) => {
         const isOtherCandidate = (other: RaftNode) =>
@@ -69,12 +69,12 @@ const ticketA: Ticket = {
       }),
     },
     {
-      what: "a server restarted in the middle of such an election, and heard from a candidate afterwards",
+      description: "a server restarted in the middle of such an election, and heard from a candidate afterwards",
       hint: "Each candidate needs one more vote, and there is only one more server. At which moment could its restart matter? It hears nothing while it is down.",
       find: (run) => askedAgain(run)[0],
     },
     {
-      what: "its reply reached a candidate that was still waiting",
+      description: "its reply reached a candidate that was still waiting",
       hint: "Look at the second candidate in the timeline. What makes it give up before the reply arrives, and who sends that?",
       find: (run) => {
         const replies = new Set<Seen["event"]>(askedAgain(run).flatMap(({ seen }) => seen.sent))
@@ -126,17 +126,17 @@ const ticketB: Ticket = {
   bug: "timer-reset-on-refusal",
   preconditions: [
     {
-      what: "a leader crashed for good, and the other two were up in the end",
+      description: "a leader crashed for good, and the other two were up in the end",
       hint: "The ticket says that the machine died. How long must the crash last? And the other two must not meet the same fate.",
       find: (run) => afterLeaderCrash(run)[0],
     },
     {
-      what: "one of the two campaigned, although it could not win",
+      description: "one of the two campaigned, although it could not win",
       hint: "One of them had just been repaired. What does a server lack that has been away, and why does that matter in an election? It must still lack that when the leader dies.",
       find: (run) => findStep(afterLeaderCrash(run), refusesOldLog),
     },
     {
-      what: "it campaigned ten times in a row, and the other not once",
+      description: "it campaigned ten times in a row, and the other not once",
       hint: "As soon as the other server campaigns, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
       find: (run) => {
         let inARow = 0
@@ -188,7 +188,7 @@ const ticketC: Ticket = {
   bug: "commit-old-term",
   preconditions: [
     {
-      what: "a leader was elected with an entry that no other server had",
+      description: "a leader was elected with an entry that no other server had",
       hint: "The write must have been in some log, and not in all of them. When does only one server have an entry? How can you keep it that way?",
       find: firstStep((seen) => {
         const lastOffset = seen.after.log.entries.length - 1
@@ -197,12 +197,12 @@ const ticketC: Ticket = {
       }),
     },
     {
-      what: "a follower received an entry from an earlier term, and none from the leader's own",
+      description: "a follower received an entry from an earlier term, and none from the leader's own",
       hint: "A leader that has come back needs a moment to pass on what it has. Do you crash it too early? If a new command arrives first, do you crash it too late?",
       find: firstStep(takesOldEntry),
     },
     {
-      what: "meanwhile, the third server had an entry from a later term instead",
+      description: "meanwhile, the third server had an entry from a later term instead",
       hint: "None of the leaders stayed for long. What has to happen to the second leader? A run has only three seconds, so each election that you can fit in is another chance.",
       find: firstStep(
         (seen) =>
@@ -210,7 +210,7 @@ const ticketC: Ticket = {
       ),
     },
     {
-      what: "the entry was committed while the third server still lacked it",
+      description: "the entry was committed while the third server still lacked it",
       hint: "The write has to be committed, and the third server must not hear of it. Until when must the leader last, and not a moment longer?",
       find: firstStep(({ before, after, others }) => {
         if (after.role !== "leader" || after.commitIndex <= before.commitIndex) return false

@@ -60,8 +60,8 @@ export const rewrite = (page: string): string => page.replace(/(^|\/)README\.md$
  * @param sources  the paths of the files that the book is built from
  */
 export function pageOf(path: string, sources: readonly string[]): string | undefined {
-  const candidates = [sourcePage(path), join(path, "README.md"), path]
-  const page = candidates.find((candidate) => sources.includes(candidate))
+  const possiblePages = [sourcePage(path), join(path, "README.md"), path]
+  const page = possiblePages.find((possible) => sources.includes(possible))
   return page === undefined ? undefined : rewrite(page)
 }
 

@@ -25,13 +25,13 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8")
 export const drawingView = (path: string, description: string): Markup =>
   new Markup(inlinePicture(read(path), description))
 
-function labAddress({ scene }: PictureSource, at: number, { from, id }: Placement): string {
+function labUrl({ scene }: PictureSource, at: number, { from, id }: Placement): string {
   const wayBack = `${rewrite(from).replace(/\.md$/, ".html")}#${id}`
   return `${pathToRoot(from)}lab/index.html#scene=${scene}&step=${at}&from=${encodeURIComponent(wayBack)}`
 }
 
 const labLinkView = (source: PictureSource, placement: Placement): Markup =>
-  html`<a class="lab" href="${labAddress(source, source.at, placement)}" target="_self">Open this step in the lab</a>`
+  html`<a class="lab" href="${labUrl(source, source.at, placement)}" target="_self">Open this step in the lab</a>`
 
 /**
  * Shows a still picture with a link to the lab. It uses `<span>`, because a picture is inside a paragraph, where
@@ -57,7 +57,7 @@ export function playerView(
 
   const steps = stepsOf(source, animation).map(({ at, caption }, i) => {
     const drawing = new Markup(inlinePicture(drawings[i] ?? "", caption))
-    return html`<span data-time="${i === 0 ? "now" : "future"}" data-lab="${labAddress(source, at, placement)}"
+    return html`<span data-time="${i === 0 ? "now" : "future"}" data-lab="${labUrl(source, at, placement)}"
       >${drawing}</span
     >`
   })

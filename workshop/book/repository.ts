@@ -4,19 +4,19 @@ import { tryGit } from "../lib/git.ts"
 import { root } from "../lib/root.ts"
 
 /** The repository's web URL, taken from GitHub Actions or git's `origin` remote; `undefined` if there is none. */
-export function repositoryAddress(): string | undefined {
+export function repositoryUrl(): string | undefined {
   const { GITHUB_REPOSITORY: name, GITHUB_SERVER_URL: server = "" } = process.env
-  return webAddress(name === undefined ? tryGit(root, ["remote", "get-url", "origin"]) : `${server}/${name}`)
+  return toHttpsUrl(name === undefined ? tryGit(root, ["remote", "get-url", "origin"]) : `${server}/${name}`)
 }
 
 /** The commands that give a visitor a clone; none if the repository's address is not known. */
 export function cloneCommands(): readonly string[] {
-  const address = repositoryAddress()
-  return address === undefined ? [] : [`git clone ${address}`, `cd ${basename(address, ".git")}`]
+  const url = repositoryUrl()
+  return url === undefined ? [] : [`git clone ${url}`, `cd ${basename(url, ".git")}`]
 }
 
 /** Converts a remote such as `git@example.org:ann/raft.git` to an HTTPS URL, removing any user name or token. */
-function webAddress(remote: string | undefined): string | undefined {
+function toHttpsUrl(remote: string | undefined): string | undefined {
   // The form `user@host:path` has no scheme, so the last alternative is only a lookahead.
   const scheme = /(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))/
   const user = /(?:[^/@]*@)?/

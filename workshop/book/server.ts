@@ -3,7 +3,7 @@
  * does.
  */
 import { setTimeout as wait } from "node:timers/promises"
-import { gameOnServer, gamePage } from "../game/server.ts"
+import { gameBackend, gamePage } from "../game/backend.ts"
 import { staticCrossingFiles } from "../lab/lab-files.ts"
 import { serveLab, type Lab } from "../lab/lab-server.ts"
 import type { After } from "../lib/clean-up.ts"
@@ -35,7 +35,7 @@ export async function serveCourse(after: After, listenOptions: ListenOptions, la
     return building && (await findInBook(building, path))
   }
 
-  return await serveLab(after, listenOptions, lab, { ...(await gameOnServer()), find })
+  return await serveLab(after, listenOptions, lab, { ...(await gameBackend()), find })
 }
 
 /**

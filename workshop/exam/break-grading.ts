@@ -6,22 +6,22 @@ import { remarksOnFlaw } from "../game/game.ts"
 import { harmIn } from "../game/harm.ts"
 import { formatMove, formatMoves, parseMoves, serversIn, type Move } from "../game/moves.ts"
 import { newNearMisses } from "../game/near-misses.ts"
-import type { Played } from "../game/play.ts"
-import { nodeIn, type Position } from "../game/position.ts"
+import type { PlayedMove } from "../game/play.ts"
+import { nodeIn, type GameState } from "../game/game-state.ts"
 import { entryNames } from "../raft/scenes/replies.ts"
 import { solve, type Puzzle } from "../game/solve.ts"
 import { sentencesIn, narrate } from "../game/narration.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
-import { playUntilDecided, positionOn, puzzleForFlaw, wins } from "./break-question.ts"
+import { playUntilDecided, initialStateOf, puzzleForFlaw, wins } from "./break-question.ts"
 import { serverIds } from "./history.ts"
-import { pointsFor, pointsForLongWin, type BreakQuestion, type Graded } from "./questions.ts"
+import { pointsFor, pointsOverMoveLimit, type BreakQuestion, type Graded } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, readMoves, suggestMove, type WrittenMoves } from "./written-answers.ts"
 
-export function gradeBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Graded {
+export function gradeBreak(question: BreakQuestion, answer: string, examRafts: ExamRafts): Graded {
   const written = readMoves(answer)
-  const graded = gradeMoves(question, written, rafts)
+  const graded = gradeMoves(question, written, examRafts)
   if (written.isPlain || graded.points === pointsFor.break || graded.reviewNotes.length > 0) return graded
 
   return { ...graded, reviewNotes: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
@@ -32,16 +32,16 @@ export function gradeBreak(question: BreakQuestion, answer: string, rafts: ExamR
  * part. Any other answer earns one point for each move by which it has shortened the shortest win. Grading stops at the
  * first move that cannot be read or made.
  */
-function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Graded {
+function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, examRafts: ExamRafts): Graded {
   const flaw = findItem(flaws, question.flaw)
-  const puzzle = puzzleForFlaw(flaw, rafts)
-  const start = positionOn(question, rafts)
+  const puzzle = puzzleForFlaw(flaw, examRafts)
+  const start = initialStateOf(question, examRafts)
   if (!wins(puzzle, start, parseMoves(question.solution))) {
     throw new Error("the key's own answer does not win: the papers were made by another version of the workshop")
   }
 
   const all = playUntilDecided(puzzle, start, moves.slice(0, unreadable?.at))
-  const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw, rafts) }))
+  const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw, examRafts) }))
   const legal = all.filter(({ failure }) => failure === null)
   const end = legal.at(-1)?.after ?? start
 
@@ -49,7 +49,7 @@ function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves
   const { limit } = question
   if (harm && legal.length > limit) {
     const text = `${harm.sentence} But that took ${legal.length} moves, and the limit is ${limit}.`
-    return { points: pointsForLongWin, remarks: [...remarks, { text }], reviewNotes: [] }
+    return { points: pointsOverMoveLimit, remarks: [...remarks, { text }], reviewNotes: [] }
   }
   if (harm) {
     return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], reviewNotes: [] }
@@ -93,7 +93,7 @@ function describeNearness(movesGained: number, shortestWin: number, wasStopped: 
   return `${wasStopped ? "Before that, the goal was" : "It is"} ${distance} away; at the start, it was ${shortestWin}.`
 }
 
-function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): string {
+function describeMove(played: PlayedMove, { goal }: Flaw, { real }: ExamRafts): string {
   const narration = narrate(played, remarksOnFlaw(played, real), played.failure ? [] : newNearMisses(played, goal))
   return [...sentencesIn(narration).map(({ text }) => text), ...describeKept(played)].join(" ")
 }
@@ -102,8 +102,8 @@ function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): stri
  * Mentions conflicting entries that a follower has kept. The game's own narration omits them, since it tells only
  * changes.
  */
-function describeKept({ move, after, failure }: Played): readonly string[] {
-  if (move.kind !== "copy" || failure) return []
+function describeKept({ move, after, failure }: PlayedMove): readonly string[] {
+  if (move.kind !== "replicate" || failure) return []
 
   const leader = nodeIn(after, move.server)
   const follower = nodeIn(after, move.other)
@@ -113,14 +113,14 @@ function describeKept({ move, after, failure }: Played): readonly string[] {
   return [`${follower.id} has confirmed ${leader.id}'s log, but keeps its own ${entryNames(kept)}.`]
 }
 
-const describeIfWins = (puzzle: Puzzle, start: Position, moves: readonly Move[]): string | undefined =>
+const describeIfWins = (puzzle: Puzzle, start: GameState, moves: readonly Move[]): string | undefined =>
   wins(puzzle, start, moves) ? "Without it, the answer wins." : undefined
 
 /**
  * Says whether the answer would win if its impossible move (at index `at`) were left out, or named one different
  * server. This helps the teacher to tell a slip of the pen from a misunderstanding.
  */
-function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[], at: number): string | undefined {
+function describeRepair(puzzle: Puzzle, start: GameState, moves: readonly Move[], at: number): string | undefined {
   const without = describeIfWins(puzzle, start, moves.toSpliced(at, 1))
   const move = moves[at]
   if (without !== undefined || !move) return without

@@ -7,8 +7,8 @@ import { harmIn, hasWrite, leadersIn } from "../game/harm.ts"
 import { startOf } from "../game/level.ts"
 import { formatMoves, parseMoves, renamingsOf, type Move } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
-import { play, type Played } from "../game/play.ts"
-import type { Position } from "../game/position.ts"
+import { play, type PlayedMove } from "../game/play.ts"
+import type { GameState } from "../game/game-state.ts"
 import { majorityOf } from "../game/reasons.ts"
 import { solve, type Puzzle } from "../game/solve.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
@@ -18,11 +18,11 @@ import type { BreakQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { isSame } from "../lib/is-same.ts"
 
-export function puzzleForFlaw(flaw: Flaw, rafts: ExamRafts): Puzzle {
+export function puzzleForFlaw(flaw: Flaw, examRafts: ExamRafts): Puzzle {
   return {
-    raft: rafts.withFlaw(flaw),
+    raft: examRafts.withFlaw(flaw),
     movesIn: flaw.goal === "two leaders" ? movesTowardsTwoLeaders : movesTowardsLostWrite,
-    isWon: (position) => harmIn(position, flaw.goal) !== null,
+    isWon: (gameState) => harmIn(gameState, flaw.goal) !== null,
   }
 }
 
@@ -34,16 +34,16 @@ export function puzzleForFlaw(flaw: Flaw, rafts: ExamRafts): Puzzle {
  * starts a new term, so the second leader must collect its votes one at a time: its own by a timeout, and the others by
  * asking.
  */
-function movesTowardsTwoLeaders(position: Position, movesLeft: number): readonly Move[] {
-  const votesMissing = position.nodes.map(
+function movesTowardsTwoLeaders(gameState: GameState, movesLeft: number): readonly Move[] {
+  const votesMissing = gameState.nodes.map(
     (node) => majorityOf(node) - (node.role === "candidate" ? node.votesGranted.length : 0),
   )
   const missing = Math.min(...votesMissing)
 
   if (movesLeft < missing) return []
   return offeredMoves(
-    position,
-    movesLeft === missing ? ["timeout", "ask"] : ["elect", "copy", "restart", "timeout", "ask"],
+    gameState,
+    movesLeft === missing ? ["timeout", "requestVote"] : ["elect", "replicate", "restart", "timeout", "requestVote"],
   )
 }
 
@@ -53,16 +53,16 @@ function movesTowardsTwoLeaders(position: Position, movesLeft: number): readonly
  * the new leader lacks. Any other election in the last two moves is left out: the two moves could be swapped, or a
  * restart would have the same effect. Single timeouts, single vote requests and restarts of followers are never needed.
  */
-function movesTowardsLostWrite(position: Position, movesLeft: number): readonly Move[] {
-  const leaders = leadersIn(position).map(({ id }) => id)
-  const lacking = position.nodes
-    .filter((node) => position.saved.some((write) => !hasWrite(node, write)))
+function movesTowardsLostWrite(gameState: GameState, movesLeft: number): readonly Move[] {
+  const leaders = leadersIn(gameState).map(({ id }) => id)
+  const lacking = gameState.nodes
+    .filter((node) => gameState.saved.some((write) => !hasWrite(node, write)))
     .map(({ id }) => id)
   const mayElect = movesLeft > 2 || lacking.length > 0
 
   const offered = offeredMoves(
-    position,
-    mayElect ? ["elect", "write", "copy", "restart"] : ["write", "copy", "restart"],
+    gameState,
+    mayElect ? ["elect", "write", "replicate", "restart"] : ["write", "replicate", "restart"],
   )
   return offered.filter((move) => {
     if (move.kind === "elect") return movesLeft > 2 || lacking.includes(move.server)
@@ -71,14 +71,21 @@ function movesTowardsLostWrite(position: Position, movesLeft: number): readonly 
   })
 }
 
-/** Returns the position that the exam paper shows, in which the student's moves begin. */
-export function positionOn({ flaw, start }: Pick<BreakQuestion, "flaw" | "start">, rafts: ExamRafts): Position {
-  return startOf({ servers: serverIds.length, start }, rafts.withFlaw(findItem(flaws, flaw)))
+/** Returns the cluster state that the exam paper shows, in which the student's moves begin. */
+export function initialStateOf(
+  { flaw, start }: Pick<BreakQuestion, "flaw" | "start">,
+  examRafts: ExamRafts,
+): GameState {
+  return startOf({ servers: serverIds.length, start }, examRafts.withFlaw(findItem(flaws, flaw)))
 }
 
 /** Plays moves until they win, or one fails. */
-export function playUntilDecided({ raft, isWon }: Puzzle, start: Position, moves: readonly Move[]): readonly Played[] {
-  const all: Played[] = []
+export function playUntilDecided(
+  { raft, isWon }: Puzzle,
+  start: GameState,
+  moves: readonly Move[],
+): readonly PlayedMove[] {
+  const all: PlayedMove[] = []
 
   for (const move of moves) {
     const played = play(raft, all.at(-1)?.after ?? start, move)
@@ -89,7 +96,7 @@ export function playUntilDecided({ raft, isWon }: Puzzle, start: Position, moves
   return all
 }
 
-export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): boolean {
+export function wins(puzzle: Puzzle, start: GameState, moves: readonly Move[]): boolean {
   const last = playUntilDecided(puzzle, start, moves).at(-1)
   return last?.failure === null && puzzle.isWon(last.after)
 }
@@ -101,40 +108,40 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
 const spareMoves = 2
 
 /**
- * Generates a question. It tries random positions until it finds one that can be won with the flaw's `plan`, has no
- * shorter win, and is not too easy to guess.
+ * Generates a question. It tries random cluster states until it finds one that can be won with the flaw's `plan`, has
+ * no shorter win, and is not too easy to guess.
  * @param neighbours  the questions of students who may sit nearby. Their solutions must not win the new question, and
  *   its solution must not win theirs
  */
 export function makeBreakQuestion(
   flaw: Flaw,
-  rafts: ExamRafts,
+  examRafts: ExamRafts,
   random: Random,
   neighbours: readonly BreakQuestion[] = [],
 ): BreakQuestion {
   const { plan } = flaw
-  const puzzle = puzzleForFlaw(flaw, rafts)
+  const puzzle = puzzleForFlaw(flaw, examRafts)
 
   const byPlan: Puzzle = {
     ...puzzle,
-    movesIn: (position, movesLeft) =>
-      puzzle.movesIn(position, movesLeft).filter(({ kind }) => kind === plan.at(-movesLeft)),
+    movesIn: (gameState, movesLeft) =>
+      puzzle.movesIn(gameState, movesLeft).filter(({ kind }) => kind === plan.at(-movesLeft)),
   }
 
   const others = neighbours.map((neighbour) => ({
-    start: positionOn(neighbour, rafts),
+    start: initialStateOf(neighbour, examRafts),
     moves: parseMoves(neighbour.solution),
   }))
 
   for (;;) {
-    const history = randomHistory(rafts.real, flaw.opening, random)
-    if (!history || !hasDifferentLogs(history.position)) continue
+    const history = randomHistory(examRafts.real, flaw.opening, random)
+    if (!history || !hasDifferentLogs(history.gameState)) continue
 
     const question = { kind: "break", flaw: flaw.id, start: formatMoves(history.moves) } as const
-    const start = positionOn(question, rafts)
+    const start = initialStateOf(question, examRafts)
 
     // The history was played on the correct Raft. It must give the same logs and committed writes on the flawed one.
-    if (!isSame(logsIn(start), logsIn(history.position)) || !isSame(start.saved, history.position.saved)) continue
+    if (!isSame(logsIn(start), logsIn(history.gameState)) || !isSame(start.saved, history.gameState.saved)) continue
     if (others.some(({ moves }) => wins(puzzle, start, moves))) continue
 
     const found = solve(byPlan, start, { depth: plan.length })
@@ -148,17 +155,17 @@ export function makeBreakQuestion(
   }
 }
 
-const logsIn = ({ nodes }: Position): readonly string[] => nodes.map(({ log }) => JSON.stringify(log))
+const logsIn = ({ nodes }: GameState): readonly string[] => nodes.map(({ log }) => JSON.stringify(log))
 
 const minDistinctLogs = 3
 
-const hasDifferentLogs = (position: Position): boolean => new Set(logsIn(position)).size >= minDistinctLogs
+const hasDifferentLogs = (gameState: GameState): boolean => new Set(logsIn(gameState)).size >= minDistinctLogs
 
 /**
  * Whether the solution still wins under more than a tenth of all ways to rename the servers. If so, a student could
  * pass by knowing the kinds of move, and picking the servers blindly or copying them from a neighbour.
  */
-function isEasyToGuess(puzzle: Puzzle, start: Position, solution: readonly Move[]): boolean {
+function isEasyToGuess(puzzle: Puzzle, start: GameState, solution: readonly Move[]): boolean {
   const guesses = renamingsOf(formatMoves(solution), serverIds)
   return guesses.filter((moves) => wins(puzzle, start, moves)).length > guesses.length / 10
 }

@@ -11,7 +11,7 @@ import { changes } from "./bank/changes/index.ts"
 import { explanations } from "./bank/explanations.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { topics as allTopics, type BankItem, type Topic } from "./bank/topics.ts"
-import { makeBreakQuestion, positionOn } from "./break-question.ts"
+import { makeBreakQuestion, initialStateOf } from "./break-question.ts"
 import { makeLogsQuestion } from "./logs-question.ts"
 import type { BreakQuestion, ExplainQuestion, OwnChange, OwnExplanation, ExamQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
@@ -124,8 +124,8 @@ function requirePossibleCount(questions: number, slots: readonly Slot[], own: Ow
  */
 function alternateFlaws(remaining: readonly Flaw[], previous?: Flaw): readonly Flaw[] {
   const wantedLength = previous?.plan.length === 3 ? 4 : 3
-  const candidates = remaining.filter(({ plan }) => plan.length === wantedLength)
-  const flaw = candidates.find(({ topic }) => topic !== previous?.topic) ?? candidates[0] ?? remaining[0]
+  const matching = remaining.filter(({ plan }) => plan.length === wantedLength)
+  const flaw = matching.find(({ topic }) => topic !== previous?.topic) ?? matching[0] ?? remaining[0]
   if (!flaw) return []
 
   const others = remaining.toSpliced(remaining.indexOf(flaw), 1)
@@ -139,13 +139,13 @@ function alternateFlaws(remaining: readonly Flaw[], previous?: Flaw): readonly F
 const neighbourDistance = 4
 
 /**
- * Makes each student's exam paper. No two of them have the same position or the same logs.
+ * Makes each student's exam paper. No two of them have the same cluster state or the same logs.
  * @returns a function from a text that identifies a student to that student's questions
  */
 export function createPaperMaker(
   seed: string,
   slots: readonly Slot[],
-  rafts: ExamRafts,
+  examRafts: ExamRafts,
 ): (student: string) => readonly ExamQuestion[] {
   const taken = new Set<string>()
   const breaks: BreakQuestion[] = []
@@ -153,7 +153,7 @@ export function createPaperMaker(
   const makeUnique = <Made extends ExamQuestion>(make: () => Made): Made => {
     for (;;) {
       const question = make()
-      const key = keyOf(question, rafts)
+      const key = keyOf(question, examRafts)
       if (taken.has(key)) continue
 
       taken.add(key)
@@ -167,7 +167,7 @@ export function createPaperMaker(
       switch (slot.kind) {
         case "break": {
           const before = breaks.filter(({ flaw }) => flaw === slot.flaw.id).slice(-neighbourDistance)
-          const question = makeUnique(() => makeBreakQuestion(slot.flaw, rafts, random, before))
+          const question = makeUnique(() => makeBreakQuestion(slot.flaw, examRafts, random, before))
           breaks.push(question)
           return question
         }
@@ -185,9 +185,11 @@ export function createPaperMaker(
  * Returns a text by which duplicate questions are found. For "Break this Raft", it has only the roles, terms and logs,
  * since different moves can lead to the same picture.
  */
-function keyOf(question: ExamQuestion, rafts: ExamRafts): string {
+function keyOf(question: ExamQuestion, examRafts: ExamRafts): string {
   if (question.kind !== "break") return JSON.stringify(question)
-  return JSON.stringify(positionOn(question, rafts).nodes.map(({ role, currentTerm, log }) => [role, currentTerm, log]))
+  return JSON.stringify(
+    initialStateOf(question, examRafts).nodes.map(({ role, currentTerm, log }) => [role, currentTerm, log]),
+  )
 }
 
 /**

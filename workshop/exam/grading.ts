@@ -21,9 +21,14 @@ import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answ
  * Grades one question. If the teacher has entered points by hand, they replace the automatic result.
  * @param number  the question's number, from 1
  */
-export function gradeQuestion(question: ExamQuestion, number: number, answers: ExamAnswers, rafts: ExamRafts): Graded {
+export function gradeQuestion(
+  question: ExamQuestion,
+  number: number,
+  answers: ExamAnswers,
+  examRafts: ExamRafts,
+): Graded {
   const written = answerFieldsOf(question, number).map((field) => answers[field] ?? "")
-  const graded = gradeAutomatically(question, written, rafts)
+  const graded = gradeAutomatically(question, written, examRafts)
 
   const byHand = (answers[pointsField(number)] ?? "").trim()
   if (byHand === "") return graded
@@ -43,11 +48,11 @@ export function gradeQuestion(question: ExamQuestion, number: number, answers: E
   return { points, remarks, reviewNotes: [] }
 }
 
-function gradeAutomatically(question: ExamQuestion, written: readonly string[], rafts: ExamRafts): Graded {
+function gradeAutomatically(question: ExamQuestion, written: readonly string[], examRafts: ExamRafts): Graded {
   const [first = "", second = ""] = written
   switch (question.kind) {
     case "break":
-      return gradeBreak(question, first, rafts)
+      return gradeBreak(question, first, examRafts)
     case "logs":
       return gradeLogs(question, first, second)
     case "changes":

@@ -1,11 +1,12 @@
 /**
- * Plays random moves on a correct Raft. The positions in "Break this Raft" are made this way, so each can really occur.
+ * Plays random moves on a correct Raft. The cluster states in "Break this Raft" are made this way, so each can really
+ * occur.
  */
 import type { Random } from "../lib/random.ts"
 import { moveTypeOf, type Move, type MoveType } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
 import { play } from "../game/play.ts"
-import { newPosition, nodeIn, type GameRaft, type Position } from "../game/position.ts"
+import { newGameState, nodeIn, type GameRaft, type GameState } from "../game/game-state.ts"
 
 /**
  * The servers in every exam question. There are five, because three would leave so few choices that a neighbour's
@@ -26,15 +27,15 @@ const weightedMoveTypes: readonly MoveType[] = [
   "write",
   "write",
   "write",
-  "copy",
-  "copy",
-  "copy",
+  "replicate",
+  "replicate",
+  "replicate",
   "restart",
 ]
 
 interface History {
   readonly moves: readonly Move[]
-  readonly position: Position
+  readonly gameState: GameState
 }
 
 /**
@@ -44,10 +45,10 @@ interface History {
  * @returns `null` if one of the `opening` moves is not possible
  */
 export function randomHistory(raft: GameRaft, opening: readonly MoveType[], random: Random): History | null {
-  let history: History = { moves: [], position: newPosition(raft, serverIds.length) }
+  let history: History = { moves: [], gameState: newGameState(raft, serverIds.length) }
 
   const isUseful = (move: Move): boolean =>
-    move.kind !== "write" || nodeIn(history.position, move.server).log.entries.length < longestLog
+    move.kind !== "write" || nodeIn(history.gameState, move.server).log.entries.length < longestLog
 
   const length = minMoves + random.next() * maxExtraMoves
   for (let i = 0; i < length; i++) {
@@ -55,7 +56,7 @@ export function randomHistory(raft: GameRaft, opening: readonly MoveType[], rand
     history = withRandomMove(raft, history, moveType, random, isUseful) ?? history
   }
 
-  for (const { id } of history.position.nodes) {
+  for (const { id } of history.gameState.nodes) {
     history = withMove(raft, history, { kind: "restart", server: id }) ?? history
   }
 
@@ -76,7 +77,7 @@ function withRandomMove(
   random: Random,
   isUseful: (move: Move) => boolean = () => true,
 ): History | null {
-  const moves = offeredMoves(history.position, [moveType]).filter(
+  const moves = offeredMoves(history.gameState, [moveType]).filter(
     (move) => moveTypeOf(move) === moveType && isUseful(move),
   )
   for (const move of random.shuffled(moves)) {
@@ -86,7 +87,7 @@ function withRandomMove(
   return null
 }
 
-function withMove(raft: GameRaft, { moves, position }: History, move: Move): History | null {
-  const { after, failure } = play(raft, position, move)
-  return failure ? null : { moves: [...moves, move], position: after }
+function withMove(raft: GameRaft, { moves, gameState }: History, move: Move): History | null {
+  const { after, failure } = play(raft, gameState, move)
+  return failure ? null : { moves: [...moves, move], gameState: after }
 }

@@ -100,8 +100,8 @@ function describeFate(logs: Logs, name: string): string {
     case "can be lost":
       return `${name} can be lost: ${fate.rival} does not have it, and can win.`
     case "safe": {
-      const what = fate.protectedBy === name ? "it" : `${fate.protectedBy}, which comes after it`
-      return `${name} is safe: ${formatList(holdersOf(logs, fate.protectedBy))} have ${what}, and they refuse every log without ${fate.protectedBy}.`
+      const protectingEntry = fate.protectedBy === name ? "it" : `${fate.protectedBy}, which comes after it`
+      return `${name} is safe: ${formatList(holdersOf(logs, fate.protectedBy))} have ${protectingEntry}, and they refuse every log without ${fate.protectedBy}.`
     }
     case "unclear":
       throw new Error(`no exam paper has an entry like ${name}`)

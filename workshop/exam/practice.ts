@@ -13,35 +13,40 @@ import { replayView } from "./views/replay-view.ts"
 import { sheetView } from "./views/sheet.ts"
 
 /** Generates a practice paper. The same number gives everybody the same paper, so that students can talk about it. */
-export function practicePaper(number: number, choice: ExamChoice, rafts: ExamRafts): readonly ExamQuestion[] {
+export function practicePaper(number: number, choice: ExamChoice, examRafts: ExamRafts): readonly ExamQuestion[] {
   const seed = `practice ${number}`
-  return createPaperMaker(seed, planExam(seed, choice), rafts)("")
+  return createPaperMaker(seed, planExam(seed, choice), examRafts)("")
 }
 
 function gradeIfAnswered(
   question: ExamQuestion,
   n: number,
   answers: ExamAnswers,
-  rafts: ExamRafts,
+  examRafts: ExamRafts,
 ): Graded | undefined {
   const isAnswered = answerFieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
-  return isAnswered && question.kind !== "explain" ? gradeQuestion(question, n, answers, rafts) : undefined
+  return isAnswered && question.kind !== "explain" ? gradeQuestion(question, n, answers, examRafts) : undefined
 }
 
 /** Shows a summary of the result at the top of a question, which is where the page scrolls to after "Check". */
 function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Graded): Markup {
-  const most = pointsFor[kind]
+  const maxPoints = pointsFor[kind]
   return html`<p class="result">
-    <b class="${points === most ? "good" : "bad"}">You get ${points} of ${most}.</b>
+    <b class="${points === maxPoints ? "good" : "bad"}">You get ${points} of ${maxPoints}.</b>
     ${kind === "break" && remarks.at(-1)?.text} <a href="#check-${n}">See why</a>
   </p>`
 }
 
 /** The "Check" button, and the points once the question has an answer. */
-function checkView(question: ExamQuestion, n: number, graded: Graded | undefined, rafts: ExamRafts): Markup | false {
+function checkView(
+  question: ExamQuestion,
+  n: number,
+  graded: Graded | undefined,
+  examRafts: ExamRafts,
+): Markup | false {
   if (question.kind === "explain") return false // only a person can grade it
 
-  const replay = graded && question.kind === "break" ? replayView(question, n, graded, rafts) : undefined
+  const replay = graded && question.kind === "break" ? replayView(question, n, graded, examRafts) : undefined
   return html`<button id="check-${n}" class="next" formaction="#q${n}">Check</button>
     ${graded && gradedView(question, graded, replay)}`
 }
@@ -68,7 +73,7 @@ export function formatPractice(
   number: number,
   questions: readonly ExamQuestion[],
   answers: ExamAnswers,
-  rafts: ExamRafts,
+  examRafts: ExamRafts,
 ): string {
   const fieldView: AnswerFieldView = (field, lines) =>
     lines === 1
@@ -83,9 +88,9 @@ ${answers[field]}</textarea>`
 
   const views = questions.map((question, i) => {
     const n = i + 1
-    const graded = gradeIfAnswered(question, n, answers, rafts)
-    const footer = html`${checkView(question, n, graded, rafts)} ${hiddenAnswerView(question)}`
-    return examQuestionView(question, n, rafts, fieldView, footer, graded && resultView(question, n, graded))
+    const graded = gradeIfAnswered(question, n, answers, examRafts)
+    const footer = html`${checkView(question, n, graded, examRafts)} ${hiddenAnswerView(question)}`
+    return examQuestionView(question, n, examRafts, fieldView, footer, graded && resultView(question, n, graded))
   })
 
   const title = `Practice paper ${number}`

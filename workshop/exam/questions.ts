@@ -6,7 +6,7 @@ import { explanations } from "./bank/explanations.ts"
 import { findItem } from "./bank/topics.ts"
 
 /**
- * Break a flawed Raft. `start` are the moves that lead to the position on the exam paper, and `solution` is one
+ * Break a flawed Raft. `start` are the moves that lead to the cluster state on the exam paper, and `solution` is one
  * shortest win.
  */
 const breakQuestion = z.object({
@@ -69,7 +69,7 @@ export const pointsFor: Readonly<Record<ExamQuestion["kind"], number>> = { break
  * The points for an answer that reaches the goal, but with more moves than the limit. No answer that misses the goal
  * earns more than this.
  */
-export const pointsForLongWin = 3
+export const pointsOverMoveLimit = 3
 
 export const totalPoints = (questions: readonly ExamQuestion[]): number =>
   questions.reduce((sum, { kind }) => sum + pointsFor[kind], 0)

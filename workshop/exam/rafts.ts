@@ -1,5 +1,5 @@
 /** Loads the Raft implementations that the exam runs to generate its questions and to grade answers. */
-import type { GameRaft } from "../game/position.ts"
+import type { GameRaft } from "../game/game-state.ts"
 import { raftText } from "../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
@@ -12,7 +12,7 @@ export interface ExamRafts {
 }
 
 export async function loadExamRafts(): Promise<ExamRafts> {
-  const load = async (name: string): Promise<GameRaft> => withEveryRefusalHeeded(evaluateRaft(await raftText(name)))
+  const load = async (name: string): Promise<GameRaft> => withRetryAfterEveryRefusal(evaluateRaft(await raftText(name)))
 
   const real = await load("reference")
   const entries = await Promise.all(flaws.map(async (flaw) => [flaw, await load(flaw.raft)] as const))
@@ -33,7 +33,7 @@ export async function loadExamRafts(): Promise<ExamRafts> {
  * confirmed, since in a correct Raft such a reply is only late. With a flaw, the follower may really lack them. So the
  * wrapper resets the follower's `matchIndex` before the leader sees the refusal.
  */
-const withEveryRefusalHeeded = (raft: GameRaft): GameRaft => ({
+const withRetryAfterEveryRefusal = (raft: GameRaft): GameRaft => ({
   ...raft,
   step: (node, event) => {
     const isRefusal = event.type === "AppendEntriesResponse" && !event.success && event.term === node.currentTerm

@@ -6,8 +6,14 @@ import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt, lastIndex } from "../raft/scenes/replay.ts"
 import { isYes } from "../raft/scenes/scene.ts"
 import type { Step } from "./play.ts"
-import { isReply, replyTo, respond, type GameRaft, type Input, type Result } from "./position.ts"
-import { describeRefusal, describeUncounted, describeUnsaved, describeUnsure, describeWaiting } from "./reasons.ts"
+import { isReply, replyTo, respond, type GameRaft, type Input, type StepResult } from "./game-state.ts"
+import {
+  describeRefusal,
+  describeUncounted,
+  describeUnsaved,
+  describeNoCommitInTerm,
+  describeWaiting,
+} from "./reasons.ts"
 import { entryNames } from "../raft/scenes/replies.ts"
 
 export interface FlawDifference {
@@ -25,7 +31,7 @@ export interface FlawDifference {
  * Repeats a step on another Raft, with the same state and input. Returns `null` if that Raft throws, as it may in a
  * state that it would never reach by itself.
  */
-export function resultOn(raft: GameRaft, { before, input }: Step): Result | null {
+export function resultOn(raft: GameRaft, { before, input }: Step): StepResult | null {
   try {
     return respond(raft, before, input)
   } catch {
@@ -43,18 +49,19 @@ export function flawIn(step: Step, real: GameRaft): FlawDifference | null {
   // A read may be answered only once an entry of the leader's term is committed. Comparing this step would not show
   // that flaw: the wrong decision was taken in an earlier step, and from that state on, real Raft would answer too.
   const hasCommittedInTerm = entryAt(state.log, state.commitIndex)?.term === state.currentTerm
-  if (countReadAnswers(step.result) > 0 && !hasCommittedInTerm) return { instead: describeUnsure(state), how: "waits" }
+  if (countReadAnswers(step.result) > 0 && !hasCommittedInTerm)
+    return { instead: describeNoCommitInTerm(state), how: "waits" }
 
   return differenceIn(step, step.result, resultOn(real, step))
 }
 
-const countReadAnswers = ({ effects }: Result): number => effects.filter(({ type }) => type === "readable").length
+const countReadAnswers = ({ effects }: StepResult): number => effects.filter(({ type }) => type === "readable").length
 
 /** Compares two results of the same step. Returns `null` if they agree in all that a player can see. */
 export function differenceIn(
   { before, input }: Step,
-  flawed: Result | null,
-  correct: Result | null,
+  flawed: StepResult | null,
+  correct: StepResult | null,
 ): FlawDifference | null {
   if (!flawed || !correct) return null
 
@@ -71,11 +78,16 @@ export function differenceIn(
     describeStateDifference(before, input, flawed.state, correct.state)
   if (decision !== null) return { instead: decision, how: "does" }
 
-  const reasonToWait = describeEarlyPromise(flawed, correct)
+  const reasonToWait = describeEarlyCommitOrRead(flawed, correct)
   return reasonToWait === null ? null : { instead: reasonToWait, how: "waits" }
 }
 
-function describeReplyDifference(before: RaftNode, input: Input, flawed: Result, correct: Result): string | null {
+function describeReplyDifference(
+  before: RaftNode,
+  input: Input,
+  flawed: StepResult,
+  correct: StepResult,
+): string | null {
   if (!("from" in input) || isReply(input)) return null
 
   const flawedReply = replyTo(input, flawed)
@@ -113,7 +125,7 @@ function describeStateDifference(before: RaftNode, input: Input, flawed: RaftNod
 }
 
 /** If the flawed Raft commits an entry or answers a read too early, says why the correct one waits. */
-function describeEarlyPromise(flawed: Result, correct: Result): string | null {
+function describeEarlyCommitOrRead(flawed: StepResult, correct: StepResult): string | null {
   const index = flawed.state.commitIndex
   const entry = entryAt(correct.state.log, index)
   if (entry && index > correct.state.commitIndex && correct.state.role === "leader") {

@@ -11,15 +11,15 @@ import { startOf, type GameSetup } from "./level.ts"
 import { formatMove, parseMoves, serversIn, moveTypeOf, type Move, type MoveType } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
 import { offeredMoves } from "./offers.ts"
-import { isEffective, play, playAll, type Played, type Step } from "./play.ts"
-import { messagesIn, newPosition, type GameRaft, type Position } from "./position.ts"
+import { isEffective, play, playAll, type PlayedMove, type Step } from "./play.ts"
+import { messagesIn, newGameState, type GameRaft, type GameState } from "./game-state.ts"
 import { sentencesIn, narrate, type Sentence, type Narration } from "./narration.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { requestOf, toSceneAction, type SceneAction } from "../raft/scenes/scene-action.ts"
 
 /** A level's two Raft implementations: the one with the flaw, and the correct one. */
-export interface Rafts {
+export interface RaftPair {
   readonly flawed: GameRaft
   readonly real: GameRaft
 }
@@ -30,37 +30,37 @@ export type Playable = GameSetup & { readonly goal?: Goal }
 export interface Game {
   /** A narration for each move that was made successfully. */
   readonly narrations: readonly Narration[]
-  readonly position: Position
+  readonly gameState: GameState
   /** The narration of a move that failed or changed nothing. That move is undone, and later moves are ignored. */
   readonly refused: Narration | null
   /** The safety violation that the player has caused. If it is set, the game is won and over. */
   readonly harm: Harm | null
 }
 
-export function playGame(level: Playable, rafts: Rafts, moves: readonly Move[]): Game {
+export function playGame(level: Playable, raftPair: RaftPair, moves: readonly Move[]): Game {
   const narrations: Narration[] = []
-  let position = startOf(level, rafts.flawed)
+  let gameState = startOf(level, raftPair.flawed)
 
   for (const move of moves) {
-    const played = playInLevel(level, rafts.flawed, position, move)
-    const narration = narrateInLevel(level, rafts, played)
-    if (!isEffective(played)) return { narrations, position, refused: narration, harm: null }
+    const played = playInLevel(level, raftPair.flawed, gameState, move)
+    const narration = narrateInLevel(level, raftPair, played)
+    if (!isEffective(played)) return { narrations, gameState, refused: narration, harm: null }
 
     narrations.push(narration)
-    position = played.after
-    const harm = level.goal && harmIn(position, level.goal)
-    if (harm) return { narrations, position, refused: null, harm }
+    gameState = played.after
+    const harm = level.goal && harmIn(gameState, level.goal)
+    if (harm) return { narrations, gameState, refused: null, harm }
   }
 
-  return { narrations, position, refused: null, harm: null }
+  return { narrations, gameState, refused: null, harm: null }
 }
 
 /**
  * Plays a move, but refuses one that the level does not offer. A URL can hold any move, and could otherwise beat the
  * shortest win.
  */
-function playInLevel({ moveTypes }: GameSetup, raft: GameRaft, before: Position, move: Move): Played {
-  const refused: Played = { move, before, steps: [], after: before, failure: { kind: "not in this level" } }
+function playInLevel({ moveTypes }: GameSetup, raft: GameRaft, before: GameState, move: Move): PlayedMove {
+  const refused: PlayedMove = { move, before, steps: [], after: before, failure: { kind: "not in this level" } }
   const isAllowed = move.kind === "deliver" || moveTypes.includes(moveTypeOf(move))
   if (!isAllowed) return refused
 
@@ -70,8 +70,8 @@ function playInLevel({ moveTypes }: GameSetup, raft: GameRaft, before: Position,
   return isOffered(move, before, moveTypes) ? played : refused
 }
 
-function isOffered(move: Move, position: Position, moveTypes: readonly MoveType[]): boolean {
-  return offeredMoves(position, moveTypes).map(moveKey).includes(moveKey(move))
+function isOffered(move: Move, gameState: GameState, moveTypes: readonly MoveType[]): boolean {
+  return offeredMoves(gameState, moveTypes).map(moveKey).includes(moveKey(move))
 }
 
 /** A text by which moves are compared. The order in which a move names its voters does not matter. */
@@ -80,7 +80,7 @@ function moveKey(move: Move): string {
   return [moveTypeOf(move), server, ...others.toSorted()].join(" ")
 }
 
-function narrateInLevel({ goal }: Playable, { real }: Rafts, played: Played): Narration {
+function narrateInLevel({ goal }: Playable, { real }: RaftPair, played: PlayedMove): Narration {
   const remarks = remarksOnFlaw(played, real)
   if (isEffective(played)) return narrate(played, remarks, newNearMisses(played, goal))
 
@@ -94,7 +94,7 @@ function narrateInLevel({ goal }: Playable, { real }: Rafts, played: Played): Na
  * Returns a function that gives the remarks on a step. A flaw may matter in several steps of one move. Only the first
  * gets a remark, since it explains the others.
  */
-export function remarksOnFlaw({ steps }: Played, real: GameRaft): (step: Step) => readonly Sentence[] {
+export function remarksOnFlaw({ steps }: PlayedMove, real: GameRaft): (step: Step) => readonly Sentence[] {
   for (const flawedStep of steps) {
     const difference = flawIn(flawedStep, real)
     if (!difference) continue
@@ -109,8 +109,8 @@ export function remarksOnFlaw({ steps }: Played, real: GameRaft): (step: Step) =
  * Converts a game to a scene that the lab can replay, with a note after each move. Messages that the game treats as
  * lost stay in flight in the scene.
  */
-export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): Scene {
-  const start = newPosition(rafts.flawed, level.servers)
+export function sceneOf(level: Playable, raftPair: RaftPair, moves: readonly Move[]): Scene {
+  const start = newGameState(raftPair.flawed, level.servers)
   const allMoves = [...parseMoves(level.start), ...moves]
 
   const actions: SceneAction[] = []
@@ -119,14 +119,14 @@ export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): 
   ]
   let inFlight: readonly Message[] = []
 
-  for (const played of playAll(rafts.flawed, start, allMoves)) {
+  for (const played of playAll(raftPair.flawed, start, allMoves)) {
     for (const { action, result } of played.steps) {
       actions.push(toNamedAction(action, inFlight))
       const delivered = action.type === "deliver" ? inFlight.indexOf(action.message) : -1
       inFlight = [...inFlight.filter((_, i) => i !== delivered), ...messagesIn(result)]
     }
 
-    const narration = narrateInLevel(level, rafts, played)
+    const narration = narrateInLevel(level, raftPair, played)
     const sentences = sentencesIn(narration).map(({ text }) => text)
     notes.push({ at: actions.length, text: `That was “${formatMove(played.move)}”. ${sentences.join(" ")}` })
   }

@@ -3,7 +3,7 @@ import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { highlightMissingEntry, highlightTwoLeaders } from "../web/board/highlights.ts"
 import type { Highlight } from "../web/board/row.ts"
-import type { Position, SavedWrite } from "./position.ts"
+import type { GameState, SavedWrite } from "./game-state.ts"
 
 export const goals = ["two leaders", "lost write", "disagreement", "stale read"] as const
 
@@ -15,35 +15,35 @@ export interface Harm {
   readonly highlights: readonly Highlight[]
 }
 
-export function harmIn(position: Position, goal: Goal): Harm | null {
+export function harmIn(gameState: GameState, goal: Goal): Harm | null {
   switch (goal) {
     case "two leaders":
-      return twoLeaders(position)
+      return twoLeaders(gameState)
     case "lost write":
-      return lostWrite(position)
+      return lostWrite(gameState)
     case "disagreement":
-      return disagreement(position)
+      return disagreement(gameState)
     case "stale read":
-      return staleRead(position)
+      return staleRead(gameState)
   }
 }
 
-export function anyHarmIn(position: Position): Harm | null {
+export function anyHarmIn(gameState: GameState): Harm | null {
   for (const goal of goals) {
-    const harm = harmIn(position, goal)
+    const harm = harmIn(gameState, goal)
     if (harm) return harm
   }
   return null
 }
 
-export const leadersIn = ({ nodes }: Position): readonly RaftNode[] => nodes.filter(({ role }) => role === "leader")
+export const leadersIn = ({ nodes }: GameState): readonly RaftNode[] => nodes.filter(({ role }) => role === "leader")
 
 export const hasWrite = ({ log }: RaftNode, { index, entry }: Pick<SavedWrite, "index" | "entry">): boolean =>
   entryAt(log, index)?.command === entry.command
 
 /** Finds two leaders in one term, which violates Election Safety (Figure 3). */
-function twoLeaders(position: Position): Harm | null {
-  const leaders = leadersIn(position)
+function twoLeaders(gameState: GameState): Harm | null {
+  const leaders = leadersIn(gameState)
   for (const leader of leaders) {
     const { id, currentTerm } = leader
     const rival = leaders.find((other) => other.id !== id && other.currentTerm === currentTerm)
@@ -58,22 +58,22 @@ function twoLeaders(position: Position): Harm | null {
 }
 
 /** Finds a leader that lacks a write committed in an earlier term, which violates Leader Completeness (Figure 3). */
-function lostWrite(position: Position): Harm | null {
-  for (const leader of leadersIn(position)) {
-    const promised = position.saved.filter(({ byLeader, term }) => byLeader && term < leader.currentTerm)
+function lostWrite(gameState: GameState): Harm | null {
+  for (const leader of leadersIn(gameState)) {
+    const promised = gameState.saved.filter(({ byLeader, term }) => byLeader && term < leader.currentTerm)
     const lost = promised.find((write) => !hasWrite(leader, write))
     if (!lost) continue
 
     const sentence = `${lost.by} said that ${lost.entry.command} was saved. Now ${leader.id} leads a later term without it.`
-    const client = { on: "client", words: `${lost.entry.command} is lost once the others copy ${leader.id}'s log` }
-    const servers = highlightMissingEntry(position.nodes, leader.id, lost, "leads without", "saved")
+    const client = { target: "client", label: `${lost.entry.command} is lost once the others copy ${leader.id}'s log` }
+    const servers = highlightMissingEntry(gameState.nodes, leader.id, lost, "leads without", "saved")
     return { sentence, highlights: [client, ...servers] }
   }
   return null
 }
 
 /** Finds two different writes applied at one index, which violates State Machine Safety (Figure 3). */
-function disagreement({ saved }: Position): Harm | null {
+function disagreement({ saved }: GameState): Harm | null {
   for (const first of saved) {
     const second = saved.find((write) => write !== first && write.index === first.index)
     if (!second) continue
@@ -86,13 +86,13 @@ function disagreement({ saved }: Position): Harm | null {
 }
 
 const highlightConflict = ({ by, index, entry }: SavedWrite, other: SavedWrite): Highlight => ({
-  on: by,
+  target: by,
   index,
-  words: `saved ${entry.command}, not ${other.entry.command}`,
+  label: `saved ${entry.command}, not ${other.entry.command}`,
 })
 
 /** Finds a read that missed a write which was committed before the read began (section 8). */
-function staleRead({ nodes, saved, reads }: Position): Harm | null {
+function staleRead({ nodes, saved, reads }: GameState): Harm | null {
   for (const { server, savedBefore, answer } of reads) {
     if (!answer) continue
 
@@ -100,7 +100,7 @@ function staleRead({ nodes, saved, reads }: Position): Harm | null {
     if (!missed) continue
 
     const sentence = `${missed.by} said that ${missed.entry.command} was saved. After that, a client read from ${server}, and did not get it.`
-    const client = { on: "client", words: `its read did not get ${missed.entry.command}` }
+    const client = { target: "client", label: `its read did not get ${missed.entry.command}` }
     const servers = highlightMissingEntry(nodes, server, missed, "answered without", "saved")
     return { sentence, highlights: [client, ...servers] }
   }

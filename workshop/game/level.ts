@@ -2,9 +2,9 @@
 import type { Goal } from "./harm.ts"
 import { parseMoves, type MoveType } from "./moves.ts"
 import { playAll } from "./play.ts"
-import { newPosition, type GameRaft, type Position } from "./position.ts"
+import { newGameState, type GameRaft, type GameState } from "./game-state.ts"
 
-/** What a game starts with: a Raft, a first position, and the kinds of move on offer. */
+/** What a game starts with: a Raft, a first game state, and the kinds of move on offer. */
 export interface GameSetup {
   /** The name in URLs and commands. It must never change. */
   readonly id: string
@@ -14,7 +14,7 @@ export interface GameSetup {
   /** The Raft without the flaw. */
   readonly real: "reference" | "reference-11"
   readonly servers: number
-  /** The moves that lead to the first position. */
+  /** The moves that lead to the first game state. */
   readonly start: string
   readonly moveTypes: readonly MoveType[]
 }
@@ -72,9 +72,9 @@ export interface LevelGroup {
 export const fewestMovesOf = ({ solution }: Level): number | null =>
   solution === null ? null : parseMoves(solution).length
 
-/** The position in which the player makes the first move. */
-export function startOf(setup: Pick<GameSetup, "servers" | "start">, raft: GameRaft): Position {
-  const empty = newPosition(raft, setup.servers)
+/** The game state in which the player makes the first move. */
+export function startOf(setup: Pick<GameSetup, "servers" | "start">, raft: GameRaft): GameState {
+  const empty = newGameState(raft, setup.servers)
   const opening = playAll(raft, empty, parseMoves(setup.start))
   return opening.at(-1)?.after ?? empty
 }
@@ -84,5 +84,5 @@ export const defaultSetup = {
   real: "reference",
   servers: 3,
   start: "elect n1 with n2",
-  moveTypes: ["elect", "write", "copy"],
+  moveTypes: ["elect", "write", "replicate"],
 } as const

@@ -12,7 +12,7 @@ export type Move =
   /**
    * The leader `server` replicates its log to `other`: they exchange messages until neither server changes any more.
    */
-  | { readonly kind: "copy"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
+  | { readonly kind: "replicate"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
   | { readonly kind: "restart"; readonly server: ServerId }
   /** The election timer of `server` fires once. */
   | { readonly kind: "timeout"; readonly server: ServerId }
@@ -20,11 +20,11 @@ export type Move =
    * The RequestVote of the candidate `server` reaches `other`, and the reply comes back. Repeating the move delivers a
    * duplicate of the request.
    */
-  | { readonly kind: "ask"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
+  | { readonly kind: "requestVote"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
   /** The held message arrives, and its reply comes back. */
   | { readonly kind: "deliver" }
   /** An operator asks the leader `server` to make all servers members (project 11). */
-  | { readonly kind: "grow"; readonly server: ServerId }
+  | { readonly kind: "addServers"; readonly server: ServerId }
   /**
    * A client reads from `server`. To confirm that it still leads, `server` can reach only the servers in `reachable`
    * (project 11).
@@ -32,7 +32,7 @@ export type Move =
   | { readonly kind: "read"; readonly server: ServerId; readonly reachable: readonly ServerId[] }
 
 /** A kind of move that a level can offer. */
-export type MoveType = Move["kind"] | `${"copy" | "ask"}, hold ${Hold}`
+export type MoveType = Move["kind"] | `${"replicate" | "requestVote"}, hold ${Hold}`
 
 export const moveTypeOf = (move: Move): MoveType =>
   "hold" in move && move.hold !== null ? `${move.kind}, hold ${move.hold}` : move.kind
@@ -45,17 +45,17 @@ export function formatMove(move: Move): string {
       return `elect ${move.server} with ${move.voters.join(" ")}`
     case "write":
       return `write to ${move.server}`
-    case "copy":
+    case "replicate":
       return `${move.server} copies to ${move.other}${formatHold(move.hold)}`
     case "restart":
       return `restart ${move.server}`
     case "timeout":
       return `${move.server} times out`
-    case "ask":
+    case "requestVote":
       return `${move.server} asks ${move.other}${formatHold(move.hold)}`
     case "deliver":
       return "deliver"
-    case "grow":
+    case "addServers":
       return `${move.server} adds servers`
     case "read":
       if (move.reachable.length === 0) return `read from ${move.server}`
@@ -92,13 +92,13 @@ function parseMove(text: string): Move {
   // The words with `N` in place of each server, such as "N copies to N".
   const shape = words.map((word) => (isServer(word) ? "N" : word)).join(" ")
   if (/^(elect N|N wins) with( N)+$/.test(shape)) return { kind: "elect", server, voters: others }
-  if (/^N copies to N( hold (request|reply))?$/.test(shape)) return { kind: "copy", server, other, hold }
-  if (/^N asks N( hold (request|reply))?$/.test(shape)) return { kind: "ask", server, other, hold }
+  if (/^N copies to N( hold (request|reply))?$/.test(shape)) return { kind: "replicate", server, other, hold }
+  if (/^N asks N( hold (request|reply))?$/.test(shape)) return { kind: "requestVote", server, other, hold }
   if (/^read from N( with( N)+)?$/.test(shape)) return { kind: "read", server, reachable: others }
   if (shape === "write to N") return { kind: "write", server }
   if (shape === "restart N") return { kind: "restart", server }
   if (shape === "N times out") return { kind: "timeout", server }
-  if (shape === "N adds servers") return { kind: "grow", server }
+  if (shape === "N adds servers") return { kind: "addServers", server }
   if (shape === "deliver") return { kind: "deliver" }
 
   throw new Error(`“${text.trim()}” is not a move. Expected one such as “elect n1 with n2” or “n1 copies to n2”.`)

@@ -1,5 +1,5 @@
 /**
- * A narration is what the page shows for one move: the messages that travel, the position after each, and sentences
+ * A narration is what the page shows for one move: the messages that travel, the game state after each, and sentences
  * that explain them. It is plain data, so the HTTP backend can send it as JSON.
  */
 import type { Message, Term } from "../../projects/03-planning/contract.ts"
@@ -12,8 +12,8 @@ import {
   formatMessageLabel,
   formatReadAnswer,
 } from "./sentences.ts"
-import type { Played, Step } from "./play.ts"
-import { newReadAnswers, nodeIn, type Position } from "./position.ts"
+import type { PlayedMove, Step } from "./play.ts"
+import { newReadAnswers, nodeIn, type GameState } from "./game-state.ts"
 import { describeRefusal } from "./reasons.ts"
 import { requestOf } from "../raft/scenes/scene-action.ts"
 
@@ -40,15 +40,15 @@ export interface MessageInFlight {
 export interface Segment {
   readonly flight: MessageInFlight | null
   readonly sentences: readonly Sentence[]
-  readonly after: Position
+  readonly after: GameState
 }
 
 export interface Narration {
   /** The move as text, such as "n1 copies to n2". */
   readonly move: string
-  readonly before: Position
+  readonly before: GameState
   readonly segments: readonly Segment[]
-  readonly after: Position
+  readonly after: GameState
 }
 
 export const sentencesIn = ({ segments }: Narration): readonly Sentence[] =>
@@ -62,7 +62,7 @@ const asEvent = (text: string): Sentence => ({ text, kind: "event" })
  * @param last  sentences to add at the end
  */
 export function narrate(
-  played: Played,
+  played: PlayedMove,
   remarks: (step: Step) => readonly Sentence[],
   last: readonly Sentence[],
 ): Narration {
@@ -94,7 +94,7 @@ export function narrate(
   return { move: formatMove(move), before, segments, after }
 }
 
-function eventSentences(step: Step, earlier: Position, played: Played): readonly Sentence[] {
+function eventSentences(step: Step, earlier: GameState, played: PlayedMove): readonly Sentence[] {
   const events = [...describeTermJump(step, played), ...describeStep(step, earlier)]
   const refusal = "from" in step.input ? describeRefusal(step.before, step.input) : null
 
@@ -104,7 +104,7 @@ function eventSentences(step: Step, earlier: Position, played: Played): readonly
   })
 }
 
-function outcomeSentences(played: Played, segments: readonly Segment[]): readonly Sentence[] {
+function outcomeSentences(played: PlayedMove, segments: readonly Segment[]): readonly Sentence[] {
   if (played.failure) return [{ text: describeMoveFailure(played.failure, played.after), kind: "failure" }]
 
   const outcome = describeOutcome(played)
@@ -115,7 +115,7 @@ function outcomeSentences(played: Played, segments: readonly Segment[]): readonl
 /**
  * Explains why an election raises the candidate's term by more than 1: one of its voters was already in a later term.
  */
-function describeTermJump({ action, before }: Step, { move, before: start }: Played): readonly string[] {
+function describeTermJump({ action, before }: Step, { move, before: start }: PlayedMove): readonly string[] {
   if (action.type !== "timeout" || move.kind !== "elect") return []
 
   const { id, currentTerm } = before
@@ -128,7 +128,7 @@ function describeTermJump({ action, before }: Step, { move, before: start }: Pla
 }
 
 /** The message, or the client's request, that causes a step. */
-function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): MessageInFlight | null {
+function flightOf({ action, before }: Step, earlier: GameState, wasHeld: boolean): MessageInFlight | null {
   if ("message" in action) {
     const { message } = action
     const { from, to, term } = message
@@ -144,14 +144,14 @@ function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean)
 }
 
 /** The message that a move holds back, if any. */
-function flightToNetwork({ before, after }: Played): MessageInFlight | null {
+function flightToNetwork({ before, after }: PlayedMove): MessageInFlight | null {
   const { held } = after
   if (!held || before.held) return null
   return { from: held.from, to: "network", words: formatMessageLabel(held, after), term: held.term, message: held }
 }
 
 /** What a step tells the client, if anything: that writes are saved, or the answer to a read. */
-function flightToClient({ after, result: { state } }: Step, earlier: Position): MessageInFlight | null {
+function flightToClient({ after, result: { state } }: Step, earlier: GameState): MessageInFlight | null {
   const toClient = (words: string): MessageInFlight => ({
     from: state.id,
     to: "client",

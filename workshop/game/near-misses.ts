@@ -1,20 +1,20 @@
 /**
- * A "near miss" is a position that a player may mistake for a win, such as two leaders in different terms. This file
+ * A "near miss" is a game state that a player may mistake for a win, such as two leaders in different terms. This file
  * finds near misses, and explains why they are not wins.
  */
 import { formatList } from "../lib/text/list.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { anyHarmIn, harmIn, hasWrite, leadersIn, type Goal } from "./harm.ts"
-import type { Played } from "./play.ts"
+import type { PlayedMove } from "./play.ts"
 import type { Sentence } from "./narration.ts"
-import { writesIn, type Position } from "./position.ts"
+import { writesIn, type GameState } from "./game-state.ts"
 import { majorityOf } from "./reasons.ts"
 
 /**
  * Returns sentences about the near misses that a move has caused. Those that existed before the move have been
  * explained already.
  */
-export function newNearMisses({ before, after }: Played, goal: Goal | undefined): readonly Sentence[] {
+export function newNearMisses({ before, after }: PlayedMove, goal: Goal | undefined): readonly Sentence[] {
   if (goal === undefined) return []
 
   const old = nearMissesIn(before, goal)
@@ -23,22 +23,23 @@ export function newNearMisses({ before, after }: Played, goal: Goal | undefined)
     .map((text) => ({ text, kind: "near miss" }))
 }
 
-function nearMissesIn(position: Position, goal: Goal): readonly string[] {
-  if (harmIn(position, goal)) return []
+function nearMissesIn(gameState: GameState, goal: Goal): readonly string[] {
+  if (harmIn(gameState, goal)) return []
 
-  const other = anyHarmIn(position)
+  const other = anyHarmIn(gameState)
   if (other) return [`${other.sentence} That is harm too, but it is not the goal here.`]
 
-  const sentences = [describeTwoLeaders(position)]
-  if (goal === "lost write") sentences.push(describeTooFewCopies(position) ?? describeAbandonedWrite(position))
-  if (goal === "disagreement") sentences.push(describeDifferentEntries(position))
+  const sentences = [describeTwoLeaders(gameState)]
+  if (goal === "lost write") sentences.push(describeTooFewCopies(gameState) ?? describeAbandonedWrite(gameState))
+  if (goal === "disagreement") sentences.push(describeDifferentEntries(gameState))
   return sentences.filter((sentence) => sentence !== null)
 }
 
-const leadersNewestFirst = (position: Position) => leadersIn(position).toSorted((a, b) => b.currentTerm - a.currentTerm)
+const leadersNewestFirst = (gameState: GameState) =>
+  leadersIn(gameState).toSorted((a, b) => b.currentTerm - a.currentTerm)
 
-function describeTwoLeaders(position: Position): string | null {
-  const [newest, older] = leadersNewestFirst(position)
+function describeTwoLeaders(gameState: GameState): string | null {
+  const [newest, older] = leadersNewestFirst(gameState)
   if (!newest || !older) return null
 
   // The sentence does not claim that the older leader has not heard of the newer term. A flawed server may have heard
@@ -46,7 +47,7 @@ function describeTwoLeaders(position: Position): string | null {
   return `${newest.id} leads term ${newest.currentTerm}, and ${older.id} still thinks that it leads term ${older.currentTerm}. That is normal, and no harm by itself: the terms differ.`
 }
 
-function describeTooFewCopies({ nodes, saved }: Position): string | null {
+function describeTooFewCopies({ nodes, saved }: GameState): string | null {
   for (const write of saved) {
     const holders = nodes.filter((node) => hasWrite(node, write))
     const [first] = holders
@@ -59,20 +60,20 @@ function describeTooFewCopies({ nodes, saved }: Position): string | null {
   return null
 }
 
-function describeAbandonedWrite(position: Position): string | null {
-  const [leader] = leadersNewestFirst(position)
+function describeAbandonedWrite(gameState: GameState): string | null {
+  const [leader] = leadersNewestFirst(gameState)
   if (!leader) return null
 
-  const older = position.nodes.flatMap(({ log }) => log.entries).filter(({ term }) => term < leader.currentTerm)
+  const older = gameState.nodes.flatMap(({ log }) => log.entries).filter(({ term }) => term < leader.currentTerm)
   const leaderWrites = writesIn(leader.log.entries)
-  const savedWrites = position.saved.map(({ entry }) => entry.command)
+  const savedWrites = gameState.saved.map(({ entry }) => entry.command)
   const abandoned = writesIn(older).find((write) => !leaderWrites.includes(write) && !savedWrites.includes(write))
   if (abandoned === undefined) return null
 
   return `${leader.id} leads without ${abandoned}. That is no loss: nobody said that ${abandoned} was saved.`
 }
 
-function describeDifferentEntries({ nodes, saved }: Position): string | null {
+function describeDifferentEntries({ nodes, saved }: GameState): string | null {
   for (const node of nodes) {
     for (const [i, { command }] of node.log.entries.entries()) {
       const index = i + 1

@@ -1,10 +1,10 @@
-/** Suggests the next move from any position. The game offers this once the level's written hints are used up. */
+/** Suggests the next move from any game state. The game offers this once the level's written hints are used up. */
 import { harmIn } from "./harm.ts"
 import { fewestMovesOf, startOf, type Level } from "./level.ts"
 import { formatMove, renamingsOf, type Move } from "./moves.ts"
 import { offeredMoves } from "./offers.ts"
 import { isEffective, play, playAll } from "./play.ts"
-import type { GameRaft, Position } from "./position.ts"
+import type { GameRaft, GameState } from "./game-state.ts"
 import { solve, type Puzzle } from "./solve.ts"
 
 export type MoveHint =
@@ -18,8 +18,8 @@ const tries = 30_000
 
 export const puzzleOf = ({ moveTypes, goal }: Level, raft: GameRaft): Puzzle => ({
   raft,
-  movesIn: (position) => offeredMoves(position, moveTypes),
-  isWon: (position) => harmIn(position, goal) !== null,
+  movesIn: (gameState) => offeredMoves(gameState, moveTypes),
+  isWon: (gameState) => harmIn(gameState, goal) !== null,
 })
 
 /**
@@ -33,8 +33,8 @@ export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): 
   const current = played.at(-1)?.after ?? start
 
   const servers = start.nodes.map(({ id }) => id)
-  const endings = endingsOf(level, servers)
-  const knownWinFrom = (position: Position) => endings.find((ending) => wins(puzzle, position, ending))
+  const suffixes = solutionSuffixesOf(level, servers)
+  const knownWinFrom = (gameState: GameState) => suffixes.find((suffix) => wins(puzzle, gameState, suffix))
 
   // Search for a shorter win, unless the known one already finishes the level in the fewest moves.
   let win = knownWinFrom(current)
@@ -45,8 +45,8 @@ export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): 
   }
   if (win?.[0]) return { kind: "move", move: formatMove(win[0]), left: win.length }
 
-  const positions = [start, ...played.map(({ after }) => after)]
-  const keep = positions.findLastIndex((position) => knownWinFrom(position) !== undefined)
+  const gameStates = [start, ...played.map(({ after }) => after)]
+  const keep = gameStates.findLastIndex((gameState) => knownWinFrom(gameState) !== undefined)
   return { kind: "undo", keep: Math.max(0, keep) }
 }
 
@@ -54,21 +54,21 @@ export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): 
  * Returns every suffix of the level's solution, under every renaming of the servers, shortest first. Trying these is
  * quick, whereas a search would take too long to find the longer wins.
  */
-function endingsOf({ solution }: Level, servers: readonly string[]): readonly (readonly Move[])[] {
+function solutionSuffixesOf({ solution }: Level, servers: readonly string[]): readonly (readonly Move[])[] {
   const solutions = renamingsOf(solution ?? "", servers)
   const suffixes = solutions.flatMap((moves) => moves.map((_, i) => moves.slice(i)))
   return suffixes.toSorted((a, b) => a.length - b.length)
 }
 
-function wins({ raft, movesIn, isWon }: Puzzle, start: Position, moves: readonly Move[]): boolean {
-  let position = start
+function wins({ raft, movesIn, isWon }: Puzzle, start: GameState, moves: readonly Move[]): boolean {
+  let gameState = start
   for (const move of moves) {
-    const offered = movesIn(position, Infinity).map(formatMove)
+    const offered = movesIn(gameState, Infinity).map(formatMove)
     if (!offered.includes(formatMove(move))) return false
 
-    const played = play(raft, position, move)
+    const played = play(raft, gameState, move)
     if (!isEffective(played)) return false
-    position = played.after
+    gameState = played.after
   }
-  return isWon(position)
+  return isWon(gameState)
 }

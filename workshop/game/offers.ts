@@ -3,10 +3,10 @@
  */
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { holdsMessage, moveTypeOf, type Move, type MoveType } from "./moves.ts"
-import type { Position } from "./position.ts"
+import type { GameState } from "./game-state.ts"
 import { majorityOf } from "./reasons.ts"
 
-export function offeredMoves({ nodes, held }: Position, moveTypes: readonly MoveType[]): readonly Move[] {
+export function offeredMoves({ nodes, held }: GameState, moveTypes: readonly MoveType[]): readonly Move[] {
   const possible = nodes.flatMap((node) =>
     node.role === "leader" ? leaderMoves(node, nodes.length, moveTypes) : nonLeaderMoves(node, moveTypes),
   )
@@ -18,15 +18,15 @@ export function offeredMoves({ nodes, held }: Position, moveTypes: readonly Move
   return [{ kind: "deliver" }, ...withoutHolding]
 }
 
-const holds = [null, "request", "reply"] as const
+const holdOptions = [null, "request", "reply"] as const
 
 function leaderMoves(leader: RaftNode, serverCount: number, moveTypes: readonly MoveType[]): readonly Move[] {
   const server = leader.id
   const followers = Object.keys(leader.nextIndex).toSorted()
 
   const moves: Move[] = [{ kind: "write", server }]
-  for (const hold of holds) {
-    for (const other of followers) moves.push({ kind: "copy", server, other, hold })
+  for (const hold of holdOptions) {
+    for (const other of followers) moves.push({ kind: "replicate", server, other, hold })
   }
 
   if (moveTypes.includes("read")) {
@@ -35,7 +35,7 @@ function leaderMoves(leader: RaftNode, serverCount: number, moveTypes: readonly 
   }
 
   const hasServersToAdd = followers.length + 1 < serverCount
-  if (hasServersToAdd) moves.push({ kind: "grow", server })
+  if (hasServersToAdd) moves.push({ kind: "addServers", server })
 
   moves.push({ kind: "restart", server })
   return moves
@@ -52,8 +52,8 @@ function nonLeaderMoves(node: RaftNode, moveTypes: readonly MoveType[]): readonl
   moves.push({ kind: "timeout", server })
 
   if (node.role === "candidate") {
-    for (const hold of holds) {
-      for (const other of otherVoters(node)) moves.push({ kind: "ask", server, other, hold })
+    for (const hold of holdOptions) {
+      for (const other of otherVoters(node)) moves.push({ kind: "requestVote", server, other, hold })
     }
   }
 

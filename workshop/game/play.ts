@@ -16,9 +16,9 @@ import {
   writeName,
   type GameRaft,
   type Input,
-  type Position,
-  type Result,
-} from "./position.ts"
+  type GameState,
+  type StepResult,
+} from "./game-state.ts"
 import { isSame } from "../lib/is-same.ts"
 
 /** One of the lab's actions, and what it did. */
@@ -27,8 +27,8 @@ export interface Step {
   readonly input: Input
   /** The server that acted, as it was before. */
   readonly before: RaftNode
-  readonly result: Result
-  readonly after: Position
+  readonly result: StepResult
+  readonly after: GameState
 }
 
 /** Why a move could not be carried out. */
@@ -45,48 +45,49 @@ export type MoveFailure =
   | { readonly kind: "throws"; readonly server: ServerId; readonly error: string }
 
 /** A move, and all that it did. */
-export interface Played {
+export interface PlayedMove {
   readonly move: Move
-  readonly before: Position
+  readonly before: GameState
   readonly steps: readonly Step[]
   /**
-   * The position after the steps, even if the move failed. `playGame` discards it after a failure, whereas `playAll`
+   * The game state after the steps, even if the move failed. `playGame` discards it after a failure, whereas `playAll`
    * continues from it.
    */
-  readonly after: Position
+  readonly after: GameState
   readonly failure: MoveFailure | null
 }
 
-export function play(raft: GameRaft, before: Position, move: Move): Played {
-  const turn = new Turn(raft, before)
+export function play(raft: GameRaft, before: GameState, move: Move): PlayedMove {
+  const inProgress = new MoveInProgress(raft, before)
 
   let failure: MoveFailure | null
   try {
-    failure = checkNames(before, move) ?? turn.make(move)
+    failure = checkNames(before, move) ?? inProgress.make(move)
   } catch (error) {
     if (!(error instanceof StepError)) throw error
     failure = { kind: "throws", server: error.server, error: error.message }
   }
 
-  return { move, before, steps: turn.steps, after: turn.position, failure }
+  return { move, before, steps: inProgress.steps, after: inProgress.gameState, failure }
 }
 
 /** Whether a move has succeeded and changed something. The game undoes any other move. */
-export const isEffective = ({ failure, before, after }: Played): boolean => failure === null && !isSame(before, after)
+export const isEffective = ({ failure, before, after }: PlayedMove): boolean =>
+  failure === null && !isSame(before, after)
 
 /** Plays moves one after the other, and goes on after one that fails. */
-export function playAll(raft: GameRaft, start: Position, moves: readonly Move[]): readonly Played[] {
-  const all: Played[] = []
-  let position = start
+export function playAll(raft: GameRaft, start: GameState, moves: readonly Move[]): readonly PlayedMove[] {
+  const all: PlayedMove[] = []
+  let gameState = start
   for (const move of moves) {
-    const played = play(raft, position, move)
+    const played = play(raft, gameState, move)
     all.push(played)
-    position = played.after
+    gameState = played.after
   }
   return all
 }
 
-function checkNames({ nodes }: Position, move: Move): MoveFailure | null {
+function checkNames({ nodes }: GameState, move: Move): MoveFailure | null {
   const names = serversIn(move)
   const allExist = names.every((name) => nodes.some(({ id }) => id === name))
   if (!allExist) return { kind: "no such server" }
@@ -117,14 +118,14 @@ const restart: Input = { type: "restart" }
 const maxSteps = 400
 
 /** Carries out one move, and collects its steps. Each move's method returns why it failed, or `null` on success. */
-class Turn {
+class MoveInProgress {
   readonly steps: Step[] = []
-  position: Position
+  gameState: GameState
   readonly #raft: GameRaft
 
-  constructor(raft: GameRaft, position: Position) {
+  constructor(raft: GameRaft, gameState: GameState) {
     this.#raft = raft
-    this.position = position
+    this.gameState = gameState
   }
 
   make(move: Move): MoveFailure | null {
@@ -132,34 +133,37 @@ class Turn {
 
     const { server } = move
     const { role } = this.#node(server)
-    const needsLeader = move.kind === "write" || move.kind === "copy" || move.kind === "grow" || move.kind === "read"
+    const needsLeader =
+      move.kind === "write" || move.kind === "replicate" || move.kind === "addServers" || move.kind === "read"
     if (needsLeader && role !== "leader") return { kind: "not leader", server }
-    if (holdsMessage(move) && this.position.held) return { kind: "already holding" }
+    if (holdsMessage(move) && this.gameState.held) return { kind: "already holding" }
 
     switch (move.kind) {
       case "elect":
         return this.#elect(server, move.voters)
       case "timeout":
         return this.#timeOut(server)
-      case "ask":
-        return role === "candidate" ? this.#ask(server, move.other, move.hold) : { kind: "not candidate", server }
+      case "requestVote":
+        return role === "candidate"
+          ? this.#requestVote(server, move.other, move.hold)
+          : { kind: "not candidate", server }
       case "write":
         return this.#write(server)
-      case "copy":
-        return this.#copy(server, move.other, move.hold)
+      case "replicate":
+        return this.#replicate(server, move.other, move.hold)
       case "restart":
         this.#perform({ type: "crash", server }, server, restart)
         return null
-      case "grow":
-        return this.#grow(server)
+      case "addServers":
+        return this.#addServers(server)
       case "read":
         return this.#read(server, move.reachable)
     }
   }
 
   #write(server: ServerId): null {
-    const { writes } = this.position
-    this.position = { ...this.position, writes: writes + 1 }
+    const { writes } = this.gameState
+    this.gameState = { ...this.gameState, writes: writes + 1 }
     this.#propose(server, writeName(writes))
     return null
   }
@@ -174,7 +178,7 @@ class Turn {
 
     for (const voter of voters) {
       const stepsBefore = this.steps.length
-      const failure = this.#ask(server, voter, null)
+      const failure = this.#requestVote(server, voter, null)
       if (failure) return failure
 
       const voterStep = this.steps[stepsBefore]
@@ -192,13 +196,13 @@ class Turn {
     const sent = this.#perform({ type: "timeout", server }, server, timeout)
     if (this.#node(server).currentTerm <= currentTerm) return { kind: "not member", server }
 
-    const otherRequests = this.position.voteRequests.filter(({ from }) => from !== server)
-    this.position = { ...this.position, voteRequests: [...otherRequests, ...sent] }
+    const otherRequests = this.gameState.voteRequests.filter(({ from }) => from !== server)
+    this.gameState = { ...this.gameState, voteRequests: [...otherRequests, ...sent] }
     return null
   }
 
-  #ask(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
-    const request = this.position.voteRequests.find(({ from, to }) => from === server && to === other)
+  #requestVote(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
+    const request = this.gameState.voteRequests.find(({ from, to }) => from === server && to === other)
     if (!request) return { kind: "unknown to", server, other }
     if (hold === "request") return this.#hold(request)
 
@@ -212,11 +216,11 @@ class Turn {
    * Replicates the leader's log to `other`. It repeats heartbeats, and delivers all messages between the two servers,
    * until a round changes neither server. So the outcome does not depend on how a Raft batches its entries.
    */
-  #copy(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
+  #replicate(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
     const isBetween = ({ from, to }: Message): boolean => [from, to].every((id) => id === server || id === other)
 
     for (let round = 0; this.#node(server).role === "leader" && this.steps.length < maxSteps; round++) {
-      const before = this.position
+      const before = this.gameState
       const stepsBefore = this.steps.length
       const queue = this.#heartbeat(server).filter(isBetween)
       if (round === 0 && queue.length === 0) return { kind: "unknown to", server, other }
@@ -248,29 +252,29 @@ class Turn {
     if (hold === "reply") return isYes(message)
     if (hold === null || isReply(message)) return false
 
-    const preview = this.#respond(this.#node(message.to), message) // leaves the position as it is
+    const preview = this.#respond(this.#node(message.to), message) // leaves the game state as it is
     const reply = replyTo(message, preview)
     return reply !== undefined && isYes(reply)
   }
 
   #hold(held: Message): null {
-    this.position = { ...this.position, held }
+    this.gameState = { ...this.gameState, held }
     return null
   }
 
   #release(): MoveFailure | null {
-    const { held } = this.position
+    const { held } = this.gameState
     if (!held) return { kind: "nothing held" }
 
-    this.position = { ...this.position, held: null }
+    this.gameState = { ...this.gameState, held: null }
     // A candidate's request stays in flight, like all vote requests.
     const sent = this.#deliver(held, held.type === "RequestVote" ? "duplicate" : "deliver")
     for (const reply of sent.filter(isReply)) this.#deliver(reply)
     return null
   }
 
-  #grow(server: ServerId): MoveFailure | null {
-    const all = this.position.nodes.map(({ id }) => id)
+  #addServers(server: ServerId): MoveFailure | null {
+    const all = this.gameState.nodes.map(({ id }) => id)
     if (this.#node(server).voters.length === all.length) return { kind: "no change of members", server }
 
     this.#propose(server, ["members", ...all].join(" "))
@@ -280,12 +284,12 @@ class Turn {
 
   /** Delivers only the Confirm messages of the read and their replies, and no entries (section 8). */
   #read(server: ServerId, reachable: readonly ServerId[]): null {
-    const { reads, saved } = this.position
-    this.position = { ...this.position, reads: [...reads, { server, savedBefore: saved.length, answer: null }] }
+    const { reads, saved } = this.gameState
+    this.gameState = { ...this.gameState, reads: [...reads, { server, savedBefore: saved.length, answer: null }] }
 
     const getsThrough = ({ type, from, to }: Message): boolean =>
       type.startsWith("Confirm") && [from, to].every((id) => id === server || reachable.includes(id))
-    const isWaiting = (): boolean => this.position.reads.at(-1)?.answer === null
+    const isWaiting = (): boolean => this.gameState.reads.at(-1)?.answer === null
 
     const queue = this.#propose(server, `read ${reads.length + 1}`).filter(getsThrough)
     // If an earlier read is still waiting, the leader sends no new Confirm until its next heartbeat, so trigger one.
@@ -320,12 +324,12 @@ class Turn {
     const before = this.#node(server)
     const result = this.#respond(before, input)
 
-    this.position = withResult(this.position, before, result)
-    this.steps.push({ action, input, before, result, after: this.position })
+    this.gameState = withResult(this.gameState, before, result)
+    this.steps.push({ action, input, before, result, after: this.gameState })
     return messagesIn(result)
   }
 
-  #respond(node: RaftNode, input: Input): Result {
+  #respond(node: RaftNode, input: Input): StepResult {
     try {
       return respond(this.#raft, node, input)
     } catch (error) {
@@ -334,6 +338,6 @@ class Turn {
   }
 
   #node(id: ServerId): RaftNode {
-    return nodeIn(this.position, id)
+    return nodeIn(this.gameState, id)
   }
 }

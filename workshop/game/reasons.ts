@@ -71,12 +71,12 @@ export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): s
 /** Says why a leader has not answered a read (section 8). */
 export function describeWaiting(leader: RaftNode): string {
   // A waiting read's `index` is `null` until the leader believes that its commit index is up to date.
-  const isUnsure = hasProject11(leader) && leader.reading.waiting.at(-1)?.index === null
-  return isUnsure
-    ? describeUnsure(leader)
+  const lacksCommitInTerm = hasProject11(leader) && leader.reading.waiting.at(-1)?.index === null
+  return lacksCommitInTerm
+    ? describeNoCommitInTerm(leader)
     : `${leader.id} does not answer the read yet: no majority has confirmed that it still leads`
 }
 
 /** Says that a read waits because the leader has not yet committed an entry of its own term. */
-export const describeUnsure = ({ id }: RaftNode): string =>
+export const describeNoCommitInTerm = ({ id }: RaftNode): string =>
   `${id} does not answer the read yet: it has not saved an entry from its own term, so it cannot know what is saved`

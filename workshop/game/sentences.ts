@@ -7,8 +7,8 @@ import { formatList } from "../lib/text/list.ts"
 import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
-import type { MoveFailure, Played, Step } from "./play.ts"
-import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type Position } from "./position.ts"
+import type { MoveFailure, PlayedMove, Step } from "./play.ts"
+import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type GameState } from "./game-state.ts"
 import {
   copiesOf,
   describeRefusal,
@@ -21,9 +21,9 @@ import { describeMismatch, entryNames } from "../raft/scenes/replies.ts"
 
 /**
  * Returns the sentences that describe one step of one server.
- * @param earlier  the position before the step
+ * @param earlier  the game state before the step
  */
-export function describeStep(step: Step, earlier: Position): readonly string[] {
+export function describeStep(step: Step, earlier: GameState): readonly string[] {
   const clauses = [
     describeRestart(step),
     describeAnswer(step),
@@ -122,7 +122,7 @@ function describeMembers({ before, result: { state } }: Step): string | null {
   return newcomers.length === 0 ? null : `${id} will make ${formatList(newcomers)} members once they have its log`
 }
 
-function describeSaved({ result: { state, effects }, after }: Step, earlier: Position): readonly string[] {
+function describeSaved({ result: { state, effects }, after }: Step, earlier: GameState): readonly string[] {
   const appliedEntries = effects.filter((effect) => effect.type === "apply").map(({ entry }) => entry)
   const newlySaved = after.saved.slice(earlier.saved.length).map(({ entry }) => entry.command)
   const savedEarlier = writesIn(appliedEntries).filter((write) => !newlySaved.includes(write))
@@ -142,7 +142,7 @@ const formatSaved = (writes: readonly string[]): string =>
 export const formatReadAnswer = (writes: readonly string[]): string =>
   writes.length === 0 ? "an empty list" : formatList(writes)
 
-function describeReads({ result: { state, effects }, after }: Step, earlier: Position): readonly string[] {
+function describeReads({ result: { state, effects }, after }: Step, earlier: GameState): readonly string[] {
   const answers = newReadAnswers(earlier, after)
   const clauses = answers.map((answer) => `${state.id} answers the read with ${formatReadAnswer(answer)}`)
 
@@ -155,7 +155,7 @@ function describeReads({ result: { state, effects }, after }: Step, earlier: Pos
  * Returns the sentences that close a move's narration: which message is now held back, or what the leader still waits
  * for.
  */
-export function describeOutcome({ move, before, after, steps }: Played): readonly string[] {
+export function describeOutcome({ move, before, after, steps }: PlayedMove): readonly string[] {
   if (after.held && !before.held) {
     const kind = isReply(after.held) ? "reply" : "request"
     return [`You hold back ${after.held.from}'s ${kind} to ${after.held.to}.`]
@@ -168,7 +168,7 @@ export function describeOutcome({ move, before, after, steps }: Played): readonl
     const isWaiting = after.reads.at(-1)?.answer === null
     return isWaiting ? [`${describeWaiting(leader)}.`] : []
   }
-  if (move.kind !== "write" && move.kind !== "copy" && move.kind !== "deliver") return []
+  if (move.kind !== "write" && move.kind !== "replicate" && move.kind !== "deliver") return []
 
   // Explain why the write that the player expects to be committed is not. After `write`, that is the new write.
   // Otherwise it is the last uncommitted write on a majority, or else the first uncommitted write.
@@ -179,7 +179,7 @@ export function describeOutcome({ move, before, after, steps }: Played): readonl
 }
 
 /** The writes in a leader's log that neither it nor any other server treats as saved. */
-function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: Position) {
+function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: GameState) {
   const savedWrites = saved.map(({ entry }) => entry.command)
   return log.entries
     .map((entry, i) => ({ entry, index: i + 1 }))
@@ -187,7 +187,7 @@ function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: Position) {
     .filter(({ entry }) => typeof entry.command === "string" && !savedWrites.includes(entry.command))
 }
 
-export function describeMoveFailure(failure: MoveFailure, after: Position): string {
+export function describeMoveFailure(failure: MoveFailure, after: GameState): string {
   switch (failure.kind) {
     case "no such server":
       return `There are only the servers ${formatList(after.nodes.map(({ id }) => id))}.`
@@ -208,7 +208,7 @@ export function describeMoveFailure(failure: MoveFailure, after: Position): stri
     case "not candidate":
       return `${failure.server} is not a candidate.`
     case "not member":
-      return `${failure.server} starts no election.`
+      return `${failure.server} starts no election. Only a member of the cluster may start one.`
     case "unknown to":
       return `${failure.server} sends nothing to ${failure.other}.`
     case "no vote":
@@ -224,17 +224,17 @@ export function describeMoveFailure(failure: MoveFailure, after: Position): stri
 
 /**
  * Returns the short label that the board shows on a travelling message.
- * @param position  the state before the message arrives
+ * @param game state  the state before the message arrives
  */
-export function formatMessageLabel(message: AnyMessage, position: Position): string {
+export function formatMessageLabel(message: AnyMessage, gameState: GameState): string {
   switch (message.type) {
     case "RequestVote":
       return "Vote for me?"
     case "AppendEntries":
-      return formatRequest(message, position)
+      return formatRequest(message, gameState)
     case "AppendEntriesResponse":
       if (message.success) return "Got it"
-      return message.term > nodeIn(position, message.to).currentTerm ? `No, it is term ${message.term}` : "No"
+      return message.term > nodeIn(gameState, message.to).currentTerm ? `No, it is term ${message.term}` : "No"
     case "Confirm":
       return "Do I still lead?"
     case "ConfirmResponse":
@@ -244,17 +244,17 @@ export function formatMessageLabel(message: AnyMessage, position: Position): str
   }
 }
 
-function formatRequest(message: Extract<AnyMessage, { type: "AppendEntries" }>, position: Position): string {
+function formatRequest(message: Extract<AnyMessage, { type: "AppendEntries" }>, gameState: GameState): string {
   const { from, to, entries, prevLogIndex, prevLogTerm, leaderCommit } = message
   if (entries.length > 2) return `Add ${entries.length} entries`
   if (entries.length > 0) return `Add ${entryNames(entries)}`
 
   // A heartbeat either asks about the previous entry, or brings the news that this entry is committed.
-  const previous = entryAt(nodeIn(position, from).log, prevLogIndex)
+  const previous = entryAt(nodeIn(gameState, from).log, prevLogIndex)
   if (previous?.term !== prevLogTerm) return "I am the leader"
 
   const name = typeof previous.command === "string" ? previous.command : `entry ${prevLogIndex}`
-  const receiver = nodeIn(position, to)
+  const receiver = nodeIn(gameState, to)
   const hasEntry = entryAt(receiver.log, prevLogIndex)?.term === prevLogTerm
   const learnsOfCommit = leaderCommit >= prevLogIndex && receiver.commitIndex < prevLogIndex
   if (!hasEntry || !learnsOfCommit) return `Do you have ${name}?`

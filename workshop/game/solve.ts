@@ -5,13 +5,13 @@
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Move } from "./moves.ts"
 import { play } from "./play.ts"
-import { respond, type GameRaft, type Position, type Result } from "./position.ts"
+import { respond, type GameRaft, type GameState, type StepResult } from "./game-state.ts"
 
 export interface Puzzle {
   readonly raft: GameRaft
   /** The moves to try. `left` is the number of moves that the search may still make, including this one. */
-  readonly movesIn: (position: Position, left: number) => readonly Move[]
-  readonly isWon: (position: Position) => boolean
+  readonly movesIn: (gameState: GameState, left: number) => readonly Move[]
+  readonly isWon: (gameState: GameState) => boolean
 }
 
 export interface SolverLimits {
@@ -26,35 +26,35 @@ export type Solution =
   /** `none`: there is no win within the depth. `unknown`: the tries ran out first. */
   | { readonly kind: "none" | "unknown" }
 
-/** A position, and the moves that lead to it. */
+/** A game state, and the moves that lead to it. */
 interface SearchNode {
-  readonly position: Position
+  readonly gameState: GameState
   readonly moves: readonly Move[]
 }
 
-export function solve({ raft: uncached, movesIn, isWon }: Puzzle, start: Position, limits: SolverLimits): Solution {
+export function solve({ raft: uncached, movesIn, isWon }: Puzzle, start: GameState, limits: SolverLimits): Solution {
   const raft = new CachingRaft(uncached)
   const first = { ...start, nodes: start.nodes.map((node) => raft.intern(node)) }
   const seen = new Set([raft.keyOf(first)])
-  let layer: readonly SearchNode[] = [{ position: first, moves: [] }]
+  let layer: readonly SearchNode[] = [{ gameState: first, moves: [] }]
   let triesLeft = limits.tries ?? Infinity
 
   for (let depth = 1; depth <= limits.depth && layer.length > 0; depth++) {
     const next: SearchNode[] = []
     const movesLeft = limits.depth - depth + 1
 
-    for (const { position, moves } of layer) {
-      for (const move of movesIn(position, movesLeft)) {
+    for (const { gameState, moves } of layer) {
+      for (const move of movesIn(gameState, movesLeft)) {
         if (triesLeft === 0) return { kind: "unknown" }
         triesLeft--
 
-        const { after, failure } = play(raft, position, move)
+        const { after, failure } = play(raft, gameState, move)
         if (failure) continue
         if (isWon(after)) return { kind: "win", moves: [...moves, move] }
         if (depth === limits.depth) continue
 
         const key = raft.keyOf(after)
-        if (!seen.has(key)) next.push({ position: after, moves: [...moves, move] })
+        if (!seen.has(key)) next.push({ gameState: after, moves: [...moves, move] })
         seen.add(key)
       }
     }
@@ -74,10 +74,10 @@ class CachingRaft implements GameRaft {
   readonly #raft: GameRaft
   /** Each distinct state, by its JSON. */
   readonly #nodes = new Map<string, RaftNode>()
-  /** A number for each distinct state, which keeps the keys of positions short. */
+  /** A number for each distinct state, which keeps the keys of game states short. */
   readonly #numbers = new Map<RaftNode, number>()
   /** For each state, the result of each input. */
-  readonly #results = new Map<RaftNode, Map<unknown, Result>>()
+  readonly #results = new Map<RaftNode, Map<unknown, StepResult>>()
 
   constructor(raft: GameRaft) {
     this.#raft = raft
@@ -87,7 +87,7 @@ class CachingRaft implements GameRaft {
     return this.intern(this.#raft.initialNode(id, servers))
   }
 
-  step(node: RaftNode, event: RaftEvent): Result {
+  step(node: RaftNode, event: RaftEvent): StepResult {
     // A proposal is a new object each time. Other events are reused, so they can be their own keys.
     const key = event.type === "propose" ? event.command : event
     return this.#cached(node, key, () => this.#raft.step(node, event))
@@ -107,15 +107,15 @@ class CachingRaft implements GameRaft {
     return node
   }
 
-  /** A text that identifies a position. `voteRequests` is left out, since it follows from the candidates' states. */
-  keyOf({ nodes, held, saved, writes, reads }: Position): string {
+  /** A text that identifies a game state. `voteRequests` is left out, since it follows from the candidates' states. */
+  keyOf({ nodes, held, saved, writes, reads }: GameState): string {
     const numbers = nodes.map((node) => this.#numbers.get(node))
     const promises = saved.map(({ index, entry, term, byLeader }) => [index, entry.command, term, byLeader])
     return JSON.stringify([numbers, held, promises, writes, reads])
   }
 
-  #cached(node: RaftNode, input: unknown, compute: () => Result): Result {
-    const results = this.#results.get(node) ?? new Map<unknown, Result>()
+  #cached(node: RaftNode, input: unknown, compute: () => StepResult): StepResult {
+    const results = this.#results.get(node) ?? new Map<unknown, StepResult>()
     const known = results.get(input)
     if (known) return known
 

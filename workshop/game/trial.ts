@@ -3,12 +3,12 @@
  * that Raft prevents the safety violation. Such a replay is called a "trial".
  */
 import { differenceIn, resultOn, type FlawDifference } from "./flaw.ts"
-import type { Playable, Rafts } from "./game.ts"
+import type { Playable, RaftPair } from "./game.ts"
 import { anyHarmIn, type Harm } from "./harm.ts"
 import { parseMoves, type Move } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
-import { playAll, type Played } from "./play.ts"
-import { newPosition, type GameRaft } from "./position.ts"
+import { playAll, type PlayedMove } from "./play.ts"
+import { newGameState, type GameRaft } from "./game-state.ts"
 import { narrate, type Narration } from "./narration.ts"
 
 /** The step at which the replayed Raft first avoids the flawed Raft's mistake. */
@@ -31,28 +31,28 @@ export interface RaftTrial {
  * Plays the moves on `raft`. Unlike in a game, a move that fails is not undone, so a safety violation during that move
  * is still found.
  */
-export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: readonly Move[]): RaftTrial {
+export function replayOnRaft(raft: GameRaft, level: Playable, raftPair: RaftPair, moves: readonly Move[]): RaftTrial {
   const opening = parseMoves(level.start)
-  const withOpening = playAll(raft, newPosition(raft, level.servers), [...opening, ...moves])
+  const withOpening = playAll(raft, newGameState(raft, level.servers), [...opening, ...moves])
   const playerMoves = withOpening.slice(opening.length)
 
   const noRemarks = () => []
   return {
     narrations: playerMoves.map((played) => narrate(played, noRemarks, newNearMisses(played, level.goal))),
     broken: firstHarmIn(withOpening, opening.length),
-    turningPoint: turningPointIn(playerMoves, rafts),
+    turningPoint: turningPointIn(playerMoves, raftPair),
   }
 }
 
-function firstHarmIn(moves: readonly Played[], openingLength: number): RaftTrial["broken"] {
+function firstHarmIn(moves: readonly PlayedMove[], openingLength: number): RaftTrial["broken"] {
   for (const [i, { after, failure }] of moves.entries()) {
-    // An error on the way to the level's first position counts for the first move.
+    // An error on the way to the level's first game state counts for the first move.
     const at = Math.max(0, i - openingLength)
 
     if (failure?.kind === "throws") {
       const { server, error } = failure
-      const words = "stops with an error"
-      return { at, sentence: `${server} ${words}: ${error}`, highlights: [{ on: server, words }] }
+      const label = "stops with an error"
+      return { at, sentence: `${server} ${label}: ${error}`, highlights: [{ target: server, label }] }
     }
 
     const harm = anyHarmIn(after)
@@ -61,7 +61,7 @@ function firstHarmIn(moves: readonly Played[], openingLength: number): RaftTrial
   return null
 }
 
-function turningPointIn(moves: readonly Played[], { flawed, real }: Rafts): TurningPoint | null {
+function turningPointIn(moves: readonly PlayedMove[], { flawed, real }: RaftPair): TurningPoint | null {
   for (const [at, { steps }] of moves.entries()) {
     for (const step of steps) {
       // A student's Raft may differ from the reference in harmless ways, so look only at steps in which the flaw

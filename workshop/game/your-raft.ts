@@ -5,11 +5,11 @@
 import { loadCode, timeLimit } from "../raft/scenes/load-raft.ts"
 import { raftForStudent } from "../raft/scenes/scene.ts"
 import { runWithin } from "../suite/time-limit.ts"
-import type { Rafts } from "./game.ts"
+import type { RaftPair } from "./game.ts"
 import type { Level } from "./level.ts"
 import type { Move } from "./moves.ts"
-import type { GameRaft } from "./position.ts"
-import { tryOn, type RaftTrial } from "./trial.ts"
+import type { GameRaft } from "./game-state.ts"
+import { replayOnRaft, type RaftTrial } from "./trial.ts"
 import { isUnwritten } from "../course/unwritten.ts"
 
 export interface YourRaftVerdict {
@@ -21,7 +21,7 @@ export interface YourRaftVerdict {
 }
 
 /** @throws UsageError if the student's files do not load */
-export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<YourRaftVerdict> {
+export async function tryOnYours(level: Level, raftPair: RaftPair, moves: readonly Move[]): Promise<YourRaftVerdict> {
   const undecided = (text: string): YourRaftVerdict => ({ trial: null, outcome: "undecided", text })
   if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
 
@@ -35,7 +35,7 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
 
   const unwritten: string[] = []
   const raft = recordUnwritten(unwritten, code.raft)
-  const trial = runWithin(() => tryOn(raft, level, rafts, moves), timeLimit)?.value
+  const trial = runWithin(() => replayOnRaft(raft, level, raftPair, moves), timeLimit)?.value
 
   // Unwritten functions normally fall back to the reference, but a kit without solutions has no reference to fall back
   // to.
@@ -48,7 +48,7 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
     }
   }
 
-  return { trial, ...judge(trial, project, name) }
+  return { trial, ...verdictOf(trial, project, name) }
 }
 
 /**
@@ -66,7 +66,7 @@ function recordUnwritten(unwritten: string[], raft: GameRaft): GameRaft {
   return { ...raft, step }
 }
 
-function judge({ broken, turningPoint }: RaftTrial, project: number, name: string): Omit<YourRaftVerdict, "trial"> {
+function verdictOf({ broken, turningPoint }: RaftTrial, project: number, name: string): Omit<YourRaftVerdict, "trial"> {
   if (broken) {
     const text = `Yours breaks too, in move ${broken.at + 1}: ${broken.sentence} Look at \`${name}\` in project ${project}, or run \`npx workshop test ${project}\`.`
     return { outcome: "breaks", text }

@@ -3,7 +3,7 @@ import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { lastIndex, lastTerm, type ClusterState } from "../raft/scenes/replay.ts"
 import { hasProject11 } from "../raft/scenes/reads.ts"
 import { commandName, type AnyMessage } from "../raft/scenes/scene.ts"
-import { expectedAnswer } from "../raft/scenes/replies.ts"
+import { expectedReply } from "../raft/scenes/replies.ts"
 import { toMessageAction, type SceneAction } from "../raft/scenes/scene-action.ts"
 
 export interface Advice {
@@ -90,7 +90,7 @@ function canLeadToVote(message: Message, { nodes }: ClusterState): boolean {
   if (message.type !== "RequestVote" || !receiver) return false
 
   // A leader of an older term does not vote at once, but this request makes it step down, so it can vote later.
-  return receiver.role === "leader" || expectedAnswer(message, receiver).accepts
+  return receiver.role === "leader" || expectedReply(message, receiver).accepts
 }
 
 /** Returns advice that brings a waiting read closer to its answer; `null` if no read waits. */

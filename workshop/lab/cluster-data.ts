@@ -27,7 +27,7 @@ export interface ServerData {
 /** The data for the live cluster page. All of it is sent several times a second. */
 export interface ClusterData {
   /** The label that says whose servers are running. */
-  readonly what: string
+  readonly label: string
   /** The current time. All times are in milliseconds since the start. */
   readonly now: number
   readonly servers: readonly ServerData[]
@@ -47,7 +47,7 @@ export const historyLength = 60_000
 export const clusterCommand = z.object({
   command: z.enum(["kill", "pause", "start", "cut off", "connect", "heal", "check", "resume", "send"]),
   /** The server's id or, for `send`, the command to send. */
-  what: z.string(),
+  argument: z.string(),
 })
 
 export type ClusterCommand = z.infer<typeof clusterCommand>

@@ -17,7 +17,7 @@ type Lamps = ReturnType<Project["lights"]>
 
 export interface CrossingGraph {
   /** The label that says whose crossing this is. */
-  readonly what: string
+  readonly label: string
   readonly states: readonly GraphState[]
   /** Whether `states` contains all of the crossing's states. */
   readonly complete: boolean
@@ -64,10 +64,10 @@ export async function loadCrossingGraph(name: string): Promise<CrossingGraph> {
   }
 
   try {
-    return await loadForPage(name, "crossing", stage, "reference", async ({ fallbackScope, ...source }, what) => {
+    return await loadForPage(name, "crossing", stage, "reference", async ({ fallbackScope, ...source }, label) => {
       // Only optional functions fall back to the reference, since each crossing's state has its own format.
       const crossing = await loadCrossing(fallbackScope ? { ...source, fallbackScope: stage.n } : source)
-      return graphOf(crossing, what)
+      return graphOf(crossing, label)
     })
   } catch (error) {
     throw error instanceof Error ? new UsageError(error.message) : error // reported without a stack trace
@@ -78,46 +78,46 @@ export async function loadCrossingGraph(name: string): Promise<CrossingGraph> {
  * A node of the graph: the crossing's own state, and the colours that its commands have given the lights. The lights
  * are tracked separately, because an accident may happen between two commands of the same step.
  */
-interface Snapshot {
+interface StateAndLamps {
   readonly state: unknown
   readonly lamps: Lamps
 }
 
 type Crossing = Omit<Project, "startController">
 
-function graphOf(crossing: Crossing, what: string): CrossingGraph {
+function graphOf(crossing: Crossing, label: string): CrossingGraph {
   const found = runWithin(() => explore(crossing), timeLimit)
   if (!found) throw new UsageError("`step` ran for two seconds: is there an infinite loop?")
-  return { what, ...found.value }
+  return { label, ...found.value }
 }
 
 /** A breadth-first search, so the path to the first accident is as short as possible. */
-function explore(crossing: Crossing): Omit<CrossingGraph, "what"> {
+function explore(crossing: Crossing): Omit<CrossingGraph, "label"> {
   const { initial, lights } = crossing
-  const first: Snapshot = { state: initial, lamps: lights(initial) }
-  const seen = new Map([[keyOf(first), { index: 0, snapshot: first, path: "" }]])
+  const first: StateAndLamps = { state: initial, lamps: lights(initial) }
+  const seen = new Map([[keyOf(first), { index: 0, node: first, path: "" }]])
   const states: GraphState[] = []
   let accident: string | null = null
 
   // The loop also visits the states that it adds to `seen`.
-  for (const { snapshot, path } of seen.values()) {
+  for (const { node, path } of seen.values()) {
     const next = []
     for (const [digit, event] of events.entries()) {
-      const { after, isAccident, sent } = applyEvent(crossing, snapshot, event)
+      const { after, isAccident, sent } = applyEvent(crossing, node, event)
       const nextPath = `${path}${digit}`
       if (isAccident) accident ??= nextPath
 
       const key = keyOf(after)
-      if (!seen.has(key) && seen.size < maxStates) seen.set(key, { index: seen.size, snapshot: after, path: nextPath })
+      if (!seen.has(key) && seen.size < maxStates) seen.set(key, { index: seen.size, node: after, path: nextPath })
       next.push({ to: seen.get(key)?.index ?? 0, sent }) // beyond the limit, an event leads back to the start
     }
-    states.push({ lamps: snapshot.lamps, json: JSON.stringify(snapshot.state), next })
+    states.push({ lamps: node.lamps, json: JSON.stringify(node.state), next })
   }
 
   return { states, complete: states.length < maxStates, accident }
 }
 
-function applyEvent({ step }: Crossing, before: Snapshot, event: CrossingEvent) {
+function applyEvent({ step }: Crossing, before: StateAndLamps, event: CrossingEvent) {
   const { state, effects } = step(before.state, event)
 
   let { lamps } = before
@@ -131,8 +131,8 @@ function applyEvent({ step }: Crossing, before: Snapshot, event: CrossingEvent) 
 }
 
 /** Serializes a state. The order of properties does not matter. */
-function keyOf(snapshot: Snapshot): string {
-  return JSON.stringify(snapshot, (_, value: unknown) => sortProperties(value))
+function keyOf(node: StateAndLamps): string {
+  return JSON.stringify(node, (_, value: unknown) => sortProperties(value))
 }
 
 function sortProperties(value: unknown): unknown {

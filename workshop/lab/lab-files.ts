@@ -23,7 +23,7 @@ export interface LabData {
    * Whether the page is on the static website. That has no backend, so Raft runs in the browser, and the student's code
    * is not available.
    */
-  readonly isSite: boolean
+  readonly isStaticSite: boolean
 }
 
 /** The page options that the lab, the traffic light and the live cluster share. */
@@ -44,7 +44,7 @@ export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promi
  * browser.
  */
 export async function staticLabFiles(): Promise<Files> {
-  const lab = await labFiles({ scene: newScene(3), raft: "mine", isSite: true })
+  const lab = await labFiles({ scene: newScene(3), raft: "mine", isStaticSite: true })
   const crossing = await staticCrossingFiles()
   const rafts = await raftModules()
   return inFolder("lab", [...lab, ...crossing, ...rafts])
@@ -53,7 +53,10 @@ export async function staticLabFiles(): Promise<Files> {
 /** The traffic light as the book embeds it: the reference solution, and one with a planted bug. */
 export async function staticCrossingFiles(): Promise<Files> {
   const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossingGraph))
-  return await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })
+  return await pageFiles(
+    { ...labPage, name: "crossing", htmlFile: "traffic-light.html" },
+    { graphs, isStaticSite: true },
+  )
 }
 
 /**

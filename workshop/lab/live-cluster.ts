@@ -30,11 +30,11 @@ const pause = 200
 /** How many lines of a stopped server's output the page shows. */
 const outputLines = 4
 
-export interface System {
+export interface ServerProgram {
   /** The command that starts a server. */
   readonly server: readonly string[]
   /** The label shown on the page, which says whose servers are running. */
-  readonly what: string
+  readonly label: string
 }
 
 /**
@@ -45,7 +45,7 @@ export interface System {
 export async function serveCluster(
   after: After,
   listenOptions: ListenOptions,
-  { server, count, what }: System & { readonly count: number },
+  { server, count, label }: ServerProgram & { readonly count: number },
 ): Promise<string> {
   const folder = makeTempFolder("live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBePartitioned: true })
@@ -60,8 +60,8 @@ export async function serveCluster(
 
   const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
-      const snapshot = await live.inspect()
-      broadcast(JSON.stringify({ what, ...snapshot } satisfies ClusterData))
+      const clusterData = await live.inspect()
+      broadcast(JSON.stringify({ label, ...clusterData } satisfies ClusterData))
       await wait(updateInterval)
     }
   }
@@ -111,7 +111,7 @@ class LiveCluster {
 
   readonly #now = (): number => performance.now() - this.#startTime
 
-  async inspect(): Promise<Omit<ClusterData, "what">> {
+  async inspect(): Promise<Omit<ClusterData, "label">> {
     const states = await this.#cluster.inspect()
     const now = this.#now()
     const servers = states.map((state) => this.#dataOf(state, now))
@@ -149,18 +149,18 @@ class LiveCluster {
   }
 
   /** @returns the text to show on the page */
-  async execute({ command, what }: ClusterCommand): Promise<string> {
+  async execute({ command, argument }: ClusterCommand): Promise<string> {
     switch (command) {
       case "kill":
       case "pause":
       case "start":
-        this.#cluster[command](what)
+        this.#cluster[command](argument)
         break
       case "cut off":
-        this.#isolated.add(what)
+        this.#isolated.add(argument)
         break
       case "connect":
-        this.#isolated.delete(what)
+        this.#isolated.delete(argument)
         break
       case "heal":
         this.#isolated.clear()
@@ -174,7 +174,7 @@ class LiveCluster {
         if (this.#end === "passed") void this.#checkUntilStopped(this.#load.resume())
         break
       case "send":
-        return await this.#sendCommand(what)
+        return await this.#sendCommand(argument)
     }
 
     this.#cluster.isolate([...this.#isolated])

@@ -61,17 +61,17 @@ export const notesBefore = (notes: readonly Note[], difference: ReplayDifference
  * Correct implementations may differ in everything else, such as the order of messages and fields, the value of
  * `nextIndex`, or the use of no-op entries.
  */
-function visibleResult({ frame, nodes }: ClusterState): string {
-  const node = nodes.find(({ id }) => id === frame?.after?.id)
+function visibleResult({ stepRecord, nodes }: ClusterState): string {
+  const node = nodes.find(({ id }) => id === stepRecord?.after?.id)
   return JSON.stringify({
-    possible: frame?.possible,
-    violated: frame?.broken?.property,
+    possible: stepRecord?.possible,
+    violated: stepRecord?.broken?.property,
     role: node?.role,
     term: node?.currentTerm,
     ownVote: node?.role === "candidate" && node.votedFor, // for a follower, only its reply matters
     commands: node && clientCommandsOf(node),
-    accepts: frame?.sent.some(acceptsRequest),
-    reads: frame?.reads.map(({ type }) => type),
+    accepts: stepRecord?.sent.some(acceptsRequest),
+    reads: stepRecord?.reads.map(({ type }) => type),
   })
 }
 
@@ -98,8 +98,8 @@ function differingDetail(note: Note, old: ClusterState, now: ClusterState): stri
   if (stepMessageKey(old) !== stepMessageKey(now)) return "the message that arrives"
 
   // Only missing messages count. Additional ones do not make a note false.
-  const sent = now.frame?.sent.map(messageKey) ?? []
-  const lacking = old.frame?.sent.find((message) => !sent.includes(messageKey(message)))
+  const sent = now.stepRecord?.sent.map(messageKey) ?? []
+  const lacking = old.stepRecord?.sent.find((message) => !sent.includes(messageKey(message)))
   return lacking ? `what ${lacking.from} sends to ${lacking.to}` : null
 }
 
@@ -139,7 +139,7 @@ export function describeEnding(states: readonly ClusterState[]): string | null {
   if (firstViolation(states) !== -1) return null
 
   const hasOverwritten = states.some((state, at) => overwrites(states[at - 1], state))
-  const skipped = states.filter(({ frame }) => frame?.possible === false).length
+  const skipped = states.filter(({ stepRecord }) => stepRecord?.possible === false).length
 
   const sentences = ["The scene ends here. With this Raft, no property is violated."]
   if (hasOverwritten) sentences.push("The overwritten entry was never committed.")
@@ -148,8 +148,8 @@ export function describeEnding(states: readonly ClusterState[]): string | null {
 }
 
 /** Whether a step replaces an entry. If that entry had been committed, the replay would violate a property. */
-function overwrites(before: ClusterState | undefined, { frame }: ClusterState): boolean {
-  const after = frame?.after
+function overwrites(before: ClusterState | undefined, { stepRecord }: ClusterState): boolean {
+  const after = stepRecord?.after
   const log = before?.nodes.find(({ id }) => id === after?.id)?.log
   if (!after || !log) return false
 

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs"
 const { CHROMIUM = "" } = process.env
 
 /** The paths to try, in order of preference. The headless shell is twice as fast as the full browser. */
-const candidates = [CHROMIUM, "/usr/bin/chromium-headless-shell", "/usr/bin/chromium"]
+const knownPaths = [CHROMIUM, "/usr/bin/chromium-headless-shell", "/usr/bin/chromium"]
 
 /** The path to a browser for the lab's tests and benchmarks; `""` if none is installed. */
-export const browserPath = candidates.find((path) => existsSync(path)) ?? ""
+export const browserPath = knownPaths.find((path) => existsSync(path)) ?? ""

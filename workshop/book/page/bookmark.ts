@@ -2,7 +2,7 @@
  * Saves a book page's state when the reader follows a picture's link to the lab, and restores it on their return. The
  * state (the "bookmark") says which answers are unfolded, and which step each animated picture shows.
  */
-import { positionOf, showStep } from "./player.ts"
+import { currentStepIndex, showStep } from "./player.ts"
 
 /**
  * The page's key in `sessionStorage`. `folder/` and `folder/index.html` are the same page, so they get the same key.
@@ -18,7 +18,7 @@ export function saveBookmarkBeforeLab(): void {
     if (!leadsToLab) return
 
     const bookmark = new URLSearchParams()
-    for (const player of players()) bookmark.set(player.id, String(positionOf(player)))
+    for (const player of players()) bookmark.set(player.id, String(currentStepIndex(player)))
     for (const [i, { open }] of answers().entries()) {
       if (open) bookmark.append("open", String(i))
     }
@@ -35,8 +35,8 @@ export function restoreBookmark(): void {
   const bookmark = new URLSearchParams(saved)
   for (const i of bookmark.getAll("open")) answers()[Number(i)]?.setAttribute("open", "")
   for (const player of players()) {
-    const position = Number(bookmark.get(player.id))
-    if (position > 0) showStep(player, position)
+    const stepIndex = Number(bookmark.get(player.id))
+    if (stepIndex > 0) showStep(player, stepIndex)
   }
 
   // Unfolding the answers has shifted the page, so scroll back to the picture that the URL's fragment names.

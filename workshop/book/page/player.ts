@@ -14,9 +14,9 @@ const pauses = { first: 700, later: 3200 }
 const stoppers = new WeakMap<Element, () => void>()
 
 const stepsIn = (player: Element): readonly HTMLElement[] => [...player.querySelectorAll<HTMLElement>(".steps > *")]
-export const positionOf = (player: Element): number =>
+export const currentStepIndex = (player: Element): number =>
   stepsIn(player).findIndex(({ dataset }) => dataset.time === "now")
-const isAtEnd = (player: Element): boolean => positionOf(player) === stepsIn(player).length - 1
+const isAtEnd = (player: Element): boolean => currentStepIndex(player) === stepsIn(player).length - 1
 
 /**
  * Makes all players react to clicks and arrow keys. The listeners are on the document, because VitePress replaces the
@@ -28,40 +28,40 @@ export function enablePlayers(): void {
     const player = button?.closest(".player")
     if (!button || !player) return
 
-    if (button.matches(".backward")) stepByHand(player, positionOf(player) - 1)
-    else stepByHand(player, isAtEnd(player) ? 0 : positionOf(player) + 1)
+    if (button.matches(".backward")) stepByHand(player, currentStepIndex(player) - 1)
+    else stepByHand(player, isAtEnd(player) ? 0 : currentStepIndex(player) + 1)
   })
 
   document.addEventListener("keydown", ({ target, key, altKey, metaKey }) => {
     const player = target instanceof Element ? target.closest(".player") : null
     if (!player || altKey || metaKey) return
 
-    if (key === "ArrowLeft") stepByHand(player, positionOf(player) - 1)
-    if (key === "ArrowRight") stepByHand(player, positionOf(player) + 1)
+    if (key === "ArrowLeft") stepByHand(player, currentStepIndex(player) - 1)
+    if (key === "ArrowRight") stepByHand(player, currentStepIndex(player) + 1)
   })
 
   document.addEventListener("toggle", playAnswer, { capture: true }) // this event does not bubble
 }
 
-function stepByHand(player: Element, position: number): void {
+function stepByHand(player: Element, stepIndex: number): void {
   stoppers.get(player)?.()
-  showStep(player, position)
+  showStep(player, stepIndex)
 
   const caption = player.querySelector("[data-time=now] svg")?.getAttribute("aria-label")
   player.querySelector("[aria-live]")?.replaceChildren(caption ?? "")
 }
 
-export function showStep(player: Element, position: number): void {
+export function showStep(player: Element, stepIndex: number): void {
   const steps = stepsIn(player)
-  const current = steps[position]
+  const current = steps[stepIndex]
   if (!current) return
 
-  for (const [i, { dataset }] of steps.entries()) dataset.time = i < position ? "past" : "future"
+  for (const [i, { dataset }] of steps.entries()) dataset.time = i < stepIndex ? "past" : "future"
   current.dataset.time = "now"
 
   player.querySelector(".forward")?.classList.toggle("quiet", isAtEnd(player))
-  player.querySelector(".counter")?.replaceChildren(`${position + 1} of ${steps.length}`)
-  player.querySelector(".backward")?.setAttribute("aria-disabled", String(position === 0))
+  player.querySelector(".counter")?.replaceChildren(`${stepIndex + 1} of ${steps.length}`)
+  player.querySelector(".backward")?.setAttribute("aria-disabled", String(stepIndex === 0))
   player.querySelector(".forward")?.replaceChildren(isAtEnd(player) ? "Start again" : "What happens next?")
   player.querySelector("a")?.setAttribute("href", current.dataset.lab ?? "")
 }
@@ -77,7 +77,7 @@ function playAnswer({ target: answer }: Event): void {
   if (!player) return
 
   // `bookmark.ts` has unfolded this answer and restored its step, which must not be changed.
-  if (answer.open && positionOf(player) > 0) return
+  if (answer.open && currentStepIndex(player) > 0) return
 
   stoppers.get(player)?.()
   if (!answer.open) showStep(player, 0)
@@ -92,7 +92,7 @@ function playWhileInSight(player: Element): void {
   let timer = 0
 
   function advance(): void {
-    showStep(player, positionOf(player) + 1)
+    showStep(player, currentStepIndex(player) + 1)
     if (isAtEnd(player)) stop()
     else timer = window.setTimeout(advance, pauses.later)
   }

@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { Command, InvalidArgumentError, Option } from "commander"
-import { repositoryAddress } from "../../book/repository.ts"
+import { repositoryUrl } from "../../book/repository.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
@@ -17,7 +17,7 @@ function parseAddress(text: string): string {
 
 /** The URL on GitHub Pages at which the workflow `site.yml` publishes the site. */
 function pagesAddress(): string | undefined {
-  const [, owner, name] = /^https:\/\/github\.com\/([^/]+)\/(.+?)(?:\.git)?$/.exec(repositoryAddress() ?? "") ?? []
+  const [, owner, name] = /^https:\/\/github\.com\/([^/]+)\/(.+?)(?:\.git)?$/.exec(repositoryUrl() ?? "") ?? []
   return owner === undefined || name === undefined ? undefined : `https://${owner}.github.io/${name}/`
 }
 

@@ -6,7 +6,7 @@ import type { Project as Testing } from "../../../projects/08-testing/contract.t
 import { replicationStage, consensusStage, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { choosesProgram } from "../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
-import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
+import { chooseRaft, type RaftOptions, type ChosenRaft } from "../../raft/choose/choose.ts"
 import { loadTesting } from "../../raft/loader/loader.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import type { SessionOptions } from "../../run/test-session.ts"
@@ -79,8 +79,8 @@ function hasUnusedUnfinishedProject(tested: Stage): boolean {
  */
 export function searchForScene(
   testing: Testing,
-  { raft, unwritten }: Chosen,
-  choice: Choice,
+  { raft, unwritten }: ChosenRaft,
+  choice: RaftOptions,
   maxSchedules = usualSchedules,
 ): readonly string[] {
   const search = (schedules: number): readonly string[] => {

@@ -3,7 +3,7 @@ import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { print } from "../../lib/text/output.ts"
 import { cyan, dim, icon, wrap, yellow } from "../../lib/text/style.ts"
 import { isEdgeCaseSeed, edgeCaseSeed } from "../../raft/loader/edge-case-clusters.ts"
-import type { Choice, Chosen } from "../../raft/choose/choose.ts"
+import type { RaftOptions, ChosenRaft } from "../../raft/choose/choose.ts"
 import type { Program } from "../../raft/program/index.ts"
 
 const defaultTimeLimitMs = 60_000
@@ -20,7 +20,7 @@ export interface Effort {
  * command stops after the `usual` number or after a minute, whichever comes first.
  */
 export function effortFor(
-  { bug, subject }: Pick<Choice, "bug" | "subject">,
+  { bug, subject }: Pick<RaftOptions, "bug" | "subject">,
   asked: number | undefined,
   usual: number,
 ): Effort {
@@ -40,7 +40,7 @@ export function effortFor(
  * counterexamples are harder to read.
  * @returns the first of these seeds and their number, or `undefined` if there are none to try
  */
-export function announceEdgeCases({ allowsEdgeCases }: Chosen, seed: number, count: number) {
+export function announceEdgeCases({ allowsEdgeCases }: ChosenRaft, seed: number, count: number) {
   if (!allowsEdgeCases || isEdgeCaseSeed(seed) || count < 1) return undefined
 
   print(dim(wrap("Now in edge-case clusters: large numbers, long logs, other names, changing members…", 0)))

@@ -4,7 +4,7 @@ import { testingStage } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, red, wrapForTerminal } from "../../lib/text/style.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
-import type { Chosen } from "../../raft/choose/choose.ts"
+import type { ChosenRaft } from "../../raft/choose/choose.ts"
 import { loadTesting } from "../../raft/loader/loader.ts"
 import type { TestingWithInvariants } from "../../raft/loader/with-invariants.ts"
 import type { CodeSource } from "../../run/code-source.ts"
@@ -48,7 +48,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   })
 }
 
-function tryAll(options: ExhaustOptions, { raft }: Chosen, testing: TestingWithInvariants): Exhausted {
+function tryAll(options: ExhaustOptions, { raft }: ChosenRaft, testing: TestingWithInvariants): Exhausted {
   const line = progressLine()
   const mode = options.rounds ? "rounds" : "messages"
 

@@ -26,7 +26,7 @@ import {
   type TicketRun,
   type TicketResult,
 } from "../../raft/simulation/hunt/judge-ticket.ts"
-import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
+import { chooseRaft, type RaftOptions, type ChosenRaft } from "../../raft/choose/choose.ts"
 import { loadHunting, loadNemeses, loadTesting } from "../../raft/loader/loader.ts"
 import { withAdvice } from "../../raft/choose/with-raft.ts"
 import { withLocations } from "../../raft/loader/wrap-raft.ts"
@@ -41,7 +41,7 @@ import { printHuntTrace } from "./print-trace.ts"
 import { isMutation } from "../../suite/freeze.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
-export interface HuntOptions extends Omit<Choice, "servers"> {
+export interface HuntOptions extends Omit<RaftOptions, "servers"> {
   readonly seed: number | undefined
   readonly hint?: boolean
 }
@@ -72,7 +72,7 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
 
   try {
     print(bold(`Hunt · ticket ${name}`))
-    print(dim(wrap(`Raft: ${chosen?.what ?? "the one that the ticket is about"}`, 2)) + "\n")
+    print(dim(wrap(`Raft: ${chosen?.label ?? "the one that the ticket is about"}`, 2)) + "\n")
     if (!chosen) return await attackTicketRaft(name, setup, options)
 
     const other = { ...setup, raft: chosen.raft, hunting: await loadHunting(chosen.raft) }
@@ -123,7 +123,7 @@ function withNemesisErrors<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) 
  * Returns a function that runs the hunt with one seed, within a time limit.
  * @param other  a Raft that is not the ticket's
  */
-function runnerFor(setup: HuntSetup, other?: Chosen): (seed: number) => TicketRun {
+function runnerFor(setup: HuntSetup, other?: ChosenRaft): (seed: number) => TicketRun {
   const line = progressLine()
   // The limit for one run, in milliseconds of CPU time. A run normally takes about 40 ms, but much longer if the Raft
   // is in Python.
@@ -207,7 +207,7 @@ function printHint(hint: string): void {
 async function attackOtherRaft(
   name: TicketName,
   setup: HuntSetup,
-  chosen: Chosen,
+  chosen: ChosenRaft,
   options: HuntOptions,
 ): Promise<boolean> {
   const { raft, program, repeatOptions } = chosen

@@ -9,11 +9,11 @@ import { print, progressLine } from "../../lib/text/output.ts"
 import { count, dim, wrap, wrapForTerminal } from "../../lib/text/style.ts"
 import { scheduleOf } from "../../raft/simulation/hunt/schedule.ts"
 import { inLabNotation, isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
-import type { Choice, Chosen } from "../../raft/choose/choose.ts"
+import type { RaftOptions, ChosenRaft } from "../../raft/choose/choose.ts"
 import { figure3Descriptions } from "../../raft/loader/safety-properties.ts"
 import { printWarning } from "./effort.ts"
 
-type Subject = Pick<Chosen, "program" | "edgeCase"> & { readonly raft: Raft }
+type Subject = Pick<ChosenRaft, "program" | "edgeCase"> & { readonly raft: Raft }
 
 /**
  * Prints the trace and the command that opens it in the lab.
@@ -26,7 +26,7 @@ export function printTrace(
   testing: Testing,
   { raft, program, edgeCase }: Subject,
   schedule: Schedule,
-  choice: Choice,
+  choice: RaftOptions,
   earlierCount = 0,
 ): Violation | null {
   const started = performance.now()
@@ -74,7 +74,12 @@ const maxHappenings = 10_000
  * Turns a hunt into a schedule, which has no clock, and prints its trace.
  * @returns false if the schedule breaks no property, as with most failures to make progress
  */
-export function printHuntTrace(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
+export function printHuntTrace(
+  testing: Testing,
+  subject: Subject,
+  { happenings }: Hunted,
+  choice: RaftOptions,
+): boolean {
   const schedule = scheduleOf(testing, subject.raft, happenings.slice(0, maxHappenings))
   if (!isDeterministic(testing, subject.raft, schedule)) return false
 

@@ -29,7 +29,7 @@ export function printRun(verdict: SimulationVerdict, trace: string | undefined):
   if (trace !== undefined) print(`${dim("trace".padEnd(labelWidth))}${trace}: the hash is the SHA-256 of this file`)
 }
 
-export function printVerdict({ wrong, slow, notLive }: SimulationVerdict): void {
+export function printVerdict({ problems: wrong, slow, notLive }: SimulationVerdict): void {
   const [failure, ...details] = wrong
   if (failure === undefined) {
     const live =

@@ -1,6 +1,6 @@
 /** The command `workshop search`, which runs project 8's fuzzer on a Raft and prints what it finds. */
 import type { Found, Raft, Searched, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
-import { withClusterForSeed, type Chosen } from "../../raft/choose/choose.ts"
+import { withClusterForSeed, type ChosenRaft } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
 import { loadTesting } from "../../raft/loader/loader.ts"
 import type { TestingWithInvariants } from "../../raft/loader/with-invariants.ts"
@@ -35,7 +35,7 @@ const defaultSchedules = 20_000
  */
 const schedulesPerEdgeCase = 10
 
-const loadTool = (source: CodeSource, { program }: Chosen) => loadTesting(source, program?.invariants)
+const loadTool = (source: CodeSource, { program }: ChosenRaft) => loadTesting(source, program?.invariants)
 
 /**
  * `workshop search`: the fuzzer. It looks for a violation using random schedules and explains the shortest
@@ -54,7 +54,7 @@ export async function search(options: RandomOptions): Promise<boolean> {
  */
 function searchWith(
   options: RandomOptions,
-  chosen: Chosen,
+  chosen: ChosenRaft,
   testing: TestingWithInvariants,
   usualCount?: number,
 ): boolean {
@@ -89,7 +89,7 @@ function searchWith(
   return passed
 }
 
-function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, { repeatOptions }: Chosen): string {
+function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, { repeatOptions }: ChosenRaft): string {
   let command = `npx workshop search --servers ${servers} --seed ${seed}`
   if (schedules !== undefined) command += ` --schedules ${schedules}`
   if (keepGoing) command += " --keep-going"
@@ -102,7 +102,7 @@ function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, {
 function findFirst(
   searcher: RandomSearch,
   { servers, seed }: RandomOptions,
-  chosen: Chosen,
+  chosen: ChosenRaft,
   testing: TestingWithInvariants,
 ): Found | null {
   let worstViolation: Pick<Found, "violation" | "seed"> | undefined
@@ -138,7 +138,7 @@ function findFirst(
 function reportFirst(
   searcher: RandomSearch,
   options: RandomOptions,
-  chosen: Chosen,
+  chosen: ChosenRaft,
   testing: TestingWithInvariants,
 ): boolean {
   const { servers } = options
@@ -172,7 +172,7 @@ function reportFirst(
 function reportAll(
   searcher: RandomSearch,
   options: RandomOptions,
-  chosen: Chosen,
+  chosen: ChosenRaft,
   testing: TestingWithInvariants,
 ): boolean {
   const { raft, properties } = focusOn((kind) => !searcher.kinds.has(kind), testing, chosen.raft)

@@ -5,7 +5,7 @@
 import type { Raft, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import { loadHunting, loadSimulation, loadTesting } from "../../raft/loader/loader.ts"
 import type { TestingWithInvariants } from "../../raft/loader/with-invariants.ts"
-import { withClusterForSeed, type Choice, type Chosen } from "../../raft/choose/choose.ts"
+import { withClusterForSeed, type RaftOptions, type ChosenRaft } from "../../raft/choose/choose.ts"
 import { referenceSource, type CodeSource } from "../../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { withRegularSnapshots } from "../../raft/program/more-actions.ts"
@@ -54,7 +54,7 @@ const defaultSeeds = 1_000
  */
 const huntsPerEdgeCase = 3
 
-const loadTool = (source: CodeSource, { raft }: Chosen) => loadSimulation(source, raft)
+const loadTool = (source: CodeSource, { raft }: ChosenRaft) => loadSimulation(source, raft)
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
   readonly testing: TestingWithInvariants
@@ -81,7 +81,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
  * Makes the runs and prints their result. Returns true if none failed.
  * @param usualCount  given only for the follow-up runs in edge-case clusters: how many ordinary runs came before them
  */
-function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools, usualCount?: number): boolean {
+function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, usualCount?: number): boolean {
   const { seed, untilFailure } = options
   const effort = effortFor(options, options.seeds, defaultSeeds)
   const started = performance.now()
@@ -120,7 +120,7 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools, us
 function reportLastRun(
   { found, last }: SeedSearchResult,
   options: SimulateOptions,
-  chosen: Chosen,
+  chosen: ChosenRaft,
   tools: Tools,
 ): void {
   const subject = withClusterForSeed(chosen, last.plan.servers, last.seed)
@@ -144,7 +144,7 @@ function reportLastRun(
 /** The properties that a run checks. */
 type Wanted = Pick<SearchOptions, "properties">
 
-function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): SeedSearchResult {
+function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, effort: Effort): SeedSearchResult {
   const { seed, untilFailure = false } = options
   const { program } = chosen
   const { testing } = tools
@@ -258,8 +258,8 @@ function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): s
 function printCounterexample(
   { result, hunted }: SimulationVerdict,
   testing: TestingWithInvariants,
-  chosen: Chosen,
-  choice: Choice,
+  chosen: ChosenRaft,
+  choice: RaftOptions,
 ): void {
   if (!result.violation) return
 

@@ -3,7 +3,7 @@ import type { Found, Project as Testing, Violation } from "../../../projects/08-
 import { print } from "../../lib/text/output.ts"
 import { bold, icon, red, wrap } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import type { Chosen } from "../../raft/choose/choose.ts"
+import type { ChosenRaft } from "../../raft/choose/choose.ts"
 import type { ToolChoice } from "../../raft/choose/with-raft.ts"
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
 import { printNothingFound, printWarning, type Tried } from "./effort.ts"
@@ -15,7 +15,7 @@ import { printTrace } from "./print-trace.ts"
  * @returns the violation in the shrunk schedule
  */
 export function printFound(
-  chosen: Chosen,
+  chosen: ChosenRaft,
   testing: Testing,
   found: Omit<Found, "seed">,
   options: ToolChoice,

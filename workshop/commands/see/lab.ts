@@ -16,7 +16,7 @@ import { newScene, programInScenes, raftForStudent } from "../../raft/scenes/sce
 import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
 import { serveCrossing, type Lab } from "../../lab/lab-server.ts"
 import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
-import { serveCluster, type System } from "../../lab/live-cluster.ts"
+import { serveCluster, type ServerProgram } from "../../lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../raft/loader/find-code.ts"
 import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 import { serveCourse } from "../../book/server.ts"
@@ -103,22 +103,22 @@ async function bundleSystem({
   subject = "mine",
   on,
   project,
-}: LabOptions): Promise<System & { readonly fallbacks?: string }> {
+}: LabOptions): Promise<ServerProgram & { readonly fallbacks?: string }> {
   const folder = makeTempFolder("program")
   const servers = `project ${project} servers`
 
   if (bug !== undefined) {
     if (kit) throw new UsageError("--cluster --bug: not available in a kit")
     const server = await bundleReference(Number(project), bug, folder)
-    return { server, what: `the reference ${servers} with the planted bug ${bug}` }
+    return { server, label: `the reference ${servers} with the planted bug ${bug}` }
   }
 
   const stage = parseStage(project)
-  return await loadForPage(subject, servers, stage, on, async (source, what) => {
+  return await loadForPage(subject, servers, stage, on, async (source, label) => {
     const { server, fallbacks } = await bundleServer(stage, source, folder)
     for (const warning of formatReplacedWork(fallbacks)) print(warning)
 
     const fallbackNote = fallbacks.length === 0 ? "" : ", and the reference solution where yours is not written yet"
-    return { server, what: what + fallbackNote, fallbacks: describeUnwritten(fallbacks) }
+    return { server, label: label + fallbackNote, fallbacks: describeUnwritten(fallbacks) }
   })
 }

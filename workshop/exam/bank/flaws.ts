@@ -12,11 +12,11 @@ export interface Flaw extends BankItem {
   readonly raft: string
   readonly text: string
   readonly goal: Extract<Goal, "lost write" | "two leaders">
-  /** The kinds of move that lead from a cluster without a leader to the position on the exam paper. */
+  /** The kinds of move that lead from a cluster without a leader to the cluster state on the exam paper. */
   readonly opening: readonly MoveType[]
   /**
-   * The kinds of move in a shortest win from the position on the exam paper. Every student's paper has such a win, so
-   * the papers differ only in which servers to choose.
+   * The kinds of move in a shortest win from the cluster state on the exam paper. Every student's paper has such a win,
+   * so the papers differ only in which servers to choose.
    */
   readonly plan: readonly MoveType[]
 }
@@ -29,7 +29,7 @@ export const flaws: readonly Flaw[] = [
     text: "A follower never deletes an entry. Where it already has one, it keeps its own, even if the leader's is different. It adds only the entries beyond the end of its log, and confirms them all.",
     goal: "lost write",
     opening: ["elect", "write"],
-    plan: ["copy", "copy", "elect"],
+    plan: ["replicate", "replicate", "elect"],
   },
   {
     id: "late-request",
@@ -37,8 +37,8 @@ export const flaws: readonly Flaw[] = [
     raft: "log-truncate-always",
     text: "When a follower accepts a request with entries, it deletes everything that comes after them in its log, even if there is no conflict.",
     goal: "lost write",
-    opening: ["elect", "write", "copy, hold request", "write"],
-    plan: ["copy", "copy", "deliver", "elect"],
+    opening: ["elect", "write", "replicate, hold request", "write"],
+    plan: ["replicate", "replicate", "deliver", "elect"],
   },
   {
     id: "late-reply",
@@ -46,8 +46,8 @@ export const flaws: readonly Flaw[] = [
     raft: "rep-match-guess",
     text: "When a leader gets a confirmation, it ignores how far that goes. It believes that the follower has the leader's whole log, as it is when the confirmation arrives.",
     goal: "lost write",
-    opening: ["elect", "copy, hold reply"],
-    plan: ["write", "deliver", "copy", "elect"],
+    opening: ["elect", "replicate, hold reply"],
+    plan: ["write", "deliver", "replicate", "elect"],
   },
   {
     id: "leader-votes",
@@ -56,7 +56,7 @@ export const flaws: readonly Flaw[] = [
     text: "When a server becomes the leader, it forgets that it has voted for itself. It can then vote again in the same term.",
     goal: "two leaders",
     opening: ["elect"],
-    plan: ["timeout", "ask", "ask"],
+    plan: ["timeout", "requestVote", "requestVote"],
   },
   {
     id: "copy-clears-vote",
@@ -65,7 +65,7 @@ export const flaws: readonly Flaw[] = [
     text: "When a leader copies to a follower, the follower forgets whom it has voted for. It can then vote again in the same term.",
     goal: "two leaders",
     opening: ["elect"],
-    plan: ["copy", "timeout", "ask", "ask"],
+    plan: ["replicate", "timeout", "requestVote", "requestVote"],
   },
   {
     id: "two-copies",
@@ -74,7 +74,7 @@ export const flaws: readonly Flaw[] = [
     text: "A leader takes two of the five servers for a majority when it decides what is saved. An election still needs three votes.",
     goal: "lost write",
     opening: ["elect"],
-    plan: ["write", "copy", "elect"],
+    plan: ["write", "replicate", "elect"],
   },
   {
     id: "old-entry",
@@ -83,7 +83,7 @@ export const flaws: readonly Flaw[] = [
     text: "A leader says “saved” for any entry that it knows to be on a majority, even one from an earlier term.",
     goal: "lost write",
     opening: [],
-    plan: ["elect", "copy", "copy", "elect"],
+    plan: ["elect", "replicate", "replicate", "elect"],
   },
   {
     id: "second-vote",
@@ -92,7 +92,7 @@ export const flaws: readonly Flaw[] = [
     text: "A server gives its vote even if it has already voted for another server in that term. It still compares the logs.",
     goal: "two leaders",
     opening: ["elect"],
-    plan: ["timeout", "ask", "ask"],
+    plan: ["timeout", "requestVote", "requestVote"],
   },
   {
     id: "length-only",
@@ -101,7 +101,7 @@ export const flaws: readonly Flaw[] = [
     text: "A voter compares only the lengths of the logs. It votes for any candidate whose log is at least as long as its own.",
     goal: "lost write",
     opening: ["elect", "write"],
-    plan: ["copy", "copy", "elect"],
+    plan: ["replicate", "replicate", "elect"],
   },
   {
     id: "term-only",
@@ -109,8 +109,8 @@ export const flaws: readonly Flaw[] = [
     raft: "vote-term-only",
     text: "A voter compares only the terms of the last entries. If they are equal, it votes for the candidate, even if the candidate's log is shorter.",
     goal: "lost write",
-    opening: ["elect", "write", "copy"],
-    plan: ["write", "copy", "copy", "elect"],
+    opening: ["elect", "write", "replicate"],
+    plan: ["write", "replicate", "replicate", "elect"],
   },
   {
     id: "unsaved-vote",
@@ -119,6 +119,6 @@ export const flaws: readonly Flaw[] = [
     text: "A server does not write its vote to disk. After a restart, it still has its term and its log, but has voted for nobody.",
     goal: "two leaders",
     opening: ["elect"],
-    plan: ["restart", "timeout", "ask", "ask"],
+    plan: ["restart", "timeout", "requestVote", "requestVote"],
   },
 ]

@@ -6,13 +6,13 @@ import { count } from "../../lib/text/style.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { flaws, type Flaw } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
-import { positionOn } from "../break-question.ts"
+import { initialStateOf } from "../break-question.ts"
 import {
   changesIn,
   explanationIn,
   answerFieldsOf,
   pointsFor,
-  pointsForLongWin,
+  pointsOverMoveLimit,
   type BreakQuestion,
   type ChangesQuestion,
   type ExplainQuestion,
@@ -21,7 +21,7 @@ import {
   type ExamQuestion,
 } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
-import { describePast, logsView, startView } from "./position-view.ts"
+import { describeUndrawnFacts, logsView, startView } from "./cluster-view.ts"
 
 /** Makes the field in which a student answers. `lines` is its height. */
 export type AnswerFieldView = (field: string, lines: number) => Markup
@@ -43,7 +43,7 @@ export const titles: Readonly<Record<ExamQuestion["kind"], string>> = {
 export function examQuestionView(
   question: ExamQuestion,
   number: number,
-  rafts: ExamRafts,
+  examRafts: ExamRafts,
   fieldView: AnswerFieldView,
   after?: Markup,
   before?: Markup,
@@ -53,16 +53,16 @@ export function examQuestionView(
 
   return html`<section class="question" id="q${number}">
     <h2>${number}. ${titles[question.kind]} <small>${count(pointsFor[question.kind], "point")}</small></h2>
-    ${before} ${bodyView(question, rafts, partFieldView)} ${after}
+    ${before} ${bodyView(question, examRafts, partFieldView)} ${after}
   </section>`
 }
 
 type PartFieldView = (part: number, lines?: number) => Markup
 
-function bodyView(question: ExamQuestion, rafts: ExamRafts, fieldView: PartFieldView): Markup {
+function bodyView(question: ExamQuestion, examRafts: ExamRafts, fieldView: PartFieldView): Markup {
   switch (question.kind) {
     case "break":
-      return breakView(question, rafts, fieldView)
+      return breakView(question, examRafts, fieldView)
     case "logs":
       return logsQuestionView(question, fieldView)
     case "changes":
@@ -80,22 +80,22 @@ export const goalTexts: Readonly<Record<Flaw["goal"], string>> = {
   "two leaders": "Get two leaders in the same term.",
 }
 
-function breakView(question: BreakQuestion, rafts: ExamRafts, fieldView: PartFieldView): Markup {
+function breakView(question: BreakQuestion, examRafts: ExamRafts, fieldView: PartFieldView): Markup {
   const { text, goal, plan } = findItem(flaws, question.flaw)
-  const position = positionOn(question, rafts)
+  const gameState = initialStateOf(question, examRafts)
   const { limit } = question
-  const longWin = `A win in more than ${limit} earns ${pointsForLongWin} points`
+  const overLimitRule = `If you reach the goal in more than ${limit} moves, you earn only ${pointsOverMoveLimit} points`
 
   return html`<p><b>The flaw.</b> ${text}</p>
     <p><b>Your goal.</b> ${goalTexts[goal]}</p>
     <div class="beside">
-      ${startView(position)}
-      <div><b>Your moves: at most ${limit}</b> ${fieldView(0, linesForMoves)}</div>
+      ${startView(gameState)}
+      <div><b>Your moves: at most ${limit} for full points</b> ${fieldView(0, linesForMoves)}</div>
     </div>
-    ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
+    ${goal === "lost write" && html`<p>${describeUndrawnFacts(gameState)}</p>`}
     <p class="soft">
-      It can be done in ${plan.length} moves. ${longWin}. Moves that bring the goal nearer earn up to ${plan.length - 1}
-      points, even if you do not reach it. Grading stops at a move that cannot be made.
+      It can be done in ${plan.length} moves. ${overLimitRule}. Moves that bring the goal nearer earn up to
+      ${plan.length - 1} points, even if you do not reach it. Grading stops at a move that cannot be made.
     </p>`
 }
 
@@ -107,11 +107,11 @@ const logsQuestionView = ({ logs }: LogsQuestion, fieldView: PartFieldView): Mar
     <div class="beside">
       ${logsView(logs)}
       <div>
-        <p><b>a)</b> Which servers could become the next leader? Name all.</p>
+        <p><b>a)</b> Which servers could become the next leader? Name all of them.</p>
         ${fieldView(0)}
         <p>
           <b>b)</b> Which entries are safe? An entry is safe if every future leader will have it, whatever happens. Give
-          the letters of all.
+          the letter of every safe entry.
         </p>
         ${fieldView(1)}
       </div>
@@ -148,15 +148,15 @@ export const rubricView = (question: ExplainQuestion): Markup =>
  * @param replay  a move-by-move replay. If it is given, the remarks on single moves are left out, since it has them
  */
 export function gradedView(question: ExamQuestion, { points, remarks }: Graded, replay?: Markup): Markup {
-  const most = pointsFor[question.kind]
+  const maxPoints = pointsFor[question.kind]
   const shown = remarks.filter(({ move }) => !replay || move === undefined)
   const paragraphs = shown.map(({ move, text }) => {
     const code = move !== undefined && html`<code>${move}</code>`
     return html`<p>${code} ${text}</p>`
   })
-  const heading = points === null ? "Not graded yet" : `${points} of ${most} points`
+  const heading = points === null ? "Not graded yet" : `${points} of ${maxPoints} points`
 
-  return html`<div class="graded ${points === most ? "full" : ""}">
+  return html`<div class="graded ${points === maxPoints ? "full" : ""}">
     <h3>${heading}</h3>
     ${paragraphs} ${replay}
   </div>`

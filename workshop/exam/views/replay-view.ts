@@ -4,24 +4,24 @@
  */
 import { harmIn } from "../../game/harm.ts"
 import { parseMoves } from "../../game/moves.ts"
-import { positionView } from "../../game/position-view.ts"
+import { gameStateView } from "../../game/game-state-view.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { flaws } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
-import { playUntilDecided, positionOn, puzzleForFlaw } from "../break-question.ts"
+import { playUntilDecided, initialStateOf, puzzleForFlaw } from "../break-question.ts"
 import type { BreakQuestion, Graded } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 
 /** @param number  the question's number */
-export function replayView(question: BreakQuestion, number: number, { remarks }: Graded, rafts: ExamRafts): Markup {
+export function replayView(question: BreakQuestion, number: number, { remarks }: Graded, examRafts: ExamRafts): Markup {
   const flaw = findItem(flaws, question.flaw)
-  const start = positionOn(question, rafts)
+  const start = initialStateOf(question, examRafts)
   const moves = remarks.flatMap(({ move = "" }) => parseMoves(move))
-  const played = playUntilDecided(puzzleForFlaw(flaw, rafts), start, moves)
+  const played = playUntilDecided(puzzleForFlaw(flaw, examRafts), start, moves)
 
   const steps = played.map(({ before, after, failure }, i) => {
-    const position = failure ? before : after
-    const highlights = harmIn(position, flaw.goal)?.highlights ?? []
+    const gameState = failure ? before : after
+    const highlights = harmIn(gameState, flaw.goal)?.highlights ?? []
     const id = `move-${number}-${i + 1}`
 
     // `form=""` keeps these radio buttons out of the practice page's form, so they are not submitted with the answers.
@@ -35,7 +35,7 @@ export function replayView(question: BreakQuestion, number: number, { remarks }:
       />
       <label class="button" for="${id}">Move ${i + 1}${failure && " ✘"}</label>
       <div class="beside">
-        ${positionView(position, { highlights, hasGutters: start.held !== null, showsVotes: flaw.goal === "two leaders" })}
+        ${gameStateView(gameState, { highlights, hasGutters: start.held !== null, showsVotes: flaw.goal === "two leaders" })}
         <div>
           <code>${remarks[i]?.move}</code>
           <p>${remarks[i]?.text}</p>

@@ -72,7 +72,7 @@ export const readsAndMembers: LevelGroup = {
       raft: "cfg-jump",
       decidedIn: { project: 11, name: "membership" },
       servers: 5,
-      moveTypes: [...defaultSetup.moveTypes, "grow"],
+      moveTypes: [...defaultSetup.moveTypes, "addServers"],
       flaw: "When servers are added, a leader switches to the new list of members in one step.",
       goal: "lost write",
       task: "*Split the cluster:* let one majority save a write, and another elect a leader without it.",

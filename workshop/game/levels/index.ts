@@ -16,7 +16,7 @@ export const levelGroups: readonly LevelGroup[] = [
   readsAndMembers,
 ]
 
-export const levels: readonly Level[] = levelGroups.flatMap((part) => part.levels)
+export const levels: readonly Level[] = levelGroups.flatMap((group) => group.levels)
 
 export const numberOf = (level: Level): number => levels.indexOf(level) + 1
 

@@ -1,6 +1,6 @@
 /** Plays a narration on the board: each message travels, and then its effects appear. */
 import { html, type Markup } from "../../web/markup.ts"
-import type { Position } from "../position.ts"
+import type { GameState } from "../game-state.ts"
 import { sentencesIn, type MessageInFlight, type Sentence, type Narration } from "../narration.ts"
 
 /** How long a message travels, in milliseconds. It is long enough to read a few words. */
@@ -8,7 +8,7 @@ const flightTime = 850
 
 /** What has happened so far, and the message that is travelling. */
 interface NarrationFrame {
-  readonly position: Position
+  readonly gameState: GameState
   readonly sentences: readonly Sentence[]
   readonly flight: MessageInFlight | null
 }
@@ -34,15 +34,15 @@ export class NarrationAnimator {
     this.#run = run
 
     const segments = matchMedia("(prefers-reduced-motion: reduce)").matches ? [] : narration.segments
-    let position = narration.before
+    let gameState = narration.before
     const told: Sentence[] = []
     for (const { flight, sentences, after } of segments) {
-      this.frame = { position, sentences: told, flight }
+      this.frame = { gameState, sentences: told, flight }
       this.#draw()
       if (flight) await new Promise((resolve) => setTimeout(resolve, flightTime))
       if (this.#run !== run) return
 
-      position = after
+      gameState = after
       told.push(...sentences)
     }
 
@@ -79,7 +79,7 @@ export function messagesView({ segments }: Narration): Markup | false {
   const flights = segments.map(({ flight }) => flight).filter((flight) => flight !== null)
   if (flights.length === 0) return false
 
-  const name = (place: string): string => (place === "network" ? "held back" : place)
+  const name = (endpoint: string): string => (endpoint === "network" ? "held back" : endpoint)
   const items = flights.map(({ from, to, words }) => html`<li>${name(from)} → ${name(to)}: ${words}</li>`)
   return html`<details>
     <summary>The messages of this move</summary>

@@ -2,9 +2,9 @@
 import { html, type Markup } from "../../web/markup.ts"
 import { pageData } from "../../web/page/common.ts"
 import { panelView } from "../../web/page/frame.ts"
-import type { GameData } from "../server.ts"
+import type { GameData } from "../backend.ts"
 
-const { isSite, isNewcomer = false, cloneCommands = [], projects } = pageData as GameData
+const { isStaticSite, isNewcomer = false, cloneCommands = [], projects } = pageData as GameData
 
 const pageOf = (project: number): string => `../projects/${projects[project - 1] ?? ""}/`
 
@@ -28,7 +28,7 @@ export function whereToBeginView(project: number | undefined): Markup | false {
  */
 export function buildItView(project = 1): Markup {
   const page = pageOf(project)
-  if (!isSite) return html`<a class="button" href="${page}">Now build it</a>`
+  if (!isStaticSite) return html`<a class="button" href="${page}">Now build it</a>`
 
   const commands = [...cloneCommands, "npm ci", "npm start"].join("\n")
   const where = cloneCommands.length > 0 ? "a terminal" : "a clone of the course's repository"

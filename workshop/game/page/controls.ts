@@ -1,7 +1,7 @@
 /** The buttons for the moves of the chosen server. */
 import { html, type Markup } from "../../web/markup.ts"
 import { formatMove, type Hold, type Move } from "../moves.ts"
-import { writeName, type Position } from "../position.ts"
+import { writeName, type GameState } from "../game-state.ts"
 
 interface Label {
   /** The text in front of the button, which may be empty. Buttons with the same text share a row. */
@@ -14,21 +14,21 @@ const holdPhrases: Readonly<Record<Hold, string>> = {
   reply: "hold back the reply from",
 }
 
-function labelOf(move: Move, { writes }: Position): Label {
+function labelOf(move: Move, { writes }: GameState): Label {
   switch (move.kind) {
     case "elect":
       return {
         row: `Elect ${move.server} with the ${move.voters.length > 1 ? "votes" : "vote"} of`,
         button: move.voters.join(" + "),
       }
-    case "copy":
+    case "replicate":
       return { row: move.hold ? `Copy, but ${holdPhrases[move.hold]}` : "Copy its log to", button: move.other }
-    case "ask":
+    case "requestVote":
       return { row: move.hold ? `Ask, but ${holdPhrases[move.hold]}` : "Ask for the vote of", button: move.other }
     case "read":
       return {
-        row: "Read from it while it is",
-        button: move.reachable.length === 0 ? "cut off" : `with ${move.reachable.join(" + ")}`,
+        row: `Read from ${move.server} while it can reach`,
+        button: move.reachable.length === 0 ? "nobody" : move.reachable.join(" + "),
       }
     case "write":
       return { row: "", button: `Send ${move.server} a write (${writeName(writes)})` }
@@ -36,7 +36,7 @@ function labelOf(move: Move, { writes }: Position): Label {
       return { row: "", button: "Time out: start an election" }
     case "restart":
       return { row: "", button: `Restart ${move.server}` }
-    case "grow":
+    case "addServers":
       return { row: "", button: "Add the new servers" }
     case "deliver":
       return { row: "", button: "Deliver the held message" }
@@ -44,10 +44,10 @@ function labelOf(move: Move, { writes }: Position): Label {
 }
 
 /** @param suggested  the move to highlight, in its written form */
-export function moveButtonsView(moves: readonly Move[], position: Position, suggested: string | null): Markup {
+export function moveButtonsView(moves: readonly Move[], gameState: GameState, suggested: string | null): Markup {
   const rows = new Map<string, readonly Markup[]>([["", []]]) // the row without a text comes first
   for (const move of moves) {
-    const label = labelOf(move, position)
+    const label = labelOf(move, gameState)
     const buttons = rows.get(label.row) ?? []
     rows.set(label.row, [...buttons, buttonView(formatMove(move), label, suggested)])
   }

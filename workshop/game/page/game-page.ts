@@ -9,10 +9,10 @@ import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
 import type { Level } from "../level.ts"
 import { readAddress, type GameAddress } from "./address.ts"
-import { queryServer, isSite } from "./query.ts"
+import { sendToBackend, isStaticSite } from "./send-request.ts"
 import { GuideScreen } from "./guide-screen.ts"
 import { levelScreen } from "./level-screen.ts"
-import { endScreen, firstOpenLevel, menuScreen } from "./menu-screens.ts"
+import { endScreen, firstUnwonLevel, menuScreen } from "./menu-screens.ts"
 import { addToProgress, loadProgress } from "./progress.ts"
 import { showView, type GameScreen } from "./screen.ts"
 
@@ -53,7 +53,7 @@ function screenFor(address: GameAddress): GameScreen | undefined {
   if (name === "end") return endScreen
   if (name === guide.id) {
     const lessonsDone = Number(address.moves)
-    const nextLevel = lastLevel ?? firstOpenLevel() ?? levels[0]
+    const nextLevel = lastLevel ?? firstUnwonLevel() ?? levels[0]
     return new GuideScreen(lessonsDone, nextLevel, draw)
   }
 
@@ -119,13 +119,13 @@ if (isFramed) {
   document.head.append(base)
 }
 
-if (!isSite) {
+if (!isStaticSite) {
   onSave(() => void run(() => screen.onSave?.()))
 
   // `localStorage` is separate for each port, and the port may differ from last time. So earlier wins are fetched from
   // the backend.
   await runAndShowErrors(async () => {
-    const won = await queryServer({ kind: "won", level: "", moves: "" })
+    const won = await sendToBackend({ kind: "won", level: "", moves: "" })
     addToProgress("won", won)
   })
 }

@@ -7,11 +7,11 @@ import type { Game } from "../game.ts"
 import { guide, lastLesson, lessons, movesBefore, type Lesson } from "../guide.ts"
 import type { Level } from "../level.ts"
 import { parseMoves, serversIn } from "../moves.ts"
-import type { Position } from "../position.ts"
-import { positionView } from "../position-view.ts"
+import type { GameState } from "../game-state.ts"
+import { gameStateView } from "../game-state-view.ts"
 import { sentencesIn } from "../narration.ts"
 import { writeAddress } from "./address.ts"
-import { query } from "./query.ts"
+import { sendRequest } from "./send-request.ts"
 import { moveButtonsView, skipView } from "./controls.ts"
 import { markGuideSeen } from "./progress.ts"
 import { headView, type Clicks, type GameScreen, type View } from "./screen.ts"
@@ -24,13 +24,13 @@ export class GuideScreen implements GameScreen {
   #done: number
   #game: Game | null = null
   #chosen: string | null = null
-  readonly #then: Level | undefined
+  readonly #nextLevel: Level | undefined
   readonly #animator: NarrationAnimator
 
   /** @param nextLevel  the level to offer at the end */
   constructor(done: number, nextLevel: Level | undefined, draw: () => void) {
     this.#done = Number.isInteger(done) ? Math.max(0, Math.min(done, lessons.length)) : 0
-    this.#then = nextLevel
+    this.#nextLevel = nextLevel
     this.#animator = new NarrationAnimator(draw)
   }
 
@@ -46,8 +46,8 @@ export class GuideScreen implements GameScreen {
       const narration = game.refused ?? game.narrations.at(-1)
       if (narration) void this.#animator.play(narration)
     },
-    do: (what) => {
-      if (what === "skip") this.#animator.skip()
+    do: (command) => {
+      if (command === "skip") this.#animator.skip()
     },
   }
 
@@ -60,7 +60,7 @@ export class GuideScreen implements GameScreen {
   }
 
   async #load(done: number): Promise<Game> {
-    const game = await query({ kind: "game", level: guide.id, moves: movesBefore(done) })
+    const game = await sendRequest({ kind: "game", level: guide.id, moves: movesBefore(done) })
     this.#game = game
     this.#done = done
     this.#chosen = null
@@ -74,11 +74,11 @@ export class GuideScreen implements GameScreen {
     const head = headView(guide.title)
     if (!this.#game) return { head }
 
-    const { position, narrations, refused } = this.#game
+    const { gameState, narrations, refused } = this.#game
     const lesson = lessons[this.#done]
     const { frame } = this.#animator
     const suggested = lesson && !frame ? actingServer(lesson) : null
-    const board = positionView(frame?.position ?? position, {
+    const board = gameStateView(frame?.gameState ?? gameState, {
       selection: lesson && { chosen: this.#chosen, suggested },
       flight: frame?.flight,
       showsVotes: false,
@@ -96,16 +96,16 @@ export class GuideScreen implements GameScreen {
       board,
       narration: html`${sentencesView(refusal)}
         <p>${richText(lesson?.text ?? lastLesson)}</p>`,
-      controls: lesson ? this.#taskView(lesson, position) : nextLevelView(this.#then),
+      controls: lesson ? this.#taskView(lesson, gameState) : nextLevelView(this.#nextLevel),
       rest: narration && messagesView(narration),
     }
   }
 
-  #taskView(lesson: Lesson, position: Position): Markup {
+  #taskView(lesson: Lesson, gameState: GameState): Markup {
     const server = actingServer(lesson)
     const buttons =
       this.#chosen === server
-        ? moveButtonsView(parseMoves(lesson.move), position, lesson.move)
+        ? moveButtonsView(parseMoves(lesson.move), gameState, lesson.move)
         : html`<p class="prompt">Tap ${server} above.</p>`
 
     return html`<p>${richText(lesson.task)}</p>

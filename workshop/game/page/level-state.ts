@@ -7,7 +7,7 @@ import type { MoveHint } from "../next-move.ts"
 import type { RaftTrial } from "../trial.ts"
 import type { YourRaftVerdict } from "../your-raft.ts"
 import { writeAddress, type GameAddress } from "./address.ts"
-import { query, queryServer, isSite } from "./query.ts"
+import { sendRequest, sendToBackend, isStaticSite } from "./send-request.ts"
 import { addToProgress, loadProgress } from "./progress.ts"
 import { NarrationAnimator } from "./animator.ts"
 
@@ -109,7 +109,7 @@ export class LevelState {
 
     const fewestMoves = fewestMovesOf(this.level) ?? 0
     this.#recordWin({ earnsStar: this.moves.length <= fewestMoves })
-    if (!isSite) await queryServer(this.#question("won"))
+    if (!isStaticSite) await sendToBackend(this.#request("won"))
   }
 
   /** Takes back all moves but the first `count`. */
@@ -137,7 +137,7 @@ export class LevelState {
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
 
     try {
-      this.advice = await query(this.#question("hint"))
+      this.advice = await sendRequest(this.#request("hint"))
     } catch (error) {
       this.advice = null
       throw error
@@ -155,13 +155,13 @@ export class LevelState {
   }
 
   async replayOnReal(): Promise<void> {
-    const trial = await query(this.#question("real"))
+    const trial = await sendRequest(this.#request("real"))
     this.replay = { on: "real", trial, at: 0 }
     this.showMove(trial.turningPoint?.at ?? 0)
   }
 
   async replayOnYours(): Promise<void> {
-    const verdict = await queryServer(this.#question("yours"))
+    const verdict = await sendToBackend(this.#request("yours"))
     this.replay = { on: "yours", ...verdict, at: 0 }
     this.showMove(verdict.trial?.broken?.at ?? verdict.trial?.turningPoint?.at ?? 0)
   }
@@ -175,11 +175,11 @@ export class LevelState {
   }
 
   async #load(moves: readonly string[]): Promise<Game> {
-    const game = await query({ kind: "game", level: this.level.id, moves: moves.join(";") })
+    const game = await sendRequest({ kind: "game", level: this.level.id, moves: moves.join(";") })
     this.animator.skip()
 
     const acceptedMoves = game.narrations.map(({ move }) => move)
-    const scene = await query({ kind: "scene", level: this.level.id, moves: acceptedMoves.join(";") })
+    const scene = await sendRequest({ kind: "scene", level: this.level.id, moves: acceptedMoves.join(";") })
     this.labLink = `index.html#s=${await toLink(scene)}`
 
     this.game = game
@@ -206,7 +206,7 @@ export class LevelState {
     if (earnsStar && !loadProgress().misjudged.includes(id)) addToProgress("starred", [id])
   }
 
-  #question<Kind extends string>(kind: Kind) {
+  #request<Kind extends string>(kind: Kind) {
     return { kind, level: this.level.id, moves: this.moves.join(";") }
   }
 }

@@ -6,8 +6,8 @@ import { levels, numberOf } from "../levels/index.ts"
 import { parseMoves, serversIn } from "../moves.ts"
 import type { MoveHint } from "../next-move.ts"
 import { offeredMoves } from "../offers.ts"
-import { nodeIn, type Position } from "../position.ts"
-import { positionView, type PositionOptions } from "../position-view.ts"
+import { nodeIn, type GameState } from "../game-state.ts"
+import { gameStateView, type GameStateViewOptions } from "../game-state-view.ts"
 import { moveButtonsView, skipView, toolsView } from "./controls.ts"
 import { actingServerOf, type LevelState } from "./level-state.ts"
 import { loadProgress } from "./progress.ts"
@@ -22,16 +22,16 @@ export function levelView(state: LevelState): View {
   if (!game) return { head }
 
   const suggested = animator.frame ? null : actingServerOf(state.guidedMove)
-  const options: PositionOptions = {
+  const options: GameStateViewOptions = {
     selection: isWon ? undefined : { chosen, suggested },
     flight: animator.frame?.flight,
-    showsVotes: level.moveTypes.includes("ask"),
+    showsVotes: level.moveTypes.includes("requestVote"),
   }
 
   const view = {
     head,
     brief: briefView(level),
-    board: positionView(animator.frame?.position ?? game.position, options),
+    board: gameStateView(animator.frame?.gameState ?? game.gameState, options),
     narration: animator.frame ? sentencesView(animator.frame.sentences) : textView(state, game),
     rest: detailsView(state, game),
   }
@@ -42,7 +42,7 @@ export function levelView(state: LevelState): View {
  * Whether to offer the button "Can't be broken". Several levels have `claims`, and exactly one of them is unbreakable.
  * Once the player has won that level, the others no longer offer the button.
  */
-function isInDoubt(level: Level): boolean {
+function mayBeUnbreakable(level: Level): boolean {
   if (level.claims === undefined) return false
 
   const unbreakable = levels.find(({ solution }) => solution === null)
@@ -50,7 +50,7 @@ function isInDoubt(level: Level): boolean {
   return level === unbreakable || !hasFoundUnbreakable
 }
 
-function describeDoubt(): string {
+function describeUnbreakableLevel(): string {
   const numbers = levels.filter(({ claims }) => claims !== undefined).map(numberOf)
   return `One of the levels ${numbers[0] ?? ""} to ${numbers.at(-1) ?? ""} cannot be broken at all. You win it by saying why.`
 }
@@ -73,7 +73,7 @@ function openingView({ level, challenge }: LevelState): Markup {
   }
 
   if (level.introduction !== undefined) paragraphs.push(html`<p>${richText(level.introduction)}</p>`)
-  if (isInDoubt(level)) paragraphs.push(html`<p>${describeDoubt()}</p>`)
+  if (mayBeUnbreakable(level)) paragraphs.push(html`<p>${describeUnbreakableLevel()}</p>`)
 
   const { hasSeenGuide, won } = loadProgress()
   const isNewPlayer = !hasSeenGuide && won.length < 2
@@ -131,32 +131,33 @@ function hintsView({ level, hints, moves }: LevelState): Markup {
     </p>`
 }
 
-function controlBarView(state: LevelState, { position, narrations }: Game): Markup {
+function controlBarView(state: LevelState, { gameState, narrations }: Game): Markup {
   const { level, chosen, advice, claim } = state
   if (claim === "choosing") return html`${claimsView(level.claims ?? [])}${toolsView(narrations.length, backView)}`
 
-  const moves = offeredMoves(position, level.moveTypes).filter(
+  const moves = offeredMoves(gameState, level.moveTypes).filter(
     (move) => move.kind === "deliver" || serversIn(move)[0] === chosen,
   )
   const suggested = advice !== "thinking" && advice?.kind === "move" ? advice.move : state.guidedMove
 
-  // During an animation, the board shows an earlier state than `position`. If the chosen server's role is about to
+  // During an animation, the board shows an earlier state than `gameState`. If the chosen server's role is about to
   // change, its buttons are hidden, so that a server drawn as a candidate does not offer a leader's moves.
-  const drawn = state.animator.frame?.position ?? position
-  const isRoleChanging = chosen !== null && nodeIn(drawn, chosen).role !== nodeIn(position, chosen).role
+  const drawn = state.animator.frame?.gameState ?? gameState
+  const isRoleChanging = chosen !== null && nodeIn(drawn, chosen).role !== nodeIn(gameState, chosen).role
   if (isRoleChanging) return html`${skipView}${toolsView(narrations.length, levelToolsView(state))}`
 
-  const prompt = (chosen === null || moves.length === 0) && html`<p class="prompt">${formatPrompt(state, position)}</p>`
-  const controls = moveButtonsView(moves, position, suggested)
+  const prompt =
+    (chosen === null || moves.length === 0) && html`<p class="prompt">${formatPrompt(state, gameState)}</p>`
+  const controls = moveButtonsView(moves, gameState, suggested)
   const tools = toolsView(narrations.length, levelToolsView(state))
   return html`${prompt}${controls}${tools}`
 }
 
 /** What to say when no server is chosen, or the chosen one has no moves. */
-function formatPrompt(state: LevelState, position: Position): string {
+function formatPrompt(state: LevelState, gameState: GameState): string {
   const { chosen } = state
   if (chosen === null) return `Tap ${actingServerOf(state.guidedMove) ?? "a server"} to see what it can do.`
-  if (nodeIn(position, chosen).role === "leader") return `${chosen} is a leader now. Tap another server.`
+  if (nodeIn(gameState, chosen).role === "leader") return `${chosen} is a leader now. Tap another server.`
   return `${chosen} can do nothing until it is a member.`
 }
 
@@ -165,7 +166,7 @@ function levelToolsView({ level, hints, moves }: LevelState): Markup {
   const hint = html`<button id="hint" data-do="hint">${hasMoreHints ? "Hint" : "Next move"}</button>`
   const count = moves.length === 1 ? "1 move" : `${moves.length} moves`
 
-  if (isInDoubt(level)) {
+  if (mayBeUnbreakable(level)) {
     return html`${hint} <button id="claim" data-do="claim">Can't be broken</button> <small>${count}</small>`
   }
   return html`${hint} <small>${count} · win in ${fewestMovesOf(level)} for a ★</small>`

@@ -10,7 +10,7 @@ import { glossaryView } from "./words.ts"
 
 const isWon = ({ id }: Level): boolean => loadProgress().won.includes(id)
 
-export const firstOpenLevel = (): Level | undefined => levels.find((level) => !isWon(level))
+export const firstUnwonLevel = (): Level | undefined => levels.find((level) => !isWon(level))
 
 export const menuScreen: GameScreen = {
   title: "Levels",
@@ -49,15 +49,15 @@ function suggestedScreen(): { readonly target: string; readonly label: string } 
   const { hasSeenGuide, won } = loadProgress()
   if (!hasSeenGuide && won.length === 0) return { target: guide.id, label: "Start: how Raft works" }
 
-  const next = firstOpenLevel()
+  const next = firstUnwonLevel()
   if (next) return { target: next.id, label: `Play level ${numberOf(next)}: ${next.title}` }
   return { target: "end", label: "What you have learned" }
 }
 
-const levelListView = (part: LevelGroup): Markup =>
-  html`<h2>${part.title}</h2>
+const levelListView = (group: LevelGroup): Markup =>
+  html`<h2>${group.title}</h2>
     <ul class="levels">
-      ${part.levels.map(levelItem)}
+      ${group.levels.map(levelItem)}
     </ul>`
 
 function levelItem(level: Level): Markup {

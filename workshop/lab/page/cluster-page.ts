@@ -34,7 +34,7 @@ function draw(cluster: ClusterData): void {
   latest = cluster
 
   makeRoomFor(cluster.servers.length, { gutters: 0 })
-  show("head", titleView("The live cluster", cluster.what))
+  show("head", titleView("The live cluster", cluster.label))
   show("board", serversView(cluster))
   show("narration", summaryView(cluster))
   show("history", historyView(cluster))
@@ -77,7 +77,10 @@ const shownEntries = 4
 
 function serversView({ servers, end, answered, checked }: ClusterData): Markup {
   const highlights = twoLeadersIn(servers)
-  const rows = servers.map((server) => ({ ...rowOf(server), highlight: highlights.find(({ on }) => on === server.id) }))
+  const rows = servers.map((server) => ({
+    ...rowOf(server),
+    highlight: highlights.find(({ target }) => target === server.id),
+  }))
 
   const hasViolation = typeof end === "object"
   const progress = checked === answered ? "all are checked" : `${checked.toLocaleString("en")} are checked so far`
@@ -121,8 +124,10 @@ function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerD
   return { ...row, role, term, isUnreachable: isPartitioned, log: { base, entries, commitIndex } }
 }
 
-const button = (command: ClusterCommand["command"], what: string, label: string): Markup =>
-  html`<button id="${command}-${what}" data-command="${JSON.stringify({ command, what })}">${label} ${what}</button>`
+const button = (command: ClusterCommand["command"], argument: string, label: string): Markup =>
+  html`<button id="${command}-${argument}" data-command="${JSON.stringify({ command, argument })}">
+    ${label} ${argument}
+  </button>`
 
 function controlsView({ id, periods }: ServerData): Markup {
   const { health, isPartitioned } = periods.at(-1) ?? {}
@@ -148,12 +153,12 @@ document.addEventListener("submit", (event) => {
   const input = document.getElementById("command")
   if (!(input instanceof HTMLInputElement)) return
 
-  const what = input.value
+  const line = input.value
   input.select()
 
   void runAndShowErrors(async () => {
-    const answer = String(await post({ command: "send", what } satisfies ClusterCommand))
-    const item = html`<li><code>${what}</code> ${answer}</li>`
+    const answer = String(await post({ command: "send", argument: line } satisfies ClusterCommand))
+    const item = html`<li><code>${line}</code> ${answer}</li>`
     answers = [item, ...answers].slice(0, maxAnswers)
     show("answers", html`${answers}`)
   })

@@ -8,11 +8,11 @@ import { runAndShowErrors, onClick, onSave, pageData, post } from "../../web/pag
 interface CrossingData {
   /** If there are several, the reader can choose. */
   readonly graphs: readonly CrossingGraph[]
-  readonly isSite: boolean
+  readonly isStaticSite: boolean
 }
 
-const { graphs, isSite } = pageData as CrossingData
-let graph = graphs[0] ?? { what: "", states: [], complete: true, accident: null }
+const { graphs, isStaticSite } = pageData as CrossingData
+let graph = graphs[0] ?? { label: "", states: [], complete: true, accident: null }
 /** The events so far, one digit each. */
 let path = ""
 
@@ -21,7 +21,7 @@ const digits = { tick: 0, northSouth: 1, eastWest: 2 }
 const eventNames = ["a second passes", "the north-south button is pressed", "the east-west button is pressed"]
 
 function draw(): void {
-  show("head", titleView("The traffic light", graph.what))
+  show("head", titleView("The traffic light", graph.label))
   show("brief", html`${graphs.length > 1 && selectView()}`)
   show("narration", searchView(graph))
 
@@ -50,7 +50,7 @@ function visitedStates(): readonly number[] {
 
 function selectView(): Markup {
   const options = graphs.map(
-    (option, i) => html`<option value="${i}" ${option === graph && "selected"}>${option.what}</option>`,
+    (option, i) => html`<option value="${i}" ${option === graph && "selected"}>${option.label}</option>`,
   )
   return html`<select id="whose" aria-label="Crossing">
     ${options}
@@ -190,6 +190,6 @@ async function refresh(): Promise<void> {
   draw()
 }
 
-if (isSite) showSiteHeader("Lab")
+if (isStaticSite) showSiteHeader("Lab")
 else onSave(() => void runAndShowErrors(refresh))
 draw()

@@ -12,7 +12,7 @@ import { requestOf } from "../../raft/scenes/scene-action.ts"
  * Whether a message comes from a Raft behind `--program`. Such a message has a name and a description instead of the
  * usual fields.
  */
-export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
+export const isProgramMessage = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
   "body" in message
 
 interface Paraphrase {
@@ -26,7 +26,7 @@ const refusal: Paraphrase = { text: "No", fields: "refused" }
 
 /** Returns a plain-language version of a message. A refusal does not say why: see `raft/scenes/replies.ts`. */
 export function paraphrase(message: AnyMessage): Paraphrase {
-  if (isOpaque(message)) return { text: message.name, fields: message.text }
+  if (isProgramMessage(message)) return { text: message.name, fields: message.text }
 
   switch (message.type) {
     case "RequestVote": {
@@ -64,7 +64,7 @@ const entryName = (index: number, term: number): string => `${index} from term $
 export function formatArrowLabel(message: AnyMessage): string {
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
-  if (isOpaque(message)) return message.type.endsWith("Response") ? "reply" : "append"
+  if (isProgramMessage(message)) return message.type.endsWith("Response") ? "reply" : "append"
 
   if (message.type === "Confirm") return "leader?"
   if (message.type === "AppendEntries") {

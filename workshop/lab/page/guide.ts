@@ -39,7 +39,7 @@ export interface Guide {
  * Where the current step lies among the scene's "stops", which are the steps that the "Next" button leads to: those
  * with a note, the first violation, and the like. All numbers are step indexes.
  */
-interface NotePosition {
+interface NoteProgress {
   /** Whether any notes apply to the current branch and the selected Raft. */
   readonly hasNotes: boolean
   /** The latest note up to the current step. */
@@ -59,7 +59,7 @@ interface NotePosition {
   readonly previousStop: number
 }
 
-interface GuideContent extends NotePosition {
+interface GuideContent extends NoteProgress {
   /** Asks the reader to predict a reply. */
   readonly question: Markup | null
   /** The suggested next action. It is given only when there is no note or question to show. */
@@ -82,8 +82,8 @@ export function guideFor(session: LabSession): Guide {
 
 function chooseContent(session: LabSession): GuideContent {
   const { replay, difference, isPredicting, pendingAction, raft, at } = session
-  const position = notePositionOf(session)
-  const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = position
+  const noteProgress = noteProgressOf(session)
+  const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = noteProgress
 
   const wantsPrediction = pendingAction !== null || isPredicting || noteAsks
   const question = wantsPrediction ? nextQuestionView(session) : null
@@ -94,10 +94,10 @@ function chooseContent(session: LabSession): GuideContent {
   const state = replay.states[at]
   const advice = state && needsAdvice ? advise(state) : null
 
-  return { ...position, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
+  return { ...noteProgress, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
 }
 
-function notePositionOf(session: LabSession): NotePosition {
+function noteProgressOf(session: LabSession): NoteProgress {
   const { replay, difference, isPredicting, raft, scene, tree, at } = session
   const brokenAt = firstViolation(replay.states)
   const departsAt = difference && scene.notes.length > 0 ? difference.at : Infinity
@@ -236,11 +236,19 @@ function notesOf({ scene, tree, difference }: LabSession): readonly Note[] {
 }
 
 /** Yes and no buttons, used to predict a reply or to continue. */
-const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
-  ["Yes", "No"].map((word) => html`<button class="next" data-${what}="${to ?? word.toLowerCase()}">${word}</button>`)
+const yesOrNo = (attribute: "guess" | "walk", to?: number): readonly Markup[] =>
+  ["Yes", "No"].map(
+    (word) => html`<button class="next" data-${attribute}="${to ?? word.toLowerCase()}">${word}</button>`,
+  )
 
 /** A button that runs the same scene on another Raft, shown only if the comparison is useful. */
-function otherRaftView({ scene, raft, difference, replay, data: { changed, isSite } }: LabSession): Markup | false {
+function otherRaftView({
+  scene,
+  raft,
+  difference,
+  replay,
+  data: { changed, isStaticSite },
+}: LabSession): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
   const hasNotes = scene.notes.length > 0
@@ -258,7 +266,7 @@ function otherRaftView({ scene, raft, difference, replay, data: { changed, isSit
 
   const [basicRafts, fullRafts] = referenceAndStudentNames
   const [reference, yours] = bug.isFull ? fullRafts : basicRafts
-  return isSite
+  return isStaticSite
     ? button(reference, "a correct Raft")
     : button(yours, "your Raft (or the reference, until you write it)")
 }

@@ -25,7 +25,7 @@ function deliversRequest(action: SceneAction): boolean {
   return action.messageType === "RequestVote" || action.messageType === "AppendEntries"
 }
 
-const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: null }
+const emptyReplay: FetchedReplay = { label: "", actions: [], states: [], next: null }
 
 /** The part of a session that survives a reload. */
 export type SavedSession = Pick<LabSession, "scene" | "raft" | "tree">

@@ -18,13 +18,13 @@ function changedOptions(changed: readonly ChangedRaft[], chosen: string): readon
   const groups = new Set(changed.map(groupOf))
   return [...groups].map((group) => {
     const rafts = changed.filter((raft) => groupOf(raft) === group)
-    const options = rafts.map(({ id, what }) => option(id, what, chosen))
+    const options = rafts.map(({ id, description }) => option(id, description, chosen))
     return html`<optgroup label="${group}">${options}</optgroup>`
   })
 }
 
-const button = (name: string, label: string, what: string): Markup =>
-  html`<button id="${name}" data-do="${name}">${label}<small>${what}</small></button>`
+const button = (name: string, label: string, description: string): Markup =>
+  html`<button id="${name}" data-do="${name}">${label}<small>${description}</small></button>`
 
 /**
  * Makes a link to this page with another fragment. It includes the page's path, since `#…` alone would link to an
@@ -38,20 +38,20 @@ function link(hash: string, label: string, isCurrent: boolean): Markup {
 /** The header: the scene's title, whose Raft runs, and the menus. */
 export function menuView(session: LabSession): Markup {
   const { scene, replay, running } = session
-  const firstClause = replay.what.replace(/[:;] .*/, "")
-  const whose = replay.fallbacks ? `${firstClause}, completed by the reference` : firstClause
+  const firstClause = replay.label.replace(/[:;] .*/, "")
+  const raftLabel = replay.fallbacks ? `${firstClause}, completed by the reference` : firstClause
 
   const stop = running?.isRandom && html`<button data-do="play">Stop</button>`
   const scenes = panelView("Scenes", scenesView(session))
   const more = panelView("More", moreView(session))
-  return html`${titleView(scene.title, whose)} ${stop}${scenes}${more}`
+  return html`${titleView(scene.title, raftLabel)} ${stop}${scenes}${more}`
 }
 
 /**
  * Matches a book page's path with an anchor. Only such a `from` is linked to, since any other value could lead to
  * another site.
  */
-const placeInBook = /^(docs|projects)\/[\w/-]+\.html#[\w-]+$/
+const bookAnchorUrl = /^(docs|projects)\/[\w/-]+\.html#[\w-]+$/
 
 /**
  * Shows a link back to the book's picture from which the reader has come. The URL's `from` parameter names that
@@ -59,7 +59,7 @@ const placeInBook = /^(docs|projects)\/[\w/-]+\.html#[\w-]+$/
  */
 export function backLinkView(): Markup | false {
   const from = new URLSearchParams(location.hash.slice(1)).get("from") ?? ""
-  return placeInBook.test(from) && html`<a class="back" href="../${from}">‹ Back to the text</a>`
+  return bookAnchorUrl.test(from) && html`<a class="back" href="../${from}">‹ Back to the text</a>`
 }
 
 /** Says what is different about a Raft with one change. */
@@ -69,7 +69,7 @@ export function changeView({ data, raft }: LabSession): Markup {
 
   return html`<dl>
     <dt>${change.isSafe ? "Change" : "Flaw"}</dt>
-    <dd>${change.what}</dd>
+    <dd>${change.description}</dd>
   </dl>`
 }
 
@@ -112,7 +112,7 @@ function sizeLinks(current: number): readonly Markup[] {
 }
 
 function moreView({ data: { changed }, scene, raft, replay, isPredicting, showsFields }: LabSession): Markup {
-  return html`<p>These ${scene.servers} servers are simulated. They run ${replay.what}${replay.fallbacks}.</p>
+  return html`<p>These ${scene.servers} servers are simulated. They run ${replay.label}${replay.fallbacks}.</p>
     <label>Which Raft to run ${raftSelectView(changed, raft)}</label>
     <p>Start again, with this many servers:<br />${joinWithSpaces(sizeLinks(scene.servers))}</p>
     ${button("play", "Play randomly", "until something interesting happens")}

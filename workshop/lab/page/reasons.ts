@@ -2,10 +2,10 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { lastIndex, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
-import { cite, expectedAnswer, type RaftRequest } from "../../raft/scenes/replies.ts"
+import { cite, expectedReply, type RaftRequest } from "../../raft/scenes/replies.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
-import { describeAction, fieldsOf, isOpaque } from "./descriptions.ts"
+import { describeAction, fieldsOf, isProgramMessage } from "./descriptions.ts"
 
 /** A reader's prediction of whether a server accepts the next request. */
 export interface Guess {
@@ -26,7 +26,7 @@ interface Delivery {
 /** Returns the RequestVote or AppendEntries that an action delivers in a state. */
 function deliveryIn(action: Action | null | undefined, { nodes }: ClusterState): Delivery | null {
   const request = deliveredMessage(action)
-  if (!request || isOpaque(request)) return null
+  if (!request || isProgramMessage(request)) return null
   if (request.type !== "RequestVote" && request.type !== "AppendEntries") return null
 
   const receiver = nodes.find(({ id }) => id === request.to)
@@ -35,11 +35,11 @@ function deliveryIn(action: Action | null | undefined, { nodes }: ClusterState):
 
 /** Returns the index of every step after which the next action delivers a RequestVote or an AppendEntries. */
 export function requestsIn(states: readonly ClusterState[]): readonly number[] {
-  const positions: number[] = []
+  const stepIndexes: number[] = []
   for (const [at, state] of states.entries()) {
-    if (deliveryIn(states[at + 1]?.action, state)) positions.push(at)
+    if (deliveryIn(states[at + 1]?.action, state)) stepIndexes.push(at)
   }
-  return positions
+  return stepIndexes
 }
 
 const verbs = { RequestVote: "vote for", AppendEntries: "accept this from" } as const
@@ -63,7 +63,9 @@ export function reasonView(states: readonly ClusterState[], at: number, guess: G
   if (!before || !state) return html``
 
   const delivery = deliveryIn(state.action, before)
-  const reply = state.frame?.sent.find(({ to, type }) => to === delivery?.request.from && type.endsWith("Response"))
+  const reply = state.stepRecord?.sent.find(
+    ({ to, type }) => to === delivery?.request.from && type.endsWith("Response"),
+  )
   if (!delivery || !reply) return commitView(before, state)
 
   const hasJustGuessed = guess?.at === at - 1
@@ -76,7 +78,7 @@ function replyView({ request, receiver }: Delivery, accepts: boolean, guess: Gue
   const feedback = guess && html`<b>${guess.yes === accepts ? "You were right." : "You were wrong."}</b>`
   const answer = `${receiver.id} says ${formatAnswer(accepts)}`
 
-  const expected = expectedAnswer(request, receiver)
+  const expected = expectedReply(request, receiver)
   if (accepts === expected.accepts) return html`<p>${feedback} ${answer}: ${expected.why}.</p>`
 
   return html`<p class="bad">

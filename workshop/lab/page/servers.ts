@@ -10,7 +10,7 @@ import { rowOf, describeTally } from "../../web/board/row.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { deliverableMessages } from "./controls.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
-import { fieldsOf, isOpaque } from "./descriptions.ts"
+import { fieldsOf, isProgramMessage } from "./descriptions.ts"
 import type { LabSession } from "./lab-session.ts"
 
 /**
@@ -61,27 +61,27 @@ function messagesByHand(state: ClusterState, next: Action | null, { chosen }: Se
  * sent. A scene leaves many other messages in flight for good.
  */
 function messagesInScene(
-  { inFlight, frame }: ClusterState,
+  { inFlight, stepRecord }: ClusterState,
   later: readonly ClusterState[],
   isolated: readonly string[],
 ): readonly Message[] {
   const usedLater = later.flatMap(({ action }) => messageIn(action) ?? [])
-  const justSent = frame?.sent.filter(({ to }) => !isolated.includes(to)) ?? []
+  const justSent = stepRecord?.sent.filter(({ to }) => !isolated.includes(to)) ?? []
   return [...new Set([...usedLater, ...justSent])].filter((message) => inFlight.includes(message))
 }
 
-function toShown(message: Message, { frame, inFlight }: ClusterState): ShownMessage {
+function toShown(message: Message, { stepRecord, inFlight }: ClusterState): ShownMessage {
   const { from, to, term } = message
   const id = inFlight.indexOf(message)
-  const motion = frame?.sent.includes(message) ? "travels" : undefined
-  if (isOpaque(message)) return { id, from, to, term, motion, words: [message.name, message.text] }
+  const motion = stepRecord?.sent.includes(message) ? "travels" : undefined
+  if (isProgramMessage(message)) return { id, from, to, term, motion, words: [message.name, message.text] }
   return { ...shownMessage(message), id, motion }
 }
 
 /** The read that the server has just answered or refused, or those that wait. */
-function describeReads(node: RaftNode, { frame }: ClusterState): string | undefined {
-  const result = frame?.reads.at(-1)
-  if (result && frame?.after?.id === node.id) return describeRead(result)
+function describeReads(node: RaftNode, { stepRecord }: ClusterState): string | undefined {
+  const result = stepRecord?.reads.at(-1)
+  if (result && stepRecord?.after?.id === node.id) return describeRead(result)
 
   const waiting = waitingReads(node)
   if (waiting.length === 0) return undefined

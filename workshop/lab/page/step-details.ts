@@ -38,10 +38,10 @@ export function stepView({ replay: { states, actions }, at, raft }: LabSession):
   const state = states[at]
   if (!before || !state) return html``
 
-  const { action, frame } = state
+  const { action, stepRecord } = state
   const impossible = html`This step is not possible: no such message is in flight, or this network does not allow it
   (<code>${formatActions(actions.slice(at - 1, at))}</code>)`
-  const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
+  const parts = (stepRecord?.because ?? []).map((part) => html`<code>${part}</code> `)
   const decidedBy = parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`
   const references = action && raft !== programInScenes && referencesView(action)
 
@@ -56,14 +56,14 @@ const row = (name: string, value: Markup | string): Markup =>
   </tr>`
 
 /** For the server that acted, shows which fields changed and which messages it sent. */
-function changesView(before: ClusterState, { nodes, frame }: ClusterState): Markup {
-  const after = frame?.after
+function changesView(before: ClusterState, { nodes, stepRecord }: ClusterState): Markup {
+  const after = stepRecord?.after
   const old = fieldsOf(before.nodes.find(({ id }) => id === after?.id))
   const now = fieldsOf(nodes.find(({ id }) => id === after?.id))
   const changed = Object.keys(now).filter((name) => old[name] !== now[name])
   const rows = changed.map((name) => row(name, html`<s>${old[name]}</s> → ${now[name]}`))
 
-  const sent = (frame?.sent ?? []).map((message) => `“${paraphrase(message).text}” to ${message.to}`)
+  const sent = (stepRecord?.sent ?? []).map((message) => `“${paraphrase(message).text}” to ${message.to}`)
   if (sent.length > 0) rows.push(row("sends", sent.join(", ")))
 
   // A server behind `--program` reports what else it did. If it ignores a step, it keeps its last report.
@@ -74,7 +74,7 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
     if (note !== null) rows.push(row("note", note))
   }
 
-  for (const result of frame?.reads ?? []) rows.push(row("to the client", describeRead(result)))
+  for (const result of stepRecord?.reads ?? []) rows.push(row("to the client", describeRead(result)))
 
   return html`<table>
     <tbody>
@@ -89,12 +89,12 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
  */
 export function differenceView(
   { at, detail, before, old, now }: ReplayDifference,
-  position: number,
+  stepIndex: number,
   labels: { readonly old: string; readonly now: string },
 ): Markup {
   const where = detail === null ? `step ${at}` : `step ${at}, in ${detail}`
   const title = html`<b>The result differs at ${where}.</b>`
-  if (position !== at) return html`<p>${title} <button data-at="${at}">Go there</button></p>`
+  if (stepIndex !== at) return html`<p>${title} <button data-at="${at}">Go there</button></p>`
 
   return html`<div class="banner">
     ${title}

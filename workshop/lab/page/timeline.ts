@@ -177,7 +177,7 @@ function arrowView(
   step: number,
 ): EventDrawing {
   let sentAt = step - 1
-  while (sentAt > 0 && !timeline.states[sentAt]?.frame?.sent.includes(message)) sentAt--
+  while (sentAt > 0 && !timeline.states[sentAt]?.stepRecord?.sent.includes(message)) sentAt--
 
   const leftmost = visibleRange(timeline).first - arrowOverhang
   const from = pointOf(timeline, Math.max(sentAt, leftmost), message.from)

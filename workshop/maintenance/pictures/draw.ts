@@ -86,7 +86,7 @@ function messagesByGutter(
     byGutter.set(gutterOf(message, servers), { ...messageIn(group, message), motion })
   }
 
-  for (const message of state.frame?.sent ?? []) add(message)
+  for (const message of state.stepRecord?.sent ?? []) add(message)
 
   const next = scene.states[at + 1]?.action
   if (next && "message" in next) add(next.message, next.type === "drop" ? undefined : "arrives")
@@ -98,7 +98,7 @@ function rowsOf(scene: Replayed, group: PictureGroup, picture: Picture): readonl
   const state = stateAt(scene, picture.at)
   // Highlights mention commands.
   const highlights = shows(group, "commands") ? highlightsAt(scene.states, picture.at) : []
-  const next = picture.verdict ? stateAt(scene, picture.at + 1).frame : null
+  const next = picture.verdict ? stateAt(scene, picture.at + 1).stepRecord : null
   const absence = picture.crashed ? "has crashed" : "is cut off"
 
   return nodesIn(state, group).map((node) => {

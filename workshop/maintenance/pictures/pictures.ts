@@ -8,7 +8,7 @@ import { filesIn, writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson, messageOf } from "../../lib/text/style.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
-import { applyFrames } from "../../raft/scenes/replay.ts"
+import { statesFromRecords } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { drawPicture, drawSteps, styleSheet, type Replayed } from "./draw.ts"
@@ -28,13 +28,16 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8")
 /** Replays a scene on the reference, or on the reference with the scene's planted bug. */
 export async function replayOnReference({ raft, servers, actions }: Scene): Promise<Replayed> {
   const loaded = await loadLabRaft(raft)
-  const { initial, frames } = loaded.replay({ servers, actions, seed: 0 })
+  const { initial, stepRecords } = loaded.replay({ servers, actions, seed: 0 })
 
-  const impossible = frames.findIndex(({ possible }) => !possible)
+  const impossible = stepRecords.findIndex(({ possible }) => !possible)
   const action = actions[impossible]
   if (action) throw new Error(`action ${impossible + 1} (${formatAction(action)}) cannot happen`)
 
-  return { states: applyFrames(initial, frames, actions), hasBug: raft !== "reference" && raft !== "reference-11" }
+  return {
+    states: statesFromRecords(initial, stepRecords, actions),
+    hasBug: raft !== "reference" && raft !== "reference-11",
+  }
 }
 
 /** What the files in `docs/pictures/` and `docs/diagrams/` should contain, by path. */

@@ -20,7 +20,7 @@ import { findCode } from "../loader/find-code.ts"
 import { parseRaftOptions } from "../loader/raft-name.ts"
 
 /** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
-export interface Choice extends ProgramChoice {
+export interface RaftOptions extends ProgramChoice {
   /** `mine` (the default), `reference`, a folder, or several: `n1=mine,n2=reference`. */
   readonly subject: string | undefined
   /**
@@ -32,11 +32,11 @@ export interface Choice extends ProgramChoice {
   readonly servers: number
 }
 
-export interface Chosen {
+export interface ChosenRaft {
   /** Includes project 6, because a simulation replies to clients using that project's `serve`. */
   readonly raft: Raft & Pick<RaftUnderTest, "consensus">
   /** Describes the Raft, for the heading of a report. */
-  readonly what: string
+  readonly label: string
   /** The functions that fall back to the reference, because the student has not written them yet. */
   readonly fallbacks?: readonly Fallback[]
   /** The command-line options that reproduce this selection. */
@@ -61,7 +61,7 @@ export interface Chosen {
   readonly verify: () => void
 }
 
-export async function chooseRaft(choice: Choice): Promise<Chosen> {
+export async function chooseRaft(choice: RaftOptions): Promise<ChosenRaft> {
   const chosen = await load(choice)
   const { raft, unwritten } = watchForUnwritten(chosen.raft)
 
@@ -75,26 +75,24 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
 }
 
 /** The same Raft, wrapped to start in an edge-case state if the seed is one of those reserved for that. */
-export function withClusterForSeed<C extends Pick<Chosen, "allowsEdgeCases" | "edgeCase"> & { readonly raft: Raft }>(
-  chosen: C,
-  servers: number,
-  seed: number,
-): C {
+export function withClusterForSeed<
+  C extends Pick<ChosenRaft, "allowsEdgeCases" | "edgeCase"> & { readonly raft: Raft },
+>(chosen: C, servers: number, seed: number): C {
   if (!chosen.allowsEdgeCases || !isEdgeCaseSeed(seed)) return chosen
-  const { raft, what } = edgeCaseCluster(chosen.raft, servers, seed)
-  return { ...chosen, raft: { ...chosen.raft, ...raft }, edgeCase: what }
+  const { raft, description } = edgeCaseCluster(chosen.raft, servers, seed)
+  return { ...chosen, raft: { ...chosen.raft, ...raft }, edgeCase: description }
 }
 
-type Loaded = Omit<Chosen, "unwritten" | "verify" | "allowsEdgeCases">
+type Loaded = Omit<ChosenRaft, "unwritten" | "verify" | "allowsEdgeCases">
 
-async function load(choice: Choice): Promise<Loaded> {
+async function load(choice: RaftOptions): Promise<Loaded> {
   const { subject, on, servers } = choice
   const program = openProgram(choice)
   if (program) {
     const { consensus } = await loadRaft(referenceSource)
     return {
       raft: { ...program.raft, consensus },
-      what: program.what,
+      label: program.label,
       repeatOptions: formatProgramChoice(choice),
       program,
     }
@@ -143,24 +141,24 @@ async function loadMixed(subject: string, servers: number, on: Whose | undefined
   const labels = [...subjectByServer].map(([id, name]) => `${id}: ${name}`)
   if (subjectByServer.size < servers) labels.push(`the others: ${fallback.name}`)
   const fallbacks = all.flatMap((loaded) => loaded.fallbacks)
-  const what = labels.join(", ") + describeUnwritten(fallbacks)
+  const label = labels.join(", ") + describeUnwritten(fallbacks)
 
   const pairs = [...subjectByServer].map(([id, name]) => `${id}=${name}`)
   return {
     raft: { ...mixed, consensus: fallback.raft.consensus },
-    what,
+    label,
     fallbacks,
     repeatOptions: ` --subject "${pairs.join()}"`,
   }
 }
 
-export function refuseOtherSubject({ bug, subject = "reference" }: Pick<Choice, "bug" | "subject">): void {
+export function refuseOtherSubject({ bug, subject = "reference" }: Pick<RaftOptions, "bug" | "subject">): void {
   if (bug !== undefined && subject !== "reference") {
     throw new UsageError(`--bug changes the reference solution, so it cannot be used with --subject ${subject}`)
   }
 }
 
-async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "what" | "advice">> {
+async function loadChange(change: RaftChange): Promise<Pick<ChosenRaft, "raft" | "label" | "advice">> {
   const { planted } = change
   const { isSafe } = change.raft
 
@@ -170,8 +168,8 @@ async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "wh
   const raft = { ...loaded, consensus }
 
   const where = planted ? `project ${planted.stage.n}` : "its disk"
-  const what = `the reference solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${change.raft.what}`
-  return isSafe ? { raft, what } : { raft, what, advice: adviceFor(change) }
+  const label = `the reference solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${change.raft.description}`
+  return isSafe ? { raft, label } : { raft, label, advice: adviceFor(change) }
 }
 
 function adviceFor({ raft: { id }, unsafe }: RaftChange): string {
@@ -186,7 +184,7 @@ function parsePair(text: string): readonly [id: string, subject: string] {
   throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=mine,n2=reference`)
 }
 
-interface LoadedSubject extends Pick<Chosen, "raft" | "what"> {
+interface LoadedSubject extends Pick<ChosenRaft, "raft" | "label"> {
   readonly name: string
   readonly fallbacks: readonly Fallback[]
 }
@@ -196,7 +194,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   const skipsPlanning = skippedProjects().includes(planningStage.n) && !isStarted(planningStage)
   const first = skipsPlanning ? logStage : planningStage
   const yours = on === "reference" ? "your project 7" : `your projects ${first.n} to 7`
-  const what = { reference: "the reference solution", mine: yours }[name] ?? name
+  const label = { reference: "the reference solution", mine: yours }[name] ?? name
   const onReference = on === "reference" && name !== "reference" ? ", built on the reference" : ""
 
   const raft = await loadRaft(findCode(name, electionStage, on))
@@ -205,7 +203,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   return {
     name,
     raft: { ...withFrozenInput(raft), consensus },
-    what: what + onReference + describeUnwritten(fallbacks),
+    label: label + onReference + describeUnwritten(fallbacks),
     fallbacks,
   }
 }
@@ -218,7 +216,7 @@ export function chooseTools(
   stage: Stage,
   whose: Whose | undefined,
   on: Whose | undefined,
-): { source: CodeSource; what: string } {
+): { source: CodeSource; label: string } {
   const done = wasDone(stage)
   if (whose === "mine" || (whose === undefined && done !== false)) {
     const earlierStages = on === "reference" ? referenceSource.referenceProjects.filter((n) => n < stage.n) : []
@@ -228,7 +226,7 @@ export function chooseTools(
     const source: CodeSource = { sourceRoot: root, referenceProjects: earlierStages }
     return {
       source: on === "mine" ? source : { ...source, fallbackScope: "all" },
-      what: `your project ${stage.n}${changed}${onReference}`,
+      label: `your project ${stage.n}${changed}${onReference}`,
     }
   }
 
@@ -236,5 +234,5 @@ export function chooseTools(
     ? " (yours once it passes the required tests, or with --tools mine)"
     : " (until you write it)"
   const why = whose === undefined ? when : ""
-  return { source: referenceSource, what: `the reference solution to project ${stage.n}${why}` }
+  return { source: referenceSource, label: `the reference solution to project ${stage.n}${why}` }
 }

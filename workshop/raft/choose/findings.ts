@@ -22,8 +22,8 @@ const ranks = { figure3: 0, otherSafetyViolation: 1, serverStops: 2, brokenInvar
 export function rankOf({ property }: Violation, { invariants }: TestingWithInvariants): number {
   if (figure3Descriptions.has(property)) return ranks.figure3
 
-  const position = invariants.findIndex(({ name }) => name === property)
-  if (position !== -1) return ranks.brokenInvariant + position
+  const invariantIndex = invariants.findIndex(({ name }) => name === property)
+  if (invariantIndex !== -1) return ranks.brokenInvariant + invariantIndex
   return isFailure(property) ? ranks.serverStops : ranks.otherSafetyViolation
 }
 

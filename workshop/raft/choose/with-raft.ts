@@ -7,13 +7,13 @@ import type { Whose } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
-import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
+import { chooseRaft, chooseTools, type RaftOptions, type ChosenRaft } from "./choose.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
 import { fallbacksFor } from "../loader/loader.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Options that select a Raft and the tools that examine it. */
-export interface ToolChoice extends Choice {
+export interface ToolChoice extends RaftOptions {
   readonly tools: Whose | undefined
 }
 
@@ -26,8 +26,8 @@ export async function withRaft<T, Tools extends object>(
   title: string,
   stage: Stage,
   options: ToolChoice,
-  load: (tools: CodeSource, chosen: Chosen) => Promise<Tools>,
-  work: (chosen: Chosen, tools: Tools, source: CodeSource) => T | Promise<T>,
+  load: (tools: CodeSource, chosen: ChosenRaft) => Promise<Tools>,
+  work: (chosen: ChosenRaft, tools: Tools, source: CodeSource) => T | Promise<T>,
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
@@ -40,12 +40,14 @@ export async function withRaft<T, Tools extends object>(
       )
     }
 
-    const { source, what } = chooseTools(stage, hasOwnDisk ? "reference" : options.tools, options.on)
+    const { source, label } = chooseTools(stage, hasOwnDisk ? "reference" : options.tools, options.on)
     const tools = await load(source, chosen)
 
     // The fallbacks in other projects are listed on the line about the Raft.
     const fallbacks = fallbacksFor(tools).filter(({ project }) => project === stage.n)
-    const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeUnwritten(fallbacks)}`].map((fact) => wrap(fact, 2))
+    const facts = [`Raft: ${chosen.label}`, `Tools: ${label}${describeUnwritten(fallbacks)}`].map((fact) =>
+      wrap(fact, 2),
+    )
     const shown = chosen.program ? facts.slice(0, 1) : facts // a program's author may know nothing of our projects
     const warnings = formatReplacedWork([...(chosen.fallbacks ?? []), ...fallbacks])
     const heading = [...warnings, bold(title), dim(shown.join("\n"))]
@@ -61,7 +63,7 @@ export async function withRaft<T, Tools extends object>(
 }
 
 /** If an error comes from a function that is not written yet, says how to use the reference instead. */
-export function withAdvice(error: unknown, { on }: Pick<Choice, "on">): unknown {
+export function withAdvice(error: unknown, { on }: Pick<RaftOptions, "on">): unknown {
   if (!isUnwritten(error)) return error
   // Without --on mine, the function falls back to the reference, unless it is in another language.
   return new UsageError(

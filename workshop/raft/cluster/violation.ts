@@ -20,12 +20,12 @@ const pollInterval = 25
 
 /**
  * Calls `poll` until it returns a value.
- * @param what     a description of the condition, for the error message
+ * @param condition     a description of the condition, for the error message
  * @param timeout  in milliseconds. Time spent waiting for a CPU does not count, since the servers are also delayed
  * @throws ClusterViolation on a timeout
  */
 export async function pollUntil<T>(
-  what: string,
+  condition: string,
   poll: () => Promise<T | null | undefined> | T | null | undefined,
   timeout = 60_000,
 ): Promise<T> {
@@ -42,5 +42,5 @@ export async function pollUntil<T>(
     if (wokeOnTime) waited += now - began
   }
 
-  throw new ClusterViolation(`waited ${timeout / 1000} s for ${what}`)
+  throw new ClusterViolation(`waited ${timeout / 1000} s for ${condition}`)
 }

@@ -14,7 +14,7 @@ import { parseRaftName } from "./raft-name.ts"
 export interface ChangedRaft {
   readonly id: string
   /** The change, as a clause. */
-  readonly what: string
+  readonly description: string
   /** Whether it includes project 11. */
   readonly isFull: boolean
   /** Whether it is a correct Raft in spite of the change. */
@@ -50,7 +50,12 @@ const safeVariants = ["silent-to-the-past"]
 const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
 
 const voteNotSaved: RaftChange = {
-  raft: { id: "vote-not-saved", what: "does not save its vote, so a restart forgets it", isFull: false, isSafe: false },
+  raft: {
+    id: "vote-not-saved",
+    description: "does not save its vote, so a restart forgets it",
+    isFull: false,
+    isSafe: false,
+  },
   unsafe: 3,
   bundle: () => bundleEntryText(referenceSource, "forgetful"),
 }
@@ -60,13 +65,13 @@ const voteNotSaved: RaftChange = {
  * give away the bug that they have to find.
  */
 const ticketA: RaftChange = {
-  raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
+  raft: { id: "ticket-a", description: "the one in project 9's first ticket", isFull: false, isSafe: false },
   unsafe: 3,
   bundle: () => bundleEntryText(referenceSource, "ticketA"),
 }
 
 const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): RaftChange => ({
-  raft: { id: bug.id, what: bug.description, isFull: stage === fullStage, isSafe },
+  raft: { id: bug.id, description: bug.description, isFull: stage === fullStage, isSafe },
   planted: { stage, bug },
   unsafe: "unsafe" in bug ? bug.unsafe : undefined,
   bundle: () => mutantText(stage, bug),

@@ -22,7 +22,7 @@ export const edgeCaseSeed = (seed: number): number => firstSeed + (seed % (seedC
 export interface EdgeCaseCluster {
   readonly raft: Raft
   /** A sentence that tells the reader of a trace how this cluster differs from a new one. */
-  readonly what: string
+  readonly description: string
 }
 
 type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => EdgeCaseCluster
@@ -49,7 +49,10 @@ function nearlyRound(random: Random): number {
 
 const lateTerm: CreateCluster = (raft, ids, random) => {
   const currentTerm = nearlyRound(random)
-  return { raft: beginningWith(raft, ids, () => ({ currentTerm })), what: `The servers begin in term ${currentTerm}.` }
+  return {
+    raft: beginningWith(raft, ids, () => ({ currentTerm })),
+    description: `The servers begin in term ${currentTerm}.`,
+  }
 }
 
 /**
@@ -76,7 +79,7 @@ const longLogs: CreateCluster = (raft, ids, random) => {
       currentTerm: 1,
       log: logOf(entries.slice(0, lengths[ids.indexOf(id)])),
     })),
-    what: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(shares)}.`,
+    description: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(shares)}.`,
   }
 }
 
@@ -93,7 +96,7 @@ const longConflict: CreateCluster = (raft, ids, random) => {
   const rest = { log, commitIndex: index, lastApplied: index }
   return {
     raft: beginningWith(raft, ids, (id) => ({ currentTerm: 2, ...(id === "n1" ? old : rest) })),
-    what: `n1 has ${entries.length} entries from term 1. The others have committed an entry from term 2, at index ${index}.`,
+    description: `n1 has ${entries.length} entries from term 1. The others have committed an entry from term 2, at index ${index}.`,
   }
 }
 
@@ -109,7 +112,7 @@ const changingMembers: CreateCluster = (raft, ids, random) => {
   const oldVoters = isFirstNew ? last : first
   return {
     raft: beginningWith(raft, ids, () => ({ voters, oldVoters })),
-    what: `The members are changing: \`voters\` has ${formatList(voters)}, and \`oldVoters\` has ${formatList(oldVoters)}.`,
+    description: `The members are changing: \`voters\` has ${formatList(voters)}, and \`oldVoters\` has ${formatList(oldVoters)}.`,
   }
 }
 
@@ -128,7 +131,7 @@ export const edgeCaseNames: readonly ((n: number) => ServerId)[] = [
 const otherNames: CreateCluster = (raft, ids, random) => {
   const nameOf = random.pick(edgeCaseNames)
   const names = ids.map((_, i) => nameOf(i + 1))
-  const view = (from: readonly ServerId[], to: readonly ServerId[]): View => ({
+  const view = (from: readonly ServerId[], to: readonly ServerId[]): Translation => ({
     name: (id) => to[from.indexOf(id)] ?? id,
     shift: 0,
   })
@@ -136,7 +139,7 @@ const otherNames: CreateCluster = (raft, ids, random) => {
   const renamings = ids.map((id, i) => `${id} is "${names[i]}"`)
   return {
     raft: translated(raft, view(ids, names), view(names, ids)),
-    what: `The Raft knows the servers by other names: ${formatList(renamings)}.`,
+    description: `The Raft knows the servers by other names: ${formatList(renamings)}.`,
   }
 }
 
@@ -150,10 +153,10 @@ const afterSnapshot: CreateCluster = (raft, ids, random) => {
   }
 
   const compacted = beginningWith(raft, ids, () => start)
-  const view = (shift: Index): View => ({ name: (id) => id, shift })
+  const view = (shift: Index): Translation => ({ name: (id) => id, shift })
   return {
     raft: translated(compacted, view(index), view(-index)),
-    what: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
+    description: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
   }
 }
 
@@ -161,13 +164,13 @@ const afterSnapshot: CreateCluster = (raft, ids, random) => {
  * A translation between what the tools see and what the Raft sees: `name` maps a server's id, and `shift` is added to
  * every log index. Fields that the Raft has added are not translated.
  */
-interface View {
+interface Translation {
   readonly name: (id: ServerId) => ServerId
   readonly shift: Index
 }
 
 /** Wraps a Raft: `inward` translates what it is given, and `outward` translates its results back. */
-function translated(raft: Raft, inward: View, outward: View): Raft {
+function translated(raft: Raft, inward: Translation, outward: Translation): Raft {
   return {
     initialNode: (id, voters) => translateNode(outward, raft.initialNode(inward.name(id), voters.map(inward.name))),
     step: (node, event) => {
@@ -185,7 +188,7 @@ function translated(raft: Raft, inward: View, outward: View): Raft {
   }
 }
 
-function translateNode({ name, shift }: View, node: RaftNode): RaftNode {
+function translateNode({ name, shift }: Translation, node: RaftNode): RaftNode {
   const { log } = node
   const byPeer = (indexes: RaftNode["nextIndex"]) =>
     Object.fromEntries(Object.entries(indexes).map(([peer, index]) => [name(peer), index + shift]))
@@ -205,7 +208,7 @@ function translateNode({ name, shift }: View, node: RaftNode): RaftNode {
   }
 }
 
-function translateMessage({ name, shift }: View, original: Message): Message {
+function translateMessage({ name, shift }: Translation, original: Message): Message {
   const message = { ...original, from: name(original.from), to: name(original.to) }
   if (message.type === "AppendEntries") {
     return { ...message, prevLogIndex: message.prevLogIndex + shift, leaderCommit: message.leaderCommit + shift }
@@ -216,7 +219,7 @@ function translateMessage({ name, shift }: View, original: Message): Message {
   return message.type === "RequestVote" ? { ...message, lastLogIndex: message.lastLogIndex + shift } : message
 }
 
-function translateEffect(view: View, effect: Effect): Effect {
+function translateEffect(view: Translation, effect: Effect): Effect {
   if (effect.type === "send") return { ...effect, message: translateMessage(view, effect.message) }
   if (effect.type === "refused") return { ...effect, leader: effect.leader && view.name(effect.leader) }
   return "index" in effect ? { ...effect, index: effect.index + view.shift } : effect

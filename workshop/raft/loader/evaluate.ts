@@ -8,7 +8,7 @@ import type { Location } from "../../lib/location.ts"
  * The source maps of the evaluated modules, in Base64. In a stack trace, the module whose map has index N is called
  * `bundle-N.cjs`.
  */
-const maps: string[] = []
+const sourceMaps: string[] = []
 
 /**
  * Evaluates a CommonJS module from `loader.ts`, which may call `freeze`.
@@ -16,8 +16,8 @@ const maps: string[] = []
  */
 export function evaluate(text: string, require: NodeJS.Require): unknown {
   const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
-  const filename = map === undefined ? "bundle.cjs" : `bundle-${maps.length}.cjs`
-  if (map !== undefined) maps.push(map)
+  const filename = map === undefined ? "bundle.cjs" : `bundle-${sourceMaps.length}.cjs`
+  if (map !== undefined) sourceMaps.push(map)
 
   // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an
   // error.
@@ -42,7 +42,7 @@ const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
 export function studentFrameOf({ stack = "" }: Error): Location | undefined {
   for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
     const moduleNumber = /bundle-(\d+)\.cjs$/.exec(file)?.[1]
-    const map = maps[Number(moduleNumber)]
+    const map = sourceMaps[Number(moduleNumber)]
     const location =
       map === undefined ? { file, line: Number(row) } : originalLocation(map, Number(row), Number(column))
     if (!location) continue

@@ -38,11 +38,11 @@ export async function loadForPage<T>(
   noun: string,
   last: Stage,
   on: Whose | undefined,
-  load: (source: CodeSource, what: string) => Promise<T>,
+  load: (source: CodeSource, label: string) => Promise<T>,
 ): Promise<T> {
-  const what = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`
+  const label = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`
   try {
-    return await load(findCode(name, last, on), what)
+    return await load(findCode(name, last, on), label)
   } catch (error) {
     const isNotWritten = error instanceof NothingWritten || isUnwritten(error)
     if (name !== "mine" || !isNotWritten) throw error

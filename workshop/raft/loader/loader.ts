@@ -184,7 +184,7 @@ export const loadNemeses = async (source: CodeSource): Promise<Partial<Simulatio
 
 /**
  * Loads project 9's tickets (its bug reports). They are loaded as a bundle and not imported, so that a kit can have
- * them in sealed (encrypted) form only.
+ * them in sealed (packed and unreadable) form only.
  */
 export const loadTickets = () => loadEntry(referenceSource, "tickets")
 
@@ -272,8 +272,8 @@ export async function bundleEntry(
   requireReference(stages.filter(({ n }) => reference.includes(n)))
 
   // The source map lets a message say where a student's code throws.
-  const maps = isReference ? {} : ({ sourcemap: "inline", sourcesContent: false } as const)
-  const make = (): Promise<Compiled> => bundleText(source, text, { format: "cjs", external, ...maps })
+  const sourceMapOptions = isReference ? {} : ({ sourcemap: "inline", sourcesContent: false } as const)
+  const make = (): Promise<Compiled> => bundleText(source, text, { format: "cjs", external, ...sourceMapOptions })
 
   if (!isReference || kit) {
     const { outputFiles, fallbacks } = await make()

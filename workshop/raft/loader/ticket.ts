@@ -1,6 +1,6 @@
 /**
  * The type of a ticket, which is one of project 9's bug reports. The tickets themselves are in
- * `tests/09-simulation/tickets.ts`. A kit has them only in encrypted form.
+ * `tests/09-simulation/tickets.ts`. A kit has them only in packed form.
  */
 
 import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"
@@ -27,7 +27,7 @@ export interface Ticket {
 
 export interface Precondition {
   /** A clause, such as `two servers were candidates in the same term`. */
-  readonly what: string
+  readonly description: string
   /** A question that helps to get there. */
   readonly hint: string
   /** Returns the first event of the run at which it is true. */

@@ -115,8 +115,8 @@ export class Adapter {
       const { reply } = this.#send(history.call)
       if (isFailure(reply) && reply.kind === failure.kind) return
 
-      const what = `is not deterministic. Once, but not after the same calls again, a server ${describeFailure(failure)}`
-      throw new AdapterError(history.call, what, whyNotDeterministic)
+      const problem = `is not deterministic. Once, but not after the same calls again, a server ${describeFailure(failure)}`
+      throw new AdapterError(history.call, problem, whyNotDeterministic)
     })
   }
 

@@ -20,10 +20,10 @@ type Occurrence =
 
 /** What is not tested if the adapter never reports an optional field. */
 const untestedWithoutField = [
-  { field: "vote", what: "forgotten votes" },
-  { field: "apply", what: "applying commands" },
-  { field: "reset", what: "when the election timer is reset" },
-  { field: "base", what: "snapshots" },
+  { field: "vote", description: "forgotten votes" },
+  { field: "apply", description: "applying commands" },
+  { field: "reset", description: "when the election timer is reset" },
+  { field: "base", description: "snapshots" },
 ] as const
 
 const neverTested =
@@ -115,7 +115,7 @@ export class Coverage {
     const { occurred } = this
     const untested = untestedWithoutField
       .filter(({ field }) => !occurred.has(field))
-      .map(({ field, what }) => `${what}: the adapter reports no \`${field}\``)
+      .map(({ field, description }) => `${description}: the adapter reports no \`${field}\``)
 
     if (occurred.has("snapshot")) {
       if (!occurred.has("snapshot from a leader")) untested.push("sending snapshots: no follower ever installed one")

@@ -14,7 +14,7 @@ import type { MessageType, Reply } from "./protocol.ts"
  * A program's message. It has a type, a sender, a receiver and a term like the course's messages, but none of the other
  * fields.
  */
-interface OpaqueMessage extends Pick<Message, "from" | "to" | "term"> {
+interface ProgramMessage extends Pick<Message, "from" | "to" | "term"> {
   readonly type: MessageType
   readonly name: string
   readonly text: string
@@ -30,15 +30,15 @@ export interface Traffic {
   /** The last serial number sent to each server. */
   readonly sent: Readonly<Record<ServerId, number>>
   /** For each sender, a bit set in which bit N is 1 if the message with serial number N has been received. */
-  readonly heard: Readonly<Record<ServerId, bigint>>
+  readonly received: Readonly<Record<ServerId, bigint>>
 }
 
-export const noTraffic: Traffic = { sent: {}, heard: {} }
+export const noTraffic: Traffic = { sent: {}, received: {} }
 
-export function isDiscarded(event: RaftEvent, { heard }: Traffic, { ordered }: Assumptions): boolean {
+export function isDiscarded(event: RaftEvent, { received }: Traffic, { ordered }: Assumptions): boolean {
   if (!("from" in event && "serial" in event)) return false
 
-  const thisAndLater = (heard[event.from] ?? 0n) >> BigInt(Number(event.serial))
+  const thisAndLater = (received[event.from] ?? 0n) >> BigInt(Number(event.serial))
   const isDuplicate = (thisAndLater & 1n) === 1n
   const isOvertaken = thisAndLater > 1n
   return isDuplicate || (ordered && isOvertaken)
@@ -48,10 +48,10 @@ const highestBit = (bits: bigint): number => bits.toString(2).length - 1
 
 /** Returns the fields of a `ProgramNode` from which `isPossible` tells whether a crash or a delivery is allowed. */
 export function limitsFor(
-  { heard }: Traffic,
+  { received }: Traffic,
   { ordered, restarts }: Assumptions,
 ): Pick<ProgramNode, "canCrash" | "lastHeard"> {
-  const last = ordered ? Object.entries(heard).map(([from, bits]) => [from, highestBit(bits)] as const) : []
+  const last = ordered ? Object.entries(received).map(([from, bits]) => [from, highestBit(bits)] as const) : []
   return { canCrash: restarts, lastHeard: Object.fromEntries(last) }
 }
 
@@ -63,10 +63,10 @@ export function trafficAfter(
   { send }: Reply,
   { ordered, duplicates }: Assumptions,
 ): { readonly traffic: Traffic; readonly sends: readonly Effect[] } {
-  const heard = { ...traffic.heard }
+  const received = { ...traffic.received }
   if (event && "from" in event && "serial" in event) {
     const bit = 1n << BigInt(Number(event.serial))
-    heard[event.from] = (heard[event.from] ?? 0n) | bit
+    received[event.from] = (received[event.from] ?? 0n) | bit
   }
 
   const sent = { ...traffic.sent }
@@ -79,14 +79,14 @@ export function trafficAfter(
     return toEffect({ ...message, serial })
   })
 
-  return { traffic: { sent, heard }, sends }
+  return { traffic: { sent, received }, sends }
 }
 
 /**
  * Wraps a program's message in a `send` effect. The cast is safe, because the tools look only at a message's type,
  * sender and receiver, and code that displays a message uses its `text`.
  */
-const toEffect = (message: OpaqueMessage): Effect => ({ type: "send", message: message as unknown as Message })
+const toEffect = (message: ProgramMessage): Effect => ({ type: "send", message: message as unknown as Message })
 
 const maxBodyLength = 160
 

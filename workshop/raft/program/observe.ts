@@ -133,7 +133,8 @@ export const isFromLeader = (event: RaftEvent | null, term: number): event is Me
 
 /** Finds the adapter's mistakes that would otherwise look like the Raft's, or would hide them. */
 function requireConsistent({ voters }: RaftNode, request: AdapterCall, reply: Reply, log: Log): void {
-  const fault = (what: string, advice: string): AdapterError => new AdapterError(JSON.stringify(request), what, advice)
+  const fault = (problem: string, advice: string): AdapterError =>
+    new AdapterError(JSON.stringify(request), problem, advice)
 
   const unknown = reply.send?.find(({ to }) => !voters.includes(to))?.to
   if (unknown !== undefined) throw fault(`sends to ${JSON.stringify(unknown)}`, `Use the ids ${voters.join(", ")}.`)
@@ -144,8 +145,8 @@ function requireConsistent({ voters }: RaftNode, request: AdapterCall, reply: Re
   if (request.call !== "start") return
   if (reply.send?.length) throw fault("sends at the start", "Send these messages with the next reply.")
   if (reply.commit > log.entries.length && isNewServer(request)) {
-    const what = `says that a new server has committed ${reply.commit} entries, but shows ${log.entries.length}`
-    throw fault(what, "If the log starts with a snapshot, report its `base`.")
+    const problem = `says that a new server has committed ${reply.commit} entries, but shows ${log.entries.length}`
+    throw fault(problem, "If the log starts with a snapshot, report its `base`.")
   }
 }
 

@@ -73,11 +73,11 @@ export class AdapterProcess {
     if (fault.kind === "missing" || fault.kind === "unasked") throw faultOf([call], lines, fault)
     this.#pipe = null
     this.#stderr = "ignore"
-    if (fault.kind === "exited") return { kind: "exit", what: `it exits ${fault.how}` }
+    if (fault.kind === "exited") return { kind: "exit", detail: `it exits ${fault.how}` }
 
     const shorterLimit = limitAfterHang + 3 * this.#slowest
     this.#limits = { ...this.#limits, reply: Math.min(this.#limits.reply, shorterLimit) }
-    return { kind: "hang", what: "the program gives no reply" }
+    return { kind: "hang", detail: "the program gives no reply" }
   }
 
   /** Ends the program, and with it all its servers. The next call starts it again. */
@@ -149,7 +149,7 @@ const unquote = (word: string): string => word.replace(/"([^"]*)"|'([^']*)'/g, "
 
 /**
  * Splits a command line into words, or returns it whole if it needs a shell. A shell is avoided where possible, because
- * with one in between, Windows does not end the program when the workshop ends.
+ * with one in between, Windows may not end the program when the workshop ends.
  */
 export function parseCommand(line: string): Command {
   const needsShell = shellSyntax.test(line.replace(literalQuote, ""))

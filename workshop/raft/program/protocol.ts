@@ -88,22 +88,22 @@ export function commandsApplied({ apply }: Reply): readonly AppliedCommand[] {
 /** Why a call did not end with a state. */
 export interface ServerFailure {
   readonly kind: "exception" | "hang" | "exit"
-  readonly what: string
+  readonly detail: string
   readonly where?: string | null | undefined
   readonly note?: string | null | undefined
 }
 
 /** What the server does, as in "it hangs: …". */
-export function describeFailure({ kind, what, where }: ServerFailure): string {
+export function describeFailure({ kind, detail, where }: ServerFailure): string {
   const verb = { exception: "throws an exception", hang: "hangs", exit: "brings the program down" }[kind]
-  return `${verb}: ${where ? atLocation(what, where) : what}`
+  return `${verb}: ${where ? atLocation(detail, where) : detail}`
 }
 
 /** The adapter does not follow the protocol. This says nothing about the Raft behind it. */
 export class AdapterError extends UsageError {
-  /** @param what  what the program did, as in "exited with code 1" */
-  constructor(call: string, what: string, advice: string) {
-    const lines = [`the adapter is at fault, not the Raft: it ${what}`, `The call was: ${clip(call, 300)}`]
+  /** @param problem  what the program did, as in "exited with code 1" */
+  constructor(call: string, problem: string, advice: string) {
+    const lines = [`the adapter is at fault, not the Raft: it ${problem}`, `The call was: ${clip(call, 300)}`]
     super([...lines, `${advice} The protocol is in docs/test-your-raft/protocol.md.`].join("\n"))
   }
 }
@@ -112,19 +112,19 @@ export class AdapterError extends UsageError {
 export function parseReply(call: string, line: string): Reply | ServerFailure {
   const json = parseJson(line)
   if (typeof json !== "object" || json === null) {
-    const what = `wrote a line that is not a JSON object: ${JSON.stringify(clip(line, 200))}`
-    throw new AdapterError(call, what, "Print everything except replies to standard error.")
+    const problem = `wrote a line that is not a JSON object: ${JSON.stringify(clip(line, 200))}`
+    throw new AdapterError(call, problem, "Print everything except replies to standard error.")
   }
 
   const parsed = schemaFor(json).safeParse(json)
   if (!parsed.success) {
-    const what = `replied in the wrong shape: ${clip(line, 300)}\n${clip(z.prettifyError(parsed.error), 600)}`
-    throw new AdapterError(call, what, "Correct these fields.")
+    const problem = `replied in the wrong shape: ${clip(line, 300)}\n${clip(z.prettifyError(parsed.error), 600)}`
+    throw new AdapterError(call, problem, "Correct these fields.")
   }
 
   const { data } = parsed
-  if ("error" in data) return { kind: "exception", what: data.error, where: data.where, note: data.note }
-  if ("hang" in data) return { kind: "hang", what: data.hang, where: data.where, note: data.note }
+  if ("error" in data) return { kind: "exception", detail: data.error, where: data.where, note: data.note }
+  if ("hang" in data) return { kind: "hang", detail: data.hang, where: data.where, note: data.note }
 
   // The order of messages to different servers means nothing, and often comes from a hash table.
   data.send?.sort((a, b) => Number(a.to > b.to) - Number(a.to < b.to))

@@ -13,7 +13,7 @@ import { countSharedActions } from "./action-tree.ts"
 import { resolveAction, toSceneAction, isNewProposal, type SceneAction } from "./scene-action.ts"
 
 /** What one action changed. */
-export interface Frame {
+export interface StepRecord {
   /** False if no such message is in flight, or if a Raft behind `--program` does not allow the action. */
   readonly possible: boolean
   /** The new state of the server that acted. */
@@ -39,7 +39,7 @@ export interface ClusterState {
    * the action was impossible.
    */
   readonly action: Action | null
-  readonly frame: Frame | null
+  readonly stepRecord: StepRecord | null
 }
 
 export interface ReplayRequest {
@@ -52,7 +52,7 @@ export interface ReplayRequest {
 /** A replay as it is sent to the page: only the changes, since hundreds of messages may be in flight. */
 export interface ReplayResponse {
   readonly initial: readonly RaftNode[]
-  readonly frames: readonly Frame[]
+  readonly stepRecords: readonly StepRecord[]
   /** A random action that could follow. */
   readonly next: SceneAction
 }
@@ -63,7 +63,7 @@ export interface Replay {
   readonly states: readonly ClusterState[]
 }
 
-export const emptyFrame: Frame = {
+export const emptyStepRecord: StepRecord = {
   possible: true,
   after: null,
   removed: -1,
@@ -89,7 +89,7 @@ export class SceneReplayer {
   #because: readonly string[] = []
   #servers = 0
   #worlds: World[] = []
-  #frames: Frame[] = []
+  #stepRecords: StepRecord[] = []
   #actions: readonly SceneAction[] = []
 
   constructor(tools: TestingWithInvariants, raft: Raft & { readonly restart?: Restart }) {
@@ -107,15 +107,15 @@ export class SceneReplayer {
 
   /** The number of actions replayed so far. If `play` was interrupted, the next action's step never returned. */
   get replayed(): number {
-    return this.#frames.length
+    return this.#stepRecords.length
   }
 
   respond({ servers, actions, seed }: ReplayRequest): ReplayResponse {
-    const frames = this.play(servers, actions)
-    return { initial: this.world(0).nodes, frames, next: this.#suggest(seed) }
+    const stepRecords = this.play(servers, actions)
+    return { initial: this.world(0).nodes, stepRecords, next: this.#suggest(seed) }
   }
 
-  play(servers: number, actions: readonly SceneAction[]): readonly Frame[] {
+  play(servers: number, actions: readonly SceneAction[]): readonly StepRecord[] {
     // A Raft behind `--program` is judged by the history of its whole run, so undoing an action needs a new cluster.
     const goesBack = countSharedActions(actions, this.#actions) < this.#actions.length
     if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
@@ -124,13 +124,13 @@ export class SceneReplayer {
     }
     this.#servers = servers
 
-    const reused = Math.min(countSharedActions(actions, this.#actions), this.#frames.length)
-    this.#frames.length = reused
+    const reused = Math.min(countSharedActions(actions, this.#actions), this.#stepRecords.length)
+    this.#stepRecords.length = reused
     this.#worlds.length = reused + 1
 
     this.#actions = actions
-    for (let at = reused; at < actions.length; at++) this.#frames.push(this.#playAction(at))
-    return [...this.#frames]
+    for (let at = reused; at < actions.length; at++) this.#stepRecords.push(this.#playAction(at))
+    return [...this.#stepRecords]
   }
 
   world(at: number): World {
@@ -139,21 +139,21 @@ export class SceneReplayer {
     return world
   }
 
-  #playAction(at: number): Frame {
+  #playAction(at: number): StepRecord {
     const world = this.world(at)
     const action = resolveAction(this.#actions, at, world)
     this.#because = []
     this.#worlds.push(world) // stays as the next world if the action is impossible or throws
 
     try {
-      if (!action || !isPossible(action, world.nodes)) return { ...emptyFrame, possible: false }
+      if (!action || !isPossible(action, world.nodes)) return { ...emptyStepRecord, possible: false }
       const acted = this.#tools.act(this.#raft, world, action)
-      if (!acted) return { ...emptyFrame, possible: false }
+      if (!acted) return { ...emptyStepRecord, possible: false }
 
       this.#worlds[at + 1] = acted.world
       const { transition } = acted
       const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
-      if (!transition) return { ...emptyFrame, removed }
+      if (!transition) return { ...emptyStepRecord, removed }
 
       const { inspect, properties, invariants } = this.#tools
       const stillInFlight = removed === -1 ? world.inFlight.length : world.inFlight.length - 1
@@ -170,7 +170,7 @@ export class SceneReplayer {
       }
     } catch (error) {
       const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-      return { ...emptyFrame, broken: { property: "step throws", what } }
+      return { ...emptyStepRecord, broken: { property: "step throws", what } }
     }
   }
 
@@ -214,19 +214,19 @@ export class SceneReplayer {
  * Returns the cluster's initial state, followed by its state after each action.
  * @param nodes  the servers' initial states
  */
-export function applyFrames(
+export function statesFromRecords(
   nodes: readonly RaftNode[],
-  frames: readonly Frame[],
+  stepRecords: readonly StepRecord[],
   actions: readonly SceneAction[],
 ): readonly ClusterState[] {
   let inFlight: readonly Message[] = []
-  const states: ClusterState[] = [{ nodes, inFlight, action: null, frame: null }]
+  const states: ClusterState[] = [{ nodes, inFlight, action: null, stepRecord: null }]
 
-  for (const [at, frame] of frames.entries()) {
-    const action = frame.possible ? resolveAction(actions, at, { nodes, inFlight }) : null
-    nodes = nodes.map((node) => (node.id === frame.after?.id ? frame.after : node))
-    inFlight = [...inFlight.filter((_, i) => i !== frame.removed), ...frame.sent]
-    states.push({ nodes, inFlight, action, frame })
+  for (const [at, stepRecord] of stepRecords.entries()) {
+    const action = stepRecord.possible ? resolveAction(actions, at, { nodes, inFlight }) : null
+    nodes = nodes.map((node) => (node.id === stepRecord.after?.id ? stepRecord.after : node))
+    inFlight = [...inFlight.filter((_, i) => i !== stepRecord.removed), ...stepRecord.sent]
+    states.push({ nodes, inFlight, action, stepRecord })
   }
   return states
 }
@@ -236,17 +236,17 @@ export function applyFrames(
  * otherwise -1.
  */
 export function firstViolation(states: readonly ClusterState[]): number {
-  const index = states.findIndex(({ frame }) => frame?.broken)
-  return index === -1 ? states.findIndex(({ frame }) => frame?.brokenInvariant) : index
+  const index = states.findIndex(({ stepRecord }) => stepRecord?.broken)
+  return index === -1 ? states.findIndex(({ stepRecord }) => stepRecord?.brokenInvariant) : index
 }
 
 export const violationOf = (state: ClusterState | undefined): Violation | null =>
-  state?.frame?.broken ?? state?.frame?.brokenInvariant ?? null
+  state?.stepRecord?.broken ?? state?.stepRecord?.brokenInvariant ?? null
 
 /** Whether the last action is interesting: a new leader, a commit, a truncated log, or a violation. */
 export function isNotable(states: readonly ClusterState[]): boolean {
   const [before, now] = states.slice(-2)
-  if (now?.frame?.broken) return true
+  if (now?.stepRecord?.broken) return true
   return (now?.nodes ?? []).some(({ role, commitIndex, log }, i) => {
     const was = before?.nodes[i]
     if (!was || lastIndex(log) < lastIndex(was.log)) return true

@@ -79,17 +79,17 @@ function reasonToRefuseVote(node: RaftNode, request: RequestVote): RefusalReason
 const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote): string =>
   `its last entry is from term ${lastTerm(log)}, and ${from}'s is from term ${lastLogTerm}`
 
-interface ExpectedAnswer {
+interface ExpectedReply {
   readonly accepts: boolean
   /** A clause in which "it" is the server. */
   readonly why: string
 }
 
-const accept = (why: string): ExpectedAnswer => ({ accepts: true, why })
-const refuse = (why: string): ExpectedAnswer => ({ accepts: false, why })
+const accept = (why: string): ExpectedReply => ({ accepts: true, why })
+const refuse = (why: string): ExpectedReply => ({ accepts: false, why })
 
 /** Returns the reply that Figure 2 requires for a request, and the reason. */
-export function expectedAnswer(request: RaftRequest, node: RaftNode): ExpectedAnswer {
+export function expectedReply(request: RaftRequest, node: RaftNode): ExpectedReply {
   const reason = refusalReasonOf(node, request)
   if (reason && reason.kind !== "log") return refuse(`${reason.why} ${cite(sections[reason.kind])}`)
 

@@ -145,10 +145,10 @@ export function toMessageAction(
   const kind = { messageType: message.type, from: message.from, to: message.to }
   const matching = messagesLike(kind, inFlight)
 
-  let position = matching.indexOf(message)
-  if (position === -1) position = matching.findIndex((other) => isSame(other, message))
+  let index = matching.indexOf(message)
+  if (index === -1) index = matching.findIndex((other) => isSame(other, message))
 
-  return { type, ...kind, newer: matching.length - 1 - position }
+  return { type, ...kind, newer: matching.length - 1 - index }
 }
 
 export function toExactProposal({ server, command }: Extract<Action, { readonly type: "propose" }>): ExactProposal {

@@ -66,8 +66,13 @@ export const referenceAndStudentNames = [
 ] as const
 
 /** The label of a changed Raft. */
-export const describeChange = ({ what, isSafe }: { readonly what: string; readonly isSafe: boolean }): string =>
-  `the reference Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${what}`
+export const describeChange = ({
+  description,
+  isSafe,
+}: {
+  readonly description: string
+  readonly isSafe: boolean
+}): string => `the reference Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${description}`
 
 /**
  * Returns the Raft on which a course scene opens: the student's own if the scene was written for the reference, and

@@ -77,8 +77,8 @@ function withoutFirstEntries(
 function countUnchanged(before: RaftNode, after: RaftNode): Index {
   if (before.log === after.log) return before.log.entries.length
 
-  const oldEntries = thawed(before.log.entries)
-  const newEntries = thawed(after.log.entries)
+  const oldEntries = unfrozen(before.log.entries)
+  const newEntries = unfrozen(after.log.entries)
   const shorter = Math.min(oldEntries.length, newEntries.length)
 
   let count = 0
@@ -87,4 +87,4 @@ function countUnchanged(before: RaftNode, after: RaftNode): Index {
 }
 
 /** Copies an array if it is frozen. In V8, a loop that has once read a frozen array stays slow. */
-const thawed = <T>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])
+const unfrozen = <T>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])

@@ -45,7 +45,7 @@ export interface SimulationVerdict extends Omit<FinishedRun, "tooManyElections">
   readonly seed: number
   readonly plan: RunPlan
   /** One problem per line; empty if there are none. */
-  readonly wrong: readonly string[]
+  readonly problems: readonly string[]
   /** For a program: how it failed to make progress. */
   readonly slow: string | null
 }
@@ -73,23 +73,23 @@ export function judgeRun(setup: SimulationSetup, plan: RunPlan, seed: number): S
     return {
       ...run,
       result,
-      wrong: isIdle ? [] : problemsOf(result),
+      problems: isIdle ? [] : problemsOf(result),
       slow: null,
       notLive: "the cluster is an edge case",
     }
   }
 
   if (!setup.isProgram) {
-    const wrong = problemsOf(ran.result)
-    return { ...run, wrong: wrong.length === 0 && tooManyElections ? [tooManyElections] : wrong, slow: null }
+    const problems = problemsOf(ran.result)
+    return { ...run, problems: problems.length === 0 && tooManyElections ? [tooManyElections] : problems, slow: null }
   }
 
   // A program's lack of progress is reported, but is not a fault.
   if (!violation || !isAboutProgress(violation)) {
-    return { ...run, wrong: problemsOf(ran.result), slow: tooManyElections }
+    return { ...run, problems: problemsOf(ran.result), slow: tooManyElections }
   }
   const slow = `${violation.property}: at ${(violation.at / 1000).toFixed(3)} s, ${violation.what}.`
-  return { ...run, wrong: problemsOf({ ...ran.result, violation: null }), slow }
+  return { ...run, problems: problemsOf({ ...ran.result, violation: null }), slow }
 }
 
 function hunt({ hunting, raft, wanted }: SimulationSetup, { servers }: RunPlan, seed: number): FinishedRun {
@@ -194,7 +194,7 @@ export function trySeeds(
     const isOver = isLast(seed)
     const wasNeverAnswered = isOver && answered === 0 // some run must have had a reply
     const isExcused = isIdleForGoodReason(last) && !wasNeverAnswered
-    const hasFailed = last.wrong.length > 0 && !isExcused
+    const hasFailed = last.problems.length > 0 && !isExcused
     if (hasFailed || isOver) {
       return { found: hasFailed ? last : null, last, slow, hunts, longRuns: seed - first + 1 - hunts }
     }

@@ -14,7 +14,7 @@ import { readSkeletons } from "../../course/skeletons.ts"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { findLevel } from "../../game/levels/index.ts"
-import { gameFiles } from "../../game/server.ts"
+import { gameFiles } from "../../game/backend.ts"
 import { raftText } from "../../raft/loader/changed-rafts.ts"
 import { labFiles } from "../../lab/lab-files.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
@@ -224,8 +224,8 @@ describe("a student", () => {
     expect(await raftText("reference")).toMatch(raftCode)
 
     const pages = [
-      await gameFiles({ isSite: false }),
-      await labFiles({ scene: newScene(3), raft: "mine", isSite: false }),
+      await gameFiles({ isStaticSite: false }),
+      await labFiles({ scene: newScene(3), raft: "mine", isStaticSite: false }),
     ]
     for (const name of pages.flatMap((page) => [...page.keys()])) {
       const response = await fetch(address + name)

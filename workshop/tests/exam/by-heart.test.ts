@@ -6,16 +6,16 @@ import { expect, test } from "vitest"
 import { Random } from "../../lib/random.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
 import { gradeBreak } from "../../exam/break-grading.ts"
-import { makeBreakQuestion, positionOn } from "../../exam/break-question.ts"
+import { makeBreakQuestion, initialStateOf } from "../../exam/break-question.ts"
 import { serverIds } from "../../exam/history.ts"
 import { gradeLogs } from "../../exam/logs-grading.ts"
 import { entryNamesIn, holdersOf, makeLogsQuestion, type Logs } from "../../exam/logs-question.ts"
 import { pointsFor } from "../../exam/questions.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { leadersIn } from "../../game/harm.ts"
-import type { Position } from "../../game/position.ts"
+import type { GameState } from "../../game/game-state.ts"
 
-const rafts = await loadExamRafts()
+const examRafts = await loadExamRafts()
 
 const equalizeLogs = "write to L; L copies to a; L copies to b; L copies to c; L copies to d; "
 const firstLeader = "a times out; a asks c; a asks L; "
@@ -46,7 +46,7 @@ const recipes: Readonly<Record<string, string>> = {
     "write to L; elect a with b c; write to a; a copies to L; a copies to b; elect L with c d",
 }
 
-type Node = Position["nodes"][number]
+type Node = GameState["nodes"][number]
 
 function byNewestLog(a: Node, b: Node): number {
   const lastTerm = ({ log }: Node) => log.entries.at(-1)?.term ?? 0
@@ -57,9 +57,9 @@ function byNewestLog(a: Node, b: Node): number {
  * Turns a recipe into an answer by naming its servers. L is the leader, or else the server with the newest log. If a
  * message is in flight, d is the server at its other end.
  */
-function recite(recipe: string, position: Position): string {
-  const { nodes, held } = position
-  const leader = leadersIn(position)[0] ?? nodes.toSorted(byNewestLog)[0]
+function recite(recipe: string, gameState: GameState): string {
+  const { nodes, held } = gameState
+  const leader = leadersIn(gameState)[0] ?? nodes.toSorted(byNewestLog)[0]
   const endsOfMessage = held ? [held.from, held.to] : []
   const uninvolved = serverIds.filter((id) => !endsOfMessage.includes(id))
 
@@ -69,11 +69,11 @@ function recite(recipe: string, position: Position): string {
 }
 
 test.each(flaws)("the parrot breaks $id, but with the limit it gets under 40 per cent", (flaw) => {
-  const question = makeBreakQuestion(flaw, rafts, new Random(84))
-  const answer = recite(recipes[flaw.id] ?? "", positionOn(question, rafts))
+  const question = makeBreakQuestion(flaw, examRafts, new Random(84))
+  const answer = recite(recipes[flaw.id] ?? "", initialStateOf(question, examRafts))
 
-  expect(gradeBreak({ ...question, limit: Infinity }, answer, rafts).points).toBe(pointsFor.break)
-  expect(gradeBreak(question, answer, rafts).points).toBeLessThan(0.4 * pointsFor.break)
+  expect(gradeBreak({ ...question, limit: Infinity }, answer, examRafts).points).toBe(pointsFor.break)
+  expect(gradeBreak(question, answer, examRafts).points).toBeLessThan(0.4 * pointsFor.break)
 })
 
 /** Rules of thumb by name. Each picks servers or entries from five logs, without looking at terms. */

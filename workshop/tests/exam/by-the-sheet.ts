@@ -5,7 +5,7 @@
  */
 import type { Entry } from "../../../projects/03-planning/contract.ts"
 import type { Move } from "../../game/moves.ts"
-import { writeName, type Position } from "../../game/position.ts"
+import { writeName, type GameState } from "../../game/game-state.ts"
 
 /** An exam's cluster has five servers. */
 const majority = 3
@@ -27,11 +27,11 @@ export class Sheet {
   readonly saved: Set<unknown>
   readonly #flaw: string
   /** A message that the network has kept back, until the move `deliver`. */
-  #held: Position["held"]
+  #held: GameState["held"]
   #writes: number
 
-  /** Takes from the position only what the exam question shows, and the name of the next write. */
-  constructor(flaw: string, { nodes, held, saved, writes }: Position) {
+  /** Takes from the cluster state only what the exam question shows, and the name of the next write. */
+  constructor(flaw: string, { nodes, held, saved, writes }: GameState) {
     this.servers = nodes.map(({ id, role, currentTerm, votedFor, log, matchIndex }) => {
       return { id, role, term: currentTerm, votedFor, log: log.entries, votes: new Set(), confirmed: { ...matchIndex } }
     })
@@ -55,9 +55,9 @@ export class Sheet {
         server.log = [...server.log, { term: server.term, command: writeName(this.#writes++) }]
         return true
 
-      case "copy":
+      case "replicate":
         if (!isLeader) return false
-        this.#copy(server, this.#server(move.other))
+        this.#replicate(server, this.#server(move.other))
         return true
 
       case "timeout":
@@ -65,7 +65,7 @@ export class Sheet {
         this.#becomeCandidate(server, server.term + 1)
         return true
 
-      case "ask":
+      case "requestVote":
         if (server.role !== "candidate") return false
         this.#requestVote(server, this.#server(move.other))
         return true
@@ -79,13 +79,13 @@ export class Sheet {
         if (this.#flaw === "unsaved-vote") server.votedFor = null
         return true
 
-      case "grow":
+      case "addServers":
       case "read":
         return true // only the game has these moves, so they are not modelled
     }
   }
 
-  #copy(leader: Server, follower: Server): void {
+  #replicate(leader: Server, follower: Server): void {
     const shared = leader.log.findLastIndex((entry, i) => follower.log[i]?.term === entry.term) + 1
     this.#appendEntries(leader, leader.term, follower, shared, leader.log.slice(shared))
   }

@@ -9,7 +9,7 @@ import { loadExamRafts } from "../../exam/rafts.ts"
 import { readMoves } from "../../exam/written-answers.ts"
 import { parseMoves } from "../../game/moves.ts"
 
-const rafts = await loadExamRafts()
+const examRafts = await loadExamRafts()
 
 describe("an answer that breaks a Raft", () => {
   // n1 leads with an empty log, and takes two servers for a majority.
@@ -21,7 +21,7 @@ describe("an answer that breaks a Raft", () => {
     solution,
     limit: 9,
   }
-  const grade = (answer: string) => gradeBreak(question, answer, rafts)
+  const grade = (answer: string) => gradeBreak(question, answer, examRafts)
 
   test.each([
     "restart n5; write to n1; write to n1; n1 copies to n4; elect n2 with n5 n3",
@@ -63,7 +63,7 @@ describe("an answer that breaks a Raft", () => {
 
   test("a win beyond the limit earns a part", () => {
     const gradeAfter = (waste: string) =>
-      gradeBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
+      gradeBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, examRafts)
 
     expect(gradeAfter("n1 copies to n2 n3").points).toBe(8)
     expect(gradeAfter("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, reviewNotes: [] })
@@ -177,7 +177,7 @@ describe("who can win, and what is safe", () => {
 
 test("a verdict goes to a person if it may mean two things, and not if it is only wrong", () => {
   const question: ExamQuestion = { kind: "changes", changes: ["ten-entries", "first-entry-only"] }
-  const isListed = (answer: string) => gradeQuestion(question, 1, { "1a": answer }, rafts).reviewNotes.length > 0
+  const isListed = (answer: string) => gradeQuestion(question, 1, { "1a": answer }, examRafts).reviewNotes.length > 0
   const doubtful = ["u/s", "safe", "unsafe -> slow", "harmless (but slower)", "slow (or unsafe)", "¬unsafe", "✓", "2"]
   const clear = ["", "Unsafe.", "S", "slow (it never catches up)"]
 

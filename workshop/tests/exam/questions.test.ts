@@ -7,7 +7,7 @@ import { changes } from "../../exam/bank/changes/index.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
 import { topics, type BankItem } from "../../exam/bank/topics.ts"
 import { gradeBreak } from "../../exam/break-grading.ts"
-import { makeBreakQuestion, positionOn, puzzleForFlaw } from "../../exam/break-question.ts"
+import { makeBreakQuestion, initialStateOf, puzzleForFlaw } from "../../exam/break-question.ts"
 import { entryNamesIn, makeLogsQuestion, safeEntriesIn, winnersIn } from "../../exam/logs-question.ts"
 import { gradeQuestion, rightAnswers } from "../../exam/grading.ts"
 import { createPaperMaker, planExam } from "../../exam/exam-paper.ts"
@@ -18,18 +18,18 @@ import { startOf } from "../../game/level.ts"
 import { formatMoves, parseMoves, type Move } from "../../game/moves.ts"
 import { offeredMoves } from "../../game/offers.ts"
 import { play, playAll } from "../../game/play.ts"
-import type { Position } from "../../game/position.ts"
+import type { GameState } from "../../game/game-state.ts"
 import { solve, type Solution } from "../../game/solve.ts"
 import { raftText } from "../../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../../raft/scenes/load-raft.ts"
 import { Sheet } from "./by-the-sheet.ts"
 import { witnesses } from "./witnesses.ts"
 
-const rafts = await loadExamRafts()
-const sheetMoves = ["elect", "write", "copy", "restart", "timeout", "ask"] as const
+const examRafts = await loadExamRafts()
+const sheetMoves = ["elect", "write", "replicate", "restart", "timeout", "requestVote"] as const
 
-function expectSameAsSheet(position: Position, sheet: Sheet, message: string): void {
-  const replayed = position.nodes.map(({ role, currentTerm, votedFor, log }) => ({
+function expectSameAsSheet(gameState: GameState, sheet: Sheet, message: string): void {
+  const replayed = gameState.nodes.map(({ role, currentTerm, votedFor, log }) => ({
     role,
     term: currentTerm,
     votedFor,
@@ -38,34 +38,34 @@ function expectSameAsSheet(position: Position, sheet: Sheet, message: string): v
   const expected = sheet.servers.map(({ role, term, votedFor, log }) => ({ role, term, votedFor, log }))
   expect(replayed, message).toEqual(expected)
 
-  const saved = position.saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command)
+  const saved = gameState.saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command)
   expect(new Set(saved), message).toEqual(sheet.saved)
 }
 
 /** Picks a move that is on offer. Copying is three times as likely as each other kind. */
-function pickMove(position: Position, random: Random, planned: Move | undefined): Move {
-  const kind = random.pick([...sheetMoves, "copy", "copy"] as const)
+function pickMove(gameState: GameState, random: Random, planned: Move | undefined): Move {
+  const kind = random.pick([...sheetMoves, "replicate", "replicate"] as const)
   if (planned) return planned
 
-  const offered = offeredMoves(position, [kind])
-  return random.pick(offered.length > 0 ? offered : offeredMoves(position, sheetMoves))
+  const offered = offeredMoves(gameState, [kind])
+  return random.pick(offered.length > 0 ? offered : offeredMoves(gameState, sheetMoves))
 }
 
 describe.each(flaws)("the flaw $id", (flaw) => {
-  const question = makeBreakQuestion(flaw, rafts, new Random(68))
-  const puzzle = puzzleForFlaw(flaw, rafts)
-  const start = positionOn(question, rafts)
+  const question = makeBreakQuestion(flaw, examRafts, new Random(68))
+  const puzzle = puzzleForFlaw(flaw, examRafts)
+  const start = initialStateOf(question, examRafts)
   const solution = parseMoves(question.solution)
 
   test("each move of the key earns a point, and the last one all", () => {
     const partialAnswers = solution.map((_, i) => formatMoves(solution.slice(0, i + 1)))
-    const points = partialAnswers.map((answer) => gradeBreak(question, answer, rafts).points)
+    const points = partialAnswers.map((answer) => gradeBreak(question, answer, examRafts).points)
 
     expect(points).toEqual(flaw.plan.length === 3 ? [1, 2, 8] : [1, 2, 3, 8])
   })
 
   test("the search loses no win by the moves that it leaves out", () => {
-    const everything = { ...puzzle, movesIn: (position: Position) => offeredMoves(position, sheetMoves) }
+    const everything = { ...puzzle, movesIn: (gameState: GameState) => offeredMoves(gameState, sheetMoves) }
     const lengthOf = (found: Solution): number | null => (found.kind === "win" ? found.moves.length : null)
 
     // Compare the pruned search with a full one near the end of a win: make all of the key's moves except one or two,
@@ -88,21 +88,21 @@ describe.each(flaws)("the flaw $id", (flaw) => {
     for (let answer = 0; answer < 40; answer++) {
       const sheet: Sheet = new Sheet(flaw.id, start)
       const made: Move[] = []
-      let position = start
+      let gameState = start
 
       // Most answers follow the key for a while, so that the flaw comes into play.
       const plannedMoves = solution.slice(0, answer % 5)
 
-      while (made.length < 10 && !puzzle.isWon(position)) {
-        const move = pickMove(position, random, plannedMoves[made.length])
-        const { after, failure } = play(puzzle.raft, position, move)
+      while (made.length < 10 && !puzzle.isWon(gameState)) {
+        const move = pickMove(gameState, random, plannedMoves[made.length])
+        const { after, failure } = play(puzzle.raft, gameState, move)
         made.push(move)
 
         expect(failure === null, formatMoves(made)).toBe(sheet.play(move))
         if (failure) break
 
         expectSameAsSheet(after, sheet, formatMoves(made))
-        position = after
+        gameState = after
       }
     }
   })
@@ -110,21 +110,21 @@ describe.each(flaws)("the flaw $id", (flaw) => {
 
 /** Whether a server for which `isWanted` holds can become the leader within `depth` moves, in the real Raft. */
 function canLead(
-  start: Position,
-  isWanted: (node: Position["nodes"][number]) => boolean,
+  start: GameState,
+  isWanted: (node: GameState["nodes"][number]) => boolean,
   limits: { depth: number },
 ): boolean {
-  const isWon = ({ nodes }: Position) => nodes.some((node) => node.role === "leader" && isWanted(node))
-  const movesIn = (position: Position) => offeredMoves(position, ["elect", "copy"])
+  const isWon = ({ nodes }: GameState) => nodes.some((node) => node.role === "leader" && isWanted(node))
+  const movesIn = (gameState: GameState) => offeredMoves(gameState, ["elect", "replicate"])
 
-  return solve({ raft: rafts.real, movesIn, isWon }, start, limits).kind === "win"
+  return solve({ raft: examRafts.real, movesIn, isWon }, start, limits).kind === "win"
 }
 
 test("Raft itself agrees with the key about five logs", () => {
   const random = new Random(5)
   for (let paper = 0; paper < 6; paper++) {
     const { logs } = makeLogsQuestion(random)
-    const empty = startOf({ servers: 5, start: "" }, rafts.real)
+    const empty = startOf({ servers: 5, start: "" }, examRafts.real)
 
     const nodes = empty.nodes.map((node, i) => ({
       ...node,
@@ -148,13 +148,13 @@ test.each(changes.filter(({ verdict }) => verdict === "unsafe"))("the change $id
   const changedRaft = evaluateRaft(await raftText(id))
 
   expect(anyHarmIn(startOf(setup, changedRaft))).not.toBeNull()
-  expect(anyHarmIn(startOf(setup, rafts.real))).toBeNull()
+  expect(anyHarmIn(startOf(setup, examRafts.real))).toBeNull()
   expect(flaws.map(({ raft }) => raft)).not.toContain(id) // a paper would give the answer away
 })
 
 describe("a class's exam papers", () => {
   const papersFor = (seed: string, students: number, choice: Parameters<typeof planExam>[1]) => {
-    const make = createPaperMaker(seed, planExam(seed, choice), rafts)
+    const make = createPaperMaker(seed, planExam(seed, choice), examRafts)
     return Array.from({ length: students }, (_, i) => make(`student ${i}`))
   }
 
@@ -163,7 +163,7 @@ describe("a class's exam papers", () => {
     const fields = source.flatMap((question, i) => answerFieldsOf(question, i + 1))
     const answers = Object.fromEntries(source.flatMap(rightAnswers).map((text, i) => [fields[i] ?? "", text]))
 
-    const points = paper.map((question, i) => gradeQuestion(question, i + 1, answers, rafts).points ?? 0)
+    const points = paper.map((question, i) => gradeQuestion(question, i + 1, answers, examRafts).points ?? 0)
     return points.reduce((sum, value) => sum + value, 0)
   }
 

@@ -3,13 +3,13 @@
  * which consists of "segments": one for each step of a server, one for each reply to the client, and a last one that
  * sums up.
  */
-import { playGame, type Rafts } from "../../game/game.ts"
+import { playGame, type RaftPair } from "../../game/game.ts"
 import type { Level } from "../../game/level.ts"
 import { formatMoves, parseMoves, type Move } from "../../game/moves.ts"
 import { play, type Step } from "../../game/play.ts"
-import { respond, type GameRaft, type Result } from "../../game/position.ts"
+import { respond, type GameRaft, type StepResult } from "../../game/game-state.ts"
 import { sentencesIn, type Segment, type Narration } from "../../game/narration.ts"
-import { tryOn } from "../../game/trial.ts"
+import { replayOnRaft } from "../../game/trial.ts"
 import { isSame } from "./games.ts"
 import { agrees, hasEffect, messageOf, replyIn, type Facts, type SentenceCheck } from "./facts.ts"
 import { labelChecks, harmChecks, moveChecks } from "./move-checks.ts"
@@ -47,16 +47,16 @@ export class Audit {
    * Checks a game on the level's Raft.
    * @param skip  how many of its moves have been checked already
    */
-  checkGame(level: Level, rafts: Rafts, moves: readonly Move[], skip = 0): void {
-    const { narrations, refused, harm } = playGame(level, rafts, moves)
+  checkGame(level: Level, raftPair: RaftPair, moves: readonly Move[], skip = 0): void {
+    const { narrations, refused, harm } = playGame(level, raftPair, moves)
     const allNarrations = refused ? [...narrations, refused] : narrations
-    const hasFlaw = rafts.flawed !== rafts.real
+    const hasFlaw = raftPair.flawed !== raftPair.real
 
     for (const [i, narration] of allNarrations.entries()) {
       if (i < skip) continue
 
       this.#where = `${level.id}: ${formatMoves(moves.slice(0, i + 1))}`
-      const whole = this.#checkNarration(narration, rafts.flawed, rafts.real)
+      const whole = this.#checkNarration(narration, raftPair.flawed, raftPair.real)
 
       const saysTakenBack = sentencesIn(narration).some(({ text }) => /taken back|does not count\.$/.test(text))
       const isTakenBack = narration === refused
@@ -68,10 +68,10 @@ export class Audit {
   }
 
   /** Checks the replay on real Raft. */
-  checkTrial(level: Level, rafts: Rafts, moves: readonly Move[]): void {
-    for (const [i, narration] of tryOn(rafts.real, level, rafts, moves).narrations.entries()) {
+  checkTrial(level: Level, raftPair: RaftPair, moves: readonly Move[]): void {
+    for (const [i, narration] of replayOnRaft(raftPair.real, level, raftPair, moves).narrations.entries()) {
       this.#where = `${level.id}, on real Raft: ${formatMoves(moves.slice(0, i + 1))}`
-      this.#checkNarration(narration, rafts.real, rafts.real)
+      this.#checkNarration(narration, raftPair.real, raftPair.real)
     }
   }
 
@@ -152,7 +152,7 @@ export class Audit {
   }
 
   /** What follows "In real Raft," must be true of real Raft's step. */
-  #checkFlaw(text: string, facts: Facts, { result }: Step, realResult: Result): void {
+  #checkFlaw(text: string, facts: Facts, { result }: Step, realResult: StepResult): void {
     const nodes = facts.before.nodes.map((node) => (node.id === realResult.state.id ? realResult.state : node))
     const clause = text.replace("The flaw shows here. In real Raft, ", "")
     this.#checkSentence(stepChecks, clause, {
@@ -184,16 +184,16 @@ export class Audit {
     this.#report(`has no check: ${text}`)
   }
 
-  #report(what: string): void {
+  #report(problem: string): void {
     // Faults that differ only in numbers or in the names of writes are of one kind.
-    const kind = what.replace(/\d+|\b[A-Z]\b/g, "_")
-    const report = `${this.#where} → ${what}`
+    const kind = problem.replace(/\d+|\b[A-Z]\b/g, "_")
+    const report = `${this.#where} → ${problem}`
     if (report.length < (this.faults.get(kind)?.length ?? Infinity)) this.faults.set(kind, report)
   }
 }
 
 /** What a player can see of a step, or is told about it. */
-function visiblePart(result: Result): unknown {
+function visiblePart(result: StepResult): unknown {
   const { role, currentTerm, votedFor, votesGranted, log, commitIndex, matchIndex, voters, oldVoters } = result.state
   const state = { role, currentTerm, votedFor, votesGranted, log, commitIndex, matchIndex, voters, oldVoters }
   return { state, accepts: agrees(replyIn(result)), answersRead: hasEffect(result, "readable") }

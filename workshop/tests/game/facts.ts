@@ -3,16 +3,16 @@ import { expect } from "vitest"
 import type { Entry, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Move } from "../../game/moves.ts"
 import type { Step } from "../../game/play.ts"
-import type { Input, Position, Result } from "../../game/position.ts"
+import type { Input, GameState, StepResult } from "../../game/game-state.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 
 /** What happened in one step or, for the sentences at the end of a move, in the whole move. */
 export interface Facts {
   readonly move: Move
-  readonly before: Position
-  readonly after: Position
+  readonly before: GameState
+  readonly after: GameState
   readonly input: Input | AnyMessage | null
-  readonly effects: Result["effects"]
+  readonly effects: StepResult["effects"]
   /** The steps of the move so far. */
   readonly steps: readonly Step[]
 }
@@ -24,7 +24,7 @@ export interface SentenceCheck {
   readonly isTrue: (facts: Facts, ...groups: string[]) => boolean
 }
 
-const findNode = ({ nodes }: Position, id: string): RaftNode =>
+const findNode = ({ nodes }: GameState, id: string): RaftNode =>
   nodes.find((node) => node.id === id) ?? expect.fail(`there is no server ${id}`)
 
 export const nodeBefore = (facts: Facts, id: string): RaftNode => findNode(facts.before, id)
@@ -46,7 +46,7 @@ export const committedNames = (node: RaftNode): readonly string[] => namesIn(nod
 /** The names in `A, B and C`. */
 export const parseList = (text: string): readonly string[] => (text === "an empty list" ? [] : text.split(/, | and /))
 
-export const wasSaved = ({ saved }: Position, name: string): boolean =>
+export const wasSaved = ({ saved }: GameState, name: string): boolean =>
   saved.some(({ entry }) => entry.command === name)
 
 export const lastTerm = ({ log }: RaftNode): number => log.entries.at(-1)?.term ?? 0

@@ -2,8 +2,8 @@
 import { expect } from "vitest"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { raftsOf } from "../../game/answers.ts"
-import { playGame, type Playable, type Rafts } from "../../game/game.ts"
+import { loadRaftPair } from "../../game/requests.ts"
+import { playGame, type Playable, type RaftPair } from "../../game/game.ts"
 import { harmIn } from "../../game/harm.ts"
 import { startOf, type Level } from "../../game/level.ts"
 import { findLevel } from "../../game/levels/index.ts"
@@ -12,13 +12,13 @@ import { offeredMoves } from "../../game/offers.ts"
 import { play } from "../../game/play.ts"
 import { raftText } from "../../raft/loader/changed-rafts.ts"
 import { evaluateRaft, loadLabRaft } from "../../raft/scenes/load-raft.ts"
-import { applyFrames } from "../../raft/scenes/replay.ts"
+import { statesFromRecords } from "../../raft/scenes/replay.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 const loadInLab = memoize((name: string) => loadLabRaft(name))
 
-export const raftsFor = (level: Playable): Promise<Rafts> => raftsOf(level, load)
+export const raftsFor = (level: Playable): Promise<RaftPair> => loadRaftPair(level, load)
 
 export const levelOf = (id: string): Level => findLevel(id) ?? expect.fail(`there is no level ${id}`)
 
@@ -37,7 +37,7 @@ export interface RandomGame {
  */
 export function randomGame(
   level: Level,
-  { flawed }: Rafts,
+  { flawed }: RaftPair,
   { seed, length }: { seed: number; length: number },
 ): RandomGame {
   const next = random(seed)
@@ -45,19 +45,19 @@ export function randomGame(
   const chanceOfPlannedMove = pick([0, 0.5, 0.8], next)
   const moves: Move[] = []
   const refused: Move[][] = []
-  let position = startOf(level, flawed)
+  let gameState = startOf(level, flawed)
 
-  for (let i = 0; i < length && !harmIn(position, level.goal); i++) {
-    const offered = offeredMoves(position, level.moveTypes)
+  for (let i = 0; i < length && !harmIn(gameState, level.goal); i++) {
+    const offered = offeredMoves(gameState, level.moveTypes)
     const planned = next() < chanceOfPlannedMove ? plan.shift() : undefined
     const move = offered.find((candidate) => isSame(candidate, planned)) ?? pick(offered, next)
-    const { after, failure } = play(flawed, position, move)
+    const { after, failure } = play(flawed, gameState, move)
 
-    if (failure || isSame(after, position)) {
+    if (failure || isSame(after, gameState)) {
       refused.push([...moves, move])
     } else {
       moves.push(move)
-      position = after
+      gameState = after
     }
   }
 
@@ -72,11 +72,11 @@ export const gameOf = async (level: Playable, moves: string) =>
 /** Replays a scene in the lab's own replayer. */
 export async function replayInLab({ servers, actions }: Scene, raft: string) {
   const { replay } = await loadInLab(raft)
-  const { initial, frames } = replay({ servers, actions, seed: 0 })
+  const { initial, stepRecords } = replay({ servers, actions, seed: 0 })
 
   return {
-    impossible: actions.filter((_, at) => frames[at]?.possible !== true),
-    broken: frames.map(({ broken }) => broken?.property).filter((property) => property !== undefined),
-    nodes: applyFrames(initial, frames, actions).at(-1)?.nodes,
+    impossible: actions.filter((_, at) => stepRecords[at]?.possible !== true),
+    broken: stepRecords.map(({ broken }) => broken?.property).filter((property) => property !== undefined),
+    nodes: statesFromRecords(initial, stepRecords, actions).at(-1)?.nodes,
   }
 }

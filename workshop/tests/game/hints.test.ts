@@ -11,7 +11,7 @@ const breakable = levels.filter(({ solution }) => solution !== null)
 test.each(breakable)(
   "$id: the hints lead to a win, and from the start they do so in the fewest moves",
   async (level) => {
-    const rafts = await raftsFor(level)
+    const raftPair = await raftsFor(level)
 
     /** Makes the moves in `start`, and then follows the hints until the game is won. Returns all moves. */
     function followHints(start: readonly Move[]): readonly Move[] {
@@ -19,13 +19,13 @@ test.each(breakable)(
       let left = Infinity
 
       for (;;) {
-        const game = playGame(level, rafts, moves)
+        const game = playGame(level, raftPair, moves)
         const isWon = game.harm !== null
         if (isWon) return moves
         expect(game.refused, formatMoves(moves)).toBeNull()
 
         // Each hint gets closer, so this loop ends. Only the first may go back.
-        const advice = nextMove(level, rafts.flawed, moves)
+        const advice = nextMove(level, raftPair.flawed, moves)
         if (advice.kind === "undo") {
           expect(moves).toBe(start)
           expect(advice.keep).toBeLessThan(moves.length)
@@ -40,7 +40,7 @@ test.each(breakable)(
 
     expect(followHints([])).toHaveLength(solutionOf(level).length)
 
-    const opening = randomGame(level, rafts, { seed: levels.indexOf(level), length: 4 })
+    const opening = randomGame(level, raftPair, { seed: levels.indexOf(level), length: 4 })
     followHints(opening.moves)
   },
 )

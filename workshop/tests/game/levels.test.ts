@@ -12,10 +12,10 @@ import { formatMove, formatMoves, parseMoves, moveTypeOf } from "../../game/move
 import { puzzleOf } from "../../game/next-move.ts"
 import { offeredMoves } from "../../game/offers.ts"
 import { play, playAll } from "../../game/play.ts"
-import type { Position } from "../../game/position.ts"
+import type { GameState } from "../../game/game-state.ts"
 import { solve } from "../../game/solve.ts"
 import { sentencesIn } from "../../game/narration.ts"
-import { tryOn } from "../../game/trial.ts"
+import { replayOnRaft } from "../../game/trial.ts"
 import { formatScene, parseScene } from "../../raft/scenes/scene.ts"
 import { gameOf, replayInLab, isSame, levelOf, raftsFor, solutionOf } from "./games.ts"
 
@@ -91,21 +91,21 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
   })
 
   test("the solution does real Raft no harm, and there is a step that saves it", async () => {
-    const rafts = await raftsFor(level)
-    const { broken, turningPoint } = tryOn(rafts.real, level, rafts, moves)
+    const raftPair = await raftsFor(level)
+    const { broken, turningPoint } = replayOnRaft(raftPair.real, level, raftPair, moves)
 
     expect(broken).toBe(null)
     expect(turningPoint).not.toBeNull()
   })
 
   test("the solution wins in the lab too, and only on the flawed Raft", async () => {
-    const rafts = await raftsFor(level)
-    const scene = sceneOf(level, rafts, moves)
+    const raftPair = await raftsFor(level)
+    const scene = sceneOf(level, raftPair, moves)
     expect(parseScene(formatScene(scene))).toEqual(scene)
 
     const { impossible, nodes, broken } = await replayInLab(scene, level.raft)
     expect(impossible).toEqual([])
-    expect(nodes).toEqual(playGame(level, rafts, moves).position.nodes)
+    expect(nodes).toEqual(playGame(level, raftPair, moves).gameState.nodes)
     expect(broken).toContain(properties[level.goal])
 
     const onRealRaft = await replayInLab(scene, level.real)
@@ -126,7 +126,7 @@ test("the search does find a win, and says when it has given up", async () => {
 test("the level without a solution has no harm of any kind within six moves", async () => {
   const level = levelOf("no-reply")
   const { flawed: raft } = await raftsFor(level)
-  const puzzle = { ...puzzleOf(level, raft), isWon: (position: Position) => anyHarmIn(position) !== null }
+  const puzzle = { ...puzzleOf(level, raft), isWon: (gameState: GameState) => anyHarmIn(gameState) !== null }
 
   const found = solve(puzzle, startOf(level, raft), { depth: 6 })
 
@@ -141,8 +141,8 @@ test("only a level without a solution has a right claim, and just one", () => {
 
 test("the guided round's moves are offered, and accepted or refused as its lessons say", async () => {
   for (const [i, { move, isRefused }] of lessons.entries()) {
-    const { position } = await gameOf(guide, movesBefore(i))
-    expect(offeredMoves(position, guide.moveTypes).map(formatMove)).toContain(move)
+    const { gameState } = await gameOf(guide, movesBefore(i))
+    expect(offeredMoves(gameState, guide.moveTypes).map(formatMove)).toContain(move)
 
     const { narrations, refused } = await gameOf(guide, movesBefore(i + 1))
     if (isRefused) {
@@ -182,7 +182,9 @@ describe("the written form", () => {
       }
     }
 
-    expect([...kinds].toSorted().join(" ")).toBe("ask copy deliver elect grow read restart timeout write")
+    expect([...kinds].toSorted().join(" ")).toBe(
+      "addServers deliver elect read replicate requestVote restart timeout write",
+    )
   })
 
   test.each([

@@ -1,5 +1,5 @@
 /**
- * Checks for the game's sentences about a whole move or a position, without their last full stop, and for the labels
+ * Checks for the game's sentences about a whole move or a game state, without their last full stop, and for the labels
  * on messages in flight. `audit.ts` applies them.
  */
 import { isSame } from "./games.ts"
@@ -136,7 +136,7 @@ const failures: readonly SentenceCheck[] = [
   { pattern: /^(n\d) is not a leader$/, isTrue: (facts, id) => nodeAfter(facts, id).role !== "leader" },
   { pattern: /^(n\d) is not a candidate$/, isTrue: (facts, id) => nodeAfter(facts, id).role !== "candidate" },
   {
-    pattern: /^(n\d) starts no election$/,
+    pattern: /^(n\d) starts no election\. Only a member of the cluster may start one$/,
     isTrue: (facts, id) => nodeAfter(facts, id).currentTerm === nodeBefore(facts, id).currentTerm,
   },
   {
@@ -147,7 +147,7 @@ const failures: readonly SentenceCheck[] = [
   { pattern: /^(n\d) has too few votes$/, isTrue: (facts, id) => nodeAfter(facts, id).role === "candidate" },
   {
     pattern: /^(n\d) cannot add servers now$/,
-    isTrue: (facts, id) => facts.move.kind === "grow" && isSame(nodeBefore(facts, id), nodeAfter(facts, id)),
+    isTrue: (facts, id) => facts.move.kind === "addServers" && isSame(nodeBefore(facts, id), nodeAfter(facts, id)),
   },
   { pattern: /^(n\d) stops with an error: oops$/, isTrue: (facts, id) => serversInMove(facts).includes(id) },
   { pattern: /^Nothing changes, so the move does not count$/, isTrue: (facts) => isSame(facts.before, facts.after) },
@@ -220,7 +220,7 @@ export const labelChecks: readonly SentenceCheck[] = [
       return previousIn(facts)?.toLowerCase() === name.toLowerCase() && request.leaderCommit >= request.prevLogIndex
     },
   },
-  { pattern: /^Add servers$/, isTrue: (facts) => facts.move.kind === "grow" && facts.input?.type === "propose" },
+  { pattern: /^Add servers$/, isTrue: (facts) => facts.move.kind === "addServers" && facts.input?.type === "propose" },
   {
     pattern: /^Add (\d+) entries$/,
     isTrue: (facts, count) => received(facts, "AppendEntries")?.entries.length === Number(count),

@@ -9,7 +9,7 @@ import type { Files } from "../../lib/files.ts"
 import { lessons } from "../../game/guide.ts"
 import { findLevel, levels } from "../../game/levels/index.ts"
 import { formatMove, parseMoves, serversIn } from "../../game/moves.ts"
-import { gameFiles } from "../../game/server.ts"
+import { gameFiles } from "../../game/backend.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
 import {
   accessibilityProblems,
@@ -26,7 +26,7 @@ let browser: Browser
 let files: Files
 
 beforeAll(async () => {
-  const game = await gameFiles({ isSite: true })
+  const game = await gameFiles({ isStaticSite: true })
   const site = new Map(await staticLabFiles())
   for (const [name, file] of game) site.set(`lab/${name}`, file)
   files = site

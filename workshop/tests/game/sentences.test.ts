@@ -3,10 +3,10 @@
  * `*-checks.ts`.
  */
 import { expect, test } from "vitest"
-import { playGame, sceneOf, type Rafts } from "../../game/game.ts"
+import { playGame, sceneOf, type RaftPair } from "../../game/game.ts"
 import { levels } from "../../game/levels/index.ts"
 import { formatMoves, parseMoves } from "../../game/moves.ts"
-import { tryOn } from "../../game/trial.ts"
+import { replayOnRaft } from "../../game/trial.ts"
 import { Audit } from "./audit.ts"
 import { replayInLab, levelOf, raftsFor, randomGame, solutionOf } from "./games.ts"
 
@@ -50,17 +50,18 @@ test("all that the game says is true, and every kind of sentence occurs", async 
   const audit = new Audit()
 
   for (const level of levels) {
-    const rafts = await raftsFor(level)
-    const games = seeds.map((seed) => randomGame(level, rafts, { seed, length: 14 }))
+    const raftPair = await raftsFor(level)
+    const games = seeds.map((seed) => randomGame(level, raftPair, { seed, length: 14 }))
     const chosen = handwrittenGames.filter(({ levelId }) => levelId === level.id).map(({ moves }) => parseMoves(moves))
 
     for (const moves of [solutionOf(level), ...chosen, ...games.map(({ moves }) => moves)]) {
-      audit.checkGame(level, rafts, moves)
-      audit.checkTrial(level, rafts, moves)
+      audit.checkGame(level, raftPair, moves)
+      audit.checkTrial(level, raftPair, moves)
     }
 
-    for (const moves of games.flatMap(({ refused }) => refused)) audit.checkGame(level, rafts, moves, moves.length - 1)
-    audit.checkGame(level, { ...rafts, flawed: rafts.real }, solutionOf(level))
+    for (const moves of games.flatMap(({ refused }) => refused))
+      audit.checkGame(level, raftPair, moves, moves.length - 1)
+    audit.checkGame(level, { ...raftPair, flawed: raftPair.real }, solutionOf(level))
   }
 
   const level = levelOf("vote-often")
@@ -79,7 +80,7 @@ test("all that the game says is true, and every kind of sentence occurs", async 
   expect(audit.unused).toEqual([])
 })
 
-function throwing({ real }: Rafts): Rafts {
+function throwing({ real }: RaftPair): RaftPair {
   const step = (): never => {
     throw new Error("oops")
   }
@@ -89,17 +90,17 @@ function throwing({ real }: Rafts): Rafts {
 test.each(levels)(
   "$id: random games are the same in the lab, and a rule saves real Raft from each win",
   async (level) => {
-    const rafts = await raftsFor(level)
+    const raftPair = await raftsFor(level)
 
     for (const seed of seeds.slice(0, 4)) {
-      const { moves } = randomGame(level, rafts, { seed, length: 14 })
-      const { position, harm } = playGame(level, rafts, moves)
-      const { impossible, nodes } = await replayInLab(sceneOf(level, rafts, moves), level.raft)
-      const { broken, turningPoint } = tryOn(rafts.real, level, rafts, moves)
+      const { moves } = randomGame(level, raftPair, { seed, length: 14 })
+      const { gameState, harm } = playGame(level, raftPair, moves)
+      const { impossible, nodes } = await replayInLab(sceneOf(level, raftPair, moves), level.raft)
+      const { broken, turningPoint } = replayOnRaft(raftPair.real, level, raftPair, moves)
 
       const message = formatMoves(moves)
       expect(impossible, message).toEqual([])
-      expect(nodes, message).toEqual(position.nodes)
+      expect(nodes, message).toEqual(gameState.nodes)
       expect(broken, message).toBeNull()
       if (harm) expect(turningPoint, message).not.toBeNull()
     }

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest"
 import * as z from "zod"
 import { levels } from "../../game/levels/index.ts"
-import type { GameRaft } from "../../game/position.ts"
-import { tryOn } from "../../game/trial.ts"
+import type { GameRaft } from "../../game/game-state.ts"
+import { replayOnRaft } from "../../game/trial.ts"
 import { loadMutantRaft } from "../../raft/loader/loader.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
@@ -83,22 +83,22 @@ const challenges = levels.filter(({ challenge, real }) => challenge && real === 
 test.each(variants)("$stage.n $variant.id is correct, so no challenge breaks it", async ({ stage, variant }) => {
   const raft = await loadMutantRaft(stage, variant)
   for (const level of challenges) {
-    const { broken } = tryOn(raft, level, await raftsFor(level), solutionOf(level))
+    const { broken } = replayOnRaft(raft, level, await raftsFor(level), solutionOf(level))
     expect(broken, level.id).toBe(null)
   }
 })
 
 test("an error on the way to a level's first position is not overlooked", async () => {
   const level = levelOf("late-post")
-  const rafts = await raftsFor(level)
+  const raftPair = await raftsFor(level)
 
   const raft: GameRaft = {
-    initialNode: (id, servers) => rafts.real.initialNode(id, servers),
+    initialNode: (id, servers) => raftPair.real.initialNode(id, servers),
     step: (node, event) => {
       if (node.id === "n1" && event.type === "electionTimeout") expect.fail("oops")
-      return rafts.real.step(node, event)
+      return raftPair.real.step(node, event)
     },
   }
 
-  expect(tryOn(raft, level, rafts, solutionOf(level)).broken?.sentence).toBe("n1 stops with an error: oops")
+  expect(replayOnRaft(raft, level, raftPair, solutionOf(level)).broken?.sentence).toBe("n1 stops with an error: oops")
 })

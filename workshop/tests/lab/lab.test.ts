@@ -10,7 +10,7 @@ import { loadFullRaft, loadMutantRaft, loadRaft, loadTesting } from "../../raft/
 import { withFrozenInput } from "../../raft/loader/wrap-raft.ts"
 import { advise } from "../../lab/advice.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
-import { applyFrames, SceneReplayer, isNotable, type ClusterState } from "../../raft/scenes/replay.ts"
+import { statesFromRecords, SceneReplayer, isNotable, type ClusterState } from "../../raft/scenes/replay.ts"
 import { fromLink, parseScene, toLink, formatScene, type Scene } from "../../raft/scenes/scene.ts"
 import { firstDifference } from "../../lab/replay-difference.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
@@ -49,14 +49,14 @@ function randomActions(
 }
 
 const play = (replayer: SceneReplayer, actions: readonly SceneAction[], servers = 3): readonly ClusterState[] =>
-  applyFrames(testing.begin(raft, servers).nodes, replayer.play(servers, actions), actions)
+  statesFromRecords(testing.begin(raft, servers).nodes, replayer.play(servers, actions), actions)
 
 test("a counterexample saved as a scene violates the same property; pages reconstruct the same states", () => {
   const replayer = new SceneReplayer(testing, buggyRaft)
   const states = play(replayer, figure8)
 
-  expect(states.findIndex(({ frame }) => frame?.broken)).toBe(figure8.length)
-  expect(states.at(-1)?.frame?.broken?.property).toBe("Leader Completeness")
+  expect(states.findIndex(({ stepRecord }) => stepRecord?.broken)).toBe(figure8.length)
+  expect(states.at(-1)?.stepRecord?.broken?.property).toBe("Leader Completeness")
 
   for (const [at, { nodes, inFlight }] of states.entries()) {
     const world = replayer.world(at)
@@ -72,8 +72,8 @@ test("when a scene is replayed against different code, the first difference is f
   })
 
   const difference = firstDifference(replayOn(buggyRaft), replayOn(raft))
-  const committedWithBug = difference?.old.frame?.after?.commitIndex
-  const committedWithoutBug = difference?.now.frame?.after?.commitIndex
+  const committedWithBug = difference?.old.stepRecord?.after?.commitIndex
+  const committedWithoutBug = difference?.now.stepRecord?.after?.commitIndex
   expect(committedWithBug).toBeGreaterThan(committedWithoutBug ?? Infinity)
 
   expect(firstDifference(replayOn(buggyRaft), replayOn(buggyRaft))).toBeNull()
@@ -98,8 +98,8 @@ test("following the advice leads to a committed command: in six steps from the s
     const servers = 3 + (seed % 3)
     const opening = randomActions(replayer, { servers, seed, length: seed })
 
-    const frames = replayer.play(servers, followAdvice(opening, servers))
-    expect(frames.every(({ possible }) => possible)).toBe(true)
+    const stepRecords = replayer.play(servers, followAdvice(opening, servers))
+    expect(stepRecords.every(({ possible }) => possible)).toBe(true)
   }
 })
 
@@ -108,12 +108,12 @@ test("all actions in the course's scenes are possible; only three scenes violate
 
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
     const { replay } = await loadLabRaft(scene.raft)
-    const { frames } = replay({ servers, actions, seed: 0 })
+    const { stepRecords } = replay({ servers, actions, seed: 0 })
 
-    const impossible = frames.filter(({ possible }) => !possible)
+    const impossible = stepRecords.filter(({ possible }) => !possible)
     expect(impossible, name).toEqual([])
 
-    const violatingStep = frames.findIndex(({ broken }) => broken) + 1
+    const violatingStep = stepRecords.findIndex(({ broken }) => broken) + 1
     expect(violatingStep, name).toBe(violatingSteps[name] ?? 0)
 
     // “Next” leads from note to note, so a later step would be left over.
@@ -154,8 +154,8 @@ test.each(changedRafts().filter(({ isFull }) => isFull))(
     /** For each action, the property that it violates, if any. */
     async function violationsOn(name: string) {
       const { replay } = await loadLabRaft(name)
-      const { frames } = replay({ servers, actions: parseActions(actions), seed: 0 })
-      return frames.map(({ broken }) => broken?.property)
+      const { stepRecords } = replay({ servers, actions: parseActions(actions), seed: 0 })
+      return stepRecords.map(({ broken }) => broken?.property)
     }
 
     const withBug = await violationsOn(id)
@@ -177,8 +177,8 @@ test("a read may miss what is committed while it waits; the advice leads to its 
   const stateAfter = (actions: string) => play(replayer, parseActions(actions)).at(-1) ?? expect.fail()
   const answered = { type: "answered", read: 1, upTo: 2, command: "x=1" }
 
-  expect(stateAfter(`${elected} g1 Q12 ${newWrite} q21`).frame).toMatchObject({ broken: null, reads: [answered] })
-  expect(stateAfter(`${elected} g1 g2`).frame?.reads).toEqual([{ type: "refused", read: 2, leader: "n1" }])
+  expect(stateAfter(`${elected} g1 Q12 ${newWrite} q21`).stepRecord).toMatchObject({ broken: null, reads: [answered] })
+  expect(stateAfter(`${elected} g1 g2`).stepRecord?.reads).toEqual([{ type: "refused", read: 2, leader: "n1" }])
 
   const adviceAfter = (actions: string) => advise(stateAfter(`${elected} ${actions}`)).action
   expect(adviceAfter("g1")).toEqual(parseAction("Q13"))
@@ -199,12 +199,12 @@ test("random play on the reference project 11 answers reads, and raises no alarm
   for (let seed = 0; seed < 20; seed++) {
     const servers = 3 + (seed % 3)
     const actions = randomActions(replayer, { servers, seed: seed * 1_000, length: 300 })
-    const frames = replayer.play(servers, actions)
+    const stepRecords = replayer.play(servers, actions)
 
-    const violations = frames.filter(({ broken }) => broken)
+    const violations = stepRecords.filter(({ broken }) => broken)
     expect(violations, `seed ${seed}`).toEqual([])
 
-    answered += frames.flatMap(({ reads }) => reads).filter(({ type }) => type === "answered").length
+    answered += stepRecords.flatMap(({ reads }) => reads).filter(({ type }) => type === "answered").length
   }
 
   expect(answered).toBeGreaterThan(10)
@@ -216,9 +216,9 @@ test("a scene without reads does not need chapter 5 of project 11", async () => 
     ...referenceSource,
     edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] },
   })
-  const frames = new SceneReplayer(testing, unwritten).play(3, parseActions(`${elected} h1 k1 g1`))
+  const stepRecords = new SceneReplayer(testing, unwritten).play(3, parseActions(`${elected} h1 k1 g1`))
 
-  expect(frames.findIndex(({ broken }) => broken)).toBe(frames.length - 1)
+  expect(stepRecords.findIndex(({ broken }) => broken)).toBe(stepRecords.length - 1)
 })
 
 test("only new actions are computed; impossible actions and invalid results are reported", () => {
@@ -230,17 +230,17 @@ test("only new actions are computed; impossible actions and invalid results are 
 
   const replayer = new SceneReplayer(testing, { ...raft, step })
   replayer.play(3, parseActions("t1 V12"))
-  const frames = replayer.play(3, parseActions("t1 V13 A12 v31"))
+  const stepRecords = replayer.play(3, parseActions("t1 V13 A12 v31"))
 
   expect(taken).toEqual(["electionTimeout", "RequestVote", "RequestVote", "RequestVoteResponse"])
-  expect(frames.map(({ possible }) => possible)).toEqual([true, true, false, true])
+  expect(stepRecords.map(({ possible }) => possible)).toEqual([true, true, false, true])
 
   const states = play(replayer, parseActions("t1 V13 v31"))
   expect(states.map((_, i) => isNotable(states.slice(0, i + 1)))).toEqual([false, false, false, true])
 
   const malformed = { ...raft, step: (node: RaftNode) => ({ state: node }) } as unknown as typeof raft
-  const [frame] = new SceneReplayer(testing, withFrozenInput(malformed)).play(3, parseActions("t1"))
-  expect(frame?.broken?.what).toContain("must return { state, effects, because }")
+  const [stepRecord] = new SceneReplayer(testing, withFrozenInput(malformed)).play(3, parseActions("t1"))
+  expect(stepRecord?.broken?.what).toContain("must return { state, effects, because }")
 })
 
 test("continuing from the middle of a branch creates a new branch and keeps the old one", () => {

@@ -8,7 +8,13 @@ import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { changedRafts } from "../../raft/loader/changed-rafts.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
-import { applyFrames, firstViolation, SceneReplayer, type ClusterState, type Replay } from "../../raft/scenes/replay.ts"
+import {
+  statesFromRecords,
+  firstViolation,
+  SceneReplayer,
+  type ClusterState,
+  type Replay,
+} from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { describeEnding, firstDifference, notesBefore } from "../../lab/replay-difference.ts"
@@ -24,14 +30,18 @@ for (const [name, scene] of Object.entries(courseScenes())) {
   if (needsProject11) continue
 
   const { servers, actions } = scene
-  const { initial, frames } = (await loadLabRaft(scene.raft)).replay({ servers, actions, seed: 0 })
-  annotatedScenes.push({ name, scene, annotated: { actions, states: applyFrames(initial, frames, actions) } })
+  const { initial, stepRecords } = (await loadLabRaft(scene.raft)).replay({ servers, actions, seed: 0 })
+  annotatedScenes.push({
+    name,
+    scene,
+    annotated: { actions, states: statesFromRecords(initial, stepRecords, actions) },
+  })
 }
 
 function play(raft: Raft, { servers, actions }: Scene): Replay {
   const replayer = new SceneReplayer(testing, raft)
-  const frames = replayer.play(servers, actions)
-  return { actions, states: applyFrames(replayer.world(0).nodes, frames, actions) }
+  const stepRecords = replayer.play(servers, actions)
+  return { actions, states: statesFromRecords(replayer.world(0).nodes, stepRecords, actions) }
 }
 
 const leadersIn = ({ nodes }: ClusterState) => nodes.filter(({ role }) => role === "leader")
@@ -67,8 +77,8 @@ const claims: readonly Claim[] = [
   },
   {
     phrase: /sends a client's command to both followers/,
-    isTrue: ({ frame }) => {
-      const sent = frame?.sent ?? []
+    isTrue: ({ stepRecord }) => {
+      const sent = stepRecord?.sent ?? []
       const withEntries = sent.filter((message) => "entries" in message && message.entries.length > 0)
       return withEntries.length >= 2
     },
@@ -98,7 +108,7 @@ test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", 
 
     const difference = firstDifference(annotated, replay, scene.notes)
     for (const { at, text } of notesBefore(scene.notes, difference)) {
-      const skipped = states.slice(0, at + 1).filter(({ frame }) => frame?.possible === false)
+      const skipped = states.slice(0, at + 1).filter(({ stepRecord }) => stepRecord?.possible === false)
       expect(skipped, `${name}, ${text}`).toEqual([])
       expect(falseClaims(text, states[at] ?? expect.fail()), `${name}, ${text}`).toEqual([])
     }

@@ -9,7 +9,7 @@ import { createInterface } from "node:readline"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import { documents, rewrite } from "../../book/pages.ts"
-import { repositoryAddress } from "../../book/repository.ts"
+import { repositoryUrl } from "../../book/repository.ts"
 import { pictureSources } from "../../book/scene-pictures.ts"
 import { findLevel } from "../../game/levels/index.ts"
 import { git } from "../../lib/git.ts"
@@ -35,7 +35,7 @@ beforeAll(async () => {
   for (const { path } of [clone, newcomer]) {
     cpSync(join(stateFolder, "book.bin"), join(path, ".workshop/book.bin"))
     git(path, ["init"])
-    git(path, ["remote", "add", "origin", repositoryAddress() ?? "none"]) // the front page has this address
+    git(path, ["remote", "add", "origin", repositoryUrl() ?? "none"]) // the front page has this address
   }
   addPrivateFiles(clone)
   if (hasBrowser) browser = await launchBrowser()

@@ -54,8 +54,8 @@ test.each([
 
   expect(violationOf(states[at])?.property).toBe(property)
 
-  const highlights = highlightsAt(states, at).map(({ on, index, words }) =>
-    [on, index, words].filter(Boolean).join(" "),
+  const highlights = highlightsAt(states, at).map(({ target, index, label }) =>
+    [target, index, label].filter(Boolean).join(" "),
   )
   expect(highlights).toEqual(highlighted)
   expect(highlightsAt(states, at - 1)).toEqual([])
@@ -76,7 +76,7 @@ test.each([1, 4, 5, 12, 13, 500])(
     expect(width).toBeGreaterThanOrEqual(14)
     expect(x + width).toBeLessThan(columns.width)
 
-    const highlightedAtStart = { ...withLog(length), highlight: { on: "n1", index: 1 } }
+    const highlightedAtStart = { ...withLog(length), highlight: { target: "n1", index: 1 } }
     expect(columnsFor([highlightedAtStart]).first).toBe(1)
   },
 )

@@ -113,7 +113,7 @@ export function drawRow(row: Row, columns: Columns): string {
   ].join("")
 }
 
-const hasViolation = ({ highlight }: Row): boolean => highlight?.words !== undefined && highlight.isEvidence !== true
+const hasViolation = ({ highlight }: Row): boolean => highlight?.label !== undefined && highlight.isEvidence !== true
 
 function drawBackground(row: Row, { width }: Columns): string {
   let style = "row"
@@ -237,11 +237,11 @@ const maxTagLength = 42
 const pill = { height: 16, padding: 7, baseline: 12, marginRight: 6, overhang: 10 }
 
 /**
- * Draws a row's tag, or its highlight's words, at the end of the row. If the log reaches that far, the tag lies on the
+ * Draws a row's tag, or its highlight's label, at the end of the row. If the log reaches that far, the tag lies on the
  * row's upper edge, so that it covers no entry.
  */
 function drawTag(row: Row, columns: Columns): string {
-  const words = row.highlight?.words ?? row.tag
+  const words = row.highlight?.label ?? row.tag
   if (words === undefined) return ""
 
   const shown = truncate(words, maxTagLength)
@@ -257,7 +257,7 @@ function drawTag(row: Row, columns: Columns): string {
 
 function tagStyle(row: Row): string {
   if (hasViolation(row)) return "bad full"
-  return row.highlight?.words === undefined ? "grey" : "bad"
+  return row.highlight?.label === undefined ? "grey" : "bad"
 }
 
 /** The widths of the texts that `drawLog` writes when it has no entry to show. */

@@ -23,14 +23,14 @@ type Winner = Pick<RaftNode, "id"> & Partial<Pick<RaftNode, "votesGranted">>
 /** Highlights two winners of the same term, and any other server whose vote both of them counted. */
 export function highlightTwoLeaders(first: Winner, second: Winner, term: Term): readonly Highlight[] {
   const highlights: Highlight[] = [
-    { on: first.id, words: `won term ${term}` },
-    { on: second.id, words: `also won term ${term}` },
+    { target: first.id, label: `won term ${term}` },
+    { target: second.id, label: `also won term ${term}` },
   ]
 
   for (const voter of first.votesGranted ?? []) {
     if (voter === first.id || voter === second.id) continue
     if (second.votesGranted?.includes(voter)) {
-      highlights.push({ on: voter, words: "both counted its vote", isEvidence: true })
+      highlights.push({ target: voter, label: "both counted its vote", isEvidence: true })
     }
   }
   return highlights
@@ -54,11 +54,11 @@ export function highlightMissingEntry(
   const holders = nodes.filter((node) => node.id !== server && hasEntry(node, lost))
   const committer = holders.find(({ commitIndex }) => commitIndex >= index)
   const copies = holders.map((node): Highlight => {
-    const highlight = { on: node.id, index, isEvidence: true }
-    return node === committer ? { ...highlight, words: `${label} was ${status}` } : highlight
+    const highlight = { target: node.id, index, isEvidence: true }
+    return node === committer ? { ...highlight, label: `${label} was ${status}` } : highlight
   })
 
-  return [{ on: server, words: `${verb} ${label}`, index, missing: shownEntry(entry) }, ...copies]
+  return [{ target: server, label: `${verb} ${label}`, index, missing: shownEntry(entry) }, ...copies]
 }
 
 /**
@@ -71,18 +71,18 @@ export function highlightsAt(states: readonly ClusterState[], at: number): reado
   if (firstBrokenAt === -1 || at < firstBrokenAt || !state) return []
 
   const history = states.slice(0, at + 1)
-  const { action, frame } = state
-  const violation = at === firstBrokenAt ? violationOf(state) : frame?.broken
+  const { action, stepRecord } = state
+  const violation = at === firstBrokenAt ? violationOf(state) : stepRecord?.broken
   if (violation && action) {
     const highlights = finders[violation.property]?.(history)
     if (highlights) return highlights
 
     const server = "message" in action ? action.message.to : action.server
-    return [{ on: server, words: frame?.after ? "breaks an invariant here" : violation.property }]
+    return [{ target: server, label: stepRecord?.after ? "breaks an invariant here" : violation.property }]
   }
 
   // This step violates nothing, but the effect of an earlier violation may still be visible.
-  if (!states[firstBrokenAt]?.frame?.broken) return []
+  if (!states[firstBrokenAt]?.stepRecord?.broken) return []
   return findTwoLeaders(history) ?? findLostEntry(history) ?? []
 }
 
@@ -105,8 +105,8 @@ function committedIn(
   upTo: "commitIndex" | "lastApplied" = "commitIndex",
 ): readonly CommittedEntry[] {
   const committed: CommittedEntry[] = []
-  for (const { frame } of states) {
-    const node = frame?.after
+  for (const { stepRecord } of states) {
+    const node = stepRecord?.after
     if (!node) continue
 
     const lastCommitted = committed.at(-1)?.index ?? 0
@@ -119,7 +119,7 @@ function committedIn(
 
 /** A leader whose term was won by another server first. That server may have stepped down since. */
 const findTwoLeaders: HighlightFinder = (states) => {
-  const pastNodes = states.map(({ frame }) => frame?.after)
+  const pastNodes = states.map(({ stepRecord }) => stepRecord?.after)
   const leaders = currentNodes(states).filter(({ role }) => role === "leader")
 
   for (const leader of leaders) {
@@ -147,7 +147,7 @@ const findLostEntry: HighlightFinder = (states) => {
 
 /** The server that acted last has applied another entry than the one that was first applied at that index. */
 const findWrongAppliedEntry: HighlightFinder = (states) => {
-  const after = states.at(-1)?.frame?.after
+  const after = states.at(-1)?.stepRecord?.after
   if (!after) return undefined
 
   const applied = committedIn(states, "lastApplied")
@@ -158,7 +158,7 @@ const findWrongAppliedEntry: HighlightFinder = (states) => {
 
 /** An entry that the last step removed from a log, other than by compaction. */
 const findDeletedEntry: HighlightFinder = (states) => {
-  const after = states.at(-1)?.frame?.after
+  const after = states.at(-1)?.stepRecord?.after
   const before = states.at(-2)?.nodes.find(({ id }) => id === after?.id)
   if (!after || !before) return undefined
 
@@ -168,7 +168,7 @@ const findDeletedEntry: HighlightFinder = (states) => {
 
 /** Two logs that differ at or before an index where their terms agree. */
 const findDifferentLogs: HighlightFinder = (states) => {
-  const after = states.at(-1)?.frame?.after
+  const after = states.at(-1)?.stepRecord?.after
   if (!after) return undefined
 
   for (const other of currentNodes(states)) {
@@ -181,14 +181,14 @@ const findDifferentLogs: HighlightFinder = (states) => {
     if (!mismatch) continue
 
     const { index } = mismatch
-    return [after, other].map(({ id }) => ({ on: id, index, words: `entry ${index} differs` }))
+    return [after, other].map(({ id }) => ({ target: id, index, label: `entry ${index} differs` }))
   }
   return undefined
 }
 
 /** A committed entry that the answering server has not applied; a client's command, if there is one. */
 const findStaleAnswer: HighlightFinder = (states) => {
-  const after = states.at(-1)?.frame?.after
+  const after = states.at(-1)?.stepRecord?.after
   if (!after) return undefined
 
   const unapplied = committedIn(states).filter(({ index }) => index > after.lastApplied)

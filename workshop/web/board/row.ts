@@ -40,9 +40,9 @@ export interface ShownEntry {
 /** Points at a server, and perhaps at one of its entries, that is involved in a violation. */
 export interface Highlight {
   /** The id of the server to highlight, or `client`. */
-  readonly on: string
+  readonly target: string
   /** The text to show on that row, such as "also won term 1". */
-  readonly words?: string
+  readonly label?: string
   /** The log index to point at. If the log has no entry there, `missing` is drawn as a dashed box. */
   readonly index?: Index
   readonly missing?: ShownEntry
@@ -65,7 +65,7 @@ export function rowOf(
     role: roleOf(node, nodes),
     term: currentTerm,
     log: { base, entries, commitIndex },
-    highlight: highlights.find(({ on }) => on === id),
+    highlight: highlights.find(({ target }) => target === id),
   }
 }
 
@@ -113,7 +113,7 @@ export const lastShownIndex = (log: ShownLog | undefined): Index => (log ? log.b
  * @param first  the first index that is drawn
  */
 export function describeRow({ id, role, term, detail, log, tag, highlight }: Row, first = 1): string {
-  const state = joinParts([id, role, describeTerm(term), detail, tag, highlight?.words])
+  const state = joinParts([id, role, describeTerm(term), detail, tag, highlight?.label])
   return log ? `${state}. Log: ${describeLog(log, first)}.` : `${state}.`
 }
 

@@ -59,7 +59,7 @@ const time = z.custom<number>((value) => typeof value === "number" && value >= 0
 const message = z.custom<Message>((value) => value !== undefined, "expected one of the messages in `sent`")
 const server = z.string("expected a server's id, such as `after.id`")
 
-const shape = z.discriminatedUnion(
+const attackSchema = z.discriminatedUnion(
   "kind",
   [
     z.strictObject({ kind: z.literal(["crash", "isolate", "hurry"]), server, for: time }),
@@ -71,7 +71,7 @@ const shape = z.discriminatedUnion(
 )
 
 function parseAttack(value: unknown, seen: Seen): Attack {
-  const parsed = shape.safeParse(value)
+  const parsed = attackSchema.safeParse(value)
   if (!parsed.success) {
     const [issue] = parsed.error.issues
     const field = issue?.path[0]

@@ -61,7 +61,7 @@ function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] 
     const at = happening.now
     const preconditions = reached
       .filter((met) => met.at === happening)
-      .map(({ precondition }) => cyan(`▶ ${precondition.what}`))
+      .map(({ precondition }) => cyan(`▶ ${precondition.description}`))
     const note = describe(happening, preconditions.length > 0 || at === violation?.at)
     if (note === undefined) continue
     rows.push({ at, cells: happening.nodes.map((node) => cellOf(node, affected)), note })
@@ -145,12 +145,12 @@ function describeAttacks(attacks: readonly Attack[]): readonly string[] {
     if ("server" in attack) {
       onServers.push(describeServerAttack(attack))
     } else {
-      const what = describeMessageAttack(attack)
-      receivers.set(what, [...(receivers.get(what) ?? []), attack.message.to])
+      const description = describeMessageAttack(attack)
+      receivers.set(description, [...(receivers.get(description) ?? []), attack.message.to])
     }
   }
 
-  const onMessages = [...receivers].map(([what, to]) => `${what} (to ${to.join(", ")})`)
+  const onMessages = [...receivers].map(([description, to]) => `${description} (to ${to.join(", ")})`)
   return onServers.length > 0 ? [onServers.join(", "), ...onMessages] : onMessages
 }
 
@@ -160,10 +160,10 @@ function describeServerAttack({ kind, server, for: duration }: Extract<Attack, {
 }
 
 function describeMessageAttack(attack: Extract<Attack, { message: Message }>): string {
-  const what = `${attack.kind} ${nameOf(attack.message)}`
-  if (attack.kind === "delay") return `${what} by ${formatMillis(attack.by)}`
-  if (attack.kind === "duplicate") return `${what} after ${formatMillis(attack.after)}`
-  return what
+  const description = `${attack.kind} ${nameOf(attack.message)}`
+  if (attack.kind === "delay") return `${description} by ${formatMillis(attack.by)}`
+  if (attack.kind === "duplicate") return `${description} after ${formatMillis(attack.after)}`
+  return description
 }
 
 function formatMillis(time: Millis): string {

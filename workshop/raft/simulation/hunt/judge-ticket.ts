@@ -150,21 +150,15 @@ function requireRepeatable(first: TicketRun, again: TicketRun): void {
 }
 
 /** Formats a result as lines such as "in 3 of 20 runs, the Raft broke". */
-export function formatCounts({
-  runs,
-  counts,
-  broken,
-  isIdle,
-  withoutMajority: paralysed,
-}: TicketResult): readonly string[] {
+export function formatCounts({ runs, counts, broken, isIdle, withoutMajority }: TicketResult): readonly string[] {
   const lines: string[] = []
-  const addLine = (count: number, what: string): void => {
-    lines.push(`in ${String(count).padStart(2)} of ${runs} runs, ${what}`)
+  const addLine = (count: number, description: string): void => {
+    lines.push(`in ${String(count).padStart(2)} of ${runs} runs, ${description}`)
   }
 
   if (isIdle) addLine(runs, "your nemesis never attacked")
-  if (paralysed > 0) addLine(paralysed, "most servers stayed down, so no progress was expected")
-  for (const { precondition, reached } of counts) addLine(reached, precondition.what)
+  if (withoutMajority > 0) addLine(withoutMajority, "most servers stayed down, so no progress was expected")
+  for (const { precondition, reached } of counts) addLine(reached, precondition.description)
   if (broken.length > 0 || !counts.some(({ isRare }) => isRare)) addLine(broken.length, "the Raft broke")
   return lines
 }

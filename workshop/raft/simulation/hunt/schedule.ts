@@ -73,13 +73,13 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
  * change a server's state, and the steps that send a message which a kept step receives.
  */
 function withoutIdleSteps(run: readonly Happening[]): readonly Happening[] {
-  const heard = new Set<RaftEvent>()
+  const received = new Set<RaftEvent>()
 
   const isNeeded = (happening: Happening): boolean => {
     if (happening.type !== "step") return happening.type === "begins" && happening.kind === "crash"
     const { event, before, after, sent } = happening.seen
-    if (isSame(before, after) && !sent.some((message) => heard.has(message))) return false
-    heard.add(event)
+    if (isSame(before, after) && !sent.some((message) => received.has(message))) return false
+    received.add(event)
     return true
   }
 

@@ -59,57 +59,61 @@ const rivals = [leads("n1", 1), leads("n2", 2)]
 const passesWithUnknownSnapshotTerm = /^No property.*\| +\(\?\)/s
 const passesWithStepLeftOut = /^No property.*as if this had not/s
 
-const cases: readonly { what: string; trace: RegExp; steps: readonly Step[] }[] = [
+const cases: readonly { behaviour: string; trace: RegExp; steps: readonly Step[] }[] = [
   {
-    what: "replaces, commits and compacts an entry",
+    behaviour: "replaces, commits and compacts an entry",
     trace: passesWithUnknownSnapshotTerm,
     steps: [...rivals, compacts("n1", 2), commits("n2", 2)],
   },
   {
-    what: "also moves on to a term without a leader",
+    behaviour: "also moves on to a term without a leader",
     trace: passesWithStepLeftOut,
     steps: [...rivals, compacts("n1", 3)],
   },
   {
-    what: "compacts what a hidden leader may have sent",
+    behaviour: "compacts what a hidden leader may have sent",
     trace: /^No property.*when last seen/s,
     steps: [goesStale, compacts("n1", 2)],
   },
   {
-    what: "commits what a hidden follower may have",
+    behaviour: "commits what a hidden follower may have",
     trace: /^No property/,
     steps: [goesStale, ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }]],
   },
-  { what: "compacts what nobody can have sent", trace: /no server has committed entry 1/, steps: [compacts("n1", 2)] },
   {
-    what: "restores what a hidden leader may have sent",
+    behaviour: "compacts what nobody can have sent",
+    trace: /no server has committed entry 1/,
+    steps: [compacts("n1", 2)],
+  },
+  {
+    behaviour: "restores what a hidden leader may have sent",
     trace: /^No property/,
     steps: [goesStale, ["n1", { apply: [{ index: 1, commands: [] }] }]],
   },
   {
-    what: "learns of a commit before it replaces its entry",
+    behaviour: "learns of a commit before it replaces its entry",
     trace: /^No property/,
     steps: [...rivals, commits("n3", 2), ["n1", { term: 2, log: [[1, null]], commit: 2 }]],
   },
   {
-    what: "moves its vote to the winner, in a later call",
+    behaviour: "moves its vote to the winner, in a later call",
     trace: /^No property/,
     steps: [votes("n3"), leads("n2", 2), votes("n2")],
   },
   {
-    what: "moves its vote while the winner may be hidden",
+    behaviour: "moves its vote while the winner may be hidden",
     trace: /^No property/,
     steps: [votes("n3"), goesStale, votes("n2")],
   },
   {
-    what: "moves its vote to a server that has not won",
+    behaviour: "moves its vote to a server that has not won",
     trace: /^A vote is never forgotten/,
     steps: [votes("n3"), votes("n2")],
   },
 ]
 
-for (const { what, trace, steps } of cases) {
-  test(`a server that ${what}`, async () => {
+for (const { behaviour, trace, steps } of cases) {
+  test(`a server that ${behaviour}`, async () => {
     const { raft, invariants } = scriptedAdapter(steps)
     const { explain } = await loadTesting(referenceSource, invariants)
 
@@ -125,8 +129,8 @@ test("the lab forgets a commit that was taken back", async () => {
   const { replay } = await loadProgram(scriptedAdapter(branches.flat()))
 
   for (const steps of branches) {
-    const { frames } = replay({ servers: 3, actions: steps.map(actionOf).map(toExactProposal), seed: 1 })
-    expect(frames.map(({ broken }) => broken)).toEqual(steps.map(() => null))
+    const { stepRecords } = replay({ servers: 3, actions: steps.map(actionOf).map(toExactProposal), seed: 1 })
+    expect(stepRecords.map(({ broken }) => broken)).toEqual(steps.map(() => null))
   }
 })
 
@@ -141,8 +145,8 @@ test.for([
   const restricted = await loadProgram(open({ program, ...restriction }))
   const request = { servers: 3, actions: parseActions(`${before} ${action}`), seed: 1 }
 
-  expect(usual.replay(request).frames.at(-1)?.possible).toBe(true)
-  expect(restricted.replay(request).frames.at(-1)?.possible).toBe(false)
+  expect(usual.replay(request).stepRecords.at(-1)?.possible).toBe(true)
+  expect(restricted.replay(request).stepRecords.at(-1)?.possible).toBe(false)
 
   const suggestions = Array.from({ length: 200 }, (_, seed) => restricted.replay({ ...request, seed }).next)
   expect(suggestions).not.toContainEqual(parseAction(action))

@@ -41,25 +41,25 @@ const appliesWithIndex = (index: string): Edit =>
 
 const pythonBugs = [
   {
-    what: "votes twice",
+    behaviour: "votes twice",
     options: "--seed 13",
     trace: /Seed 13 violates an invariant.*Election Safety: broken.* receives Ballot from/,
     edits: [inRaft("self.backed in (None, sender) and ", "")],
   },
   {
-    what: "counts a vote twice",
+    behaviour: "counts a vote twice",
     options: "--servers 5 --seed 80",
     trace: /Leader Completeness: broken.*add --no-duplicates/,
     edits: countsTwice,
   },
   {
-    what: "saves nothing",
+    behaviour: "saves nothing",
     options: "--seed 2",
     trace: /A vote is never forgotten .*: broken.*forgets its vote.*add --no-restarts/,
     edits: [savesNothing],
   },
   {
-    what: "commits an old entry, and sends many at once",
+    behaviour: "commits an old entry, and sends many at once",
     options: "--seed 177",
     trace: /Leader Completeness: broken/,
     edits: [
@@ -68,25 +68,25 @@ const pythonBugs = [
     ],
   },
   {
-    what: "commits alone",
+    behaviour: "commits alone",
     options: "",
     trace: /A committed entry is on a majority .*: broken.* only on n\d/,
     edits: [inRaft("[-self.majority]", "[-1]")],
   },
   {
-    what: "applies a command twice",
+    behaviour: "applies a command twice",
     options: "--schedules 3",
     trace: /applied in order, each once .*: broken.* applied x=1, but the next command is x=2.* applies x=1/,
     edits: [inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])")],
   },
   {
-    what: "applies a command with the wrong index",
+    behaviour: "applies a command with the wrong index",
     options: "--schedules 3",
     trace: /applied in order, each once .*: broken.* applied x=1 as entry 0, but the next command is x=1, in entry 1/,
     edits: [appliesWithIndex("self.decided")],
   },
   {
-    what: "deletes a committed entry",
+    behaviour: "deletes a committed entry",
     options: "--schedules 3",
     trace: /Committed entries stay in the log .*: broken/,
     edits: [
@@ -97,7 +97,7 @@ const pythonBugs = [
     ],
   },
   {
-    what: "throws",
+    behaviour: "throws",
     options: "--schedules 3",
     trace: /never throws an exception: broken.* AssertionError\(\) \(at .*raft\.py:\d+\)/,
     edits: [inRaft("        if synced.ok:\n", "        assert synced.ok\n        if True:\n")],
@@ -144,8 +144,8 @@ describe("the Python adapter", () => {
     )
   })
 
-  for (const { what, options, trace, edits } of pythonBugs) {
-    test(`finds a Raft that ${what}, and the lab shows the same`, async (context) => {
+  for (const { behaviour, options, trace, edits } of pythonBugs) {
+    test(`finds a Raft that ${behaviour}, and the lab shows the same`, async (context) => {
       const program = pythonAdapter(context, ...edits)
       const schedules = options.includes("--schedules") ? "" : "--schedules 1"
 

@@ -20,26 +20,26 @@ const savesNoCommands = inCompacting('store("image", self.image)', 'store("image
 
 const bugs = [
   {
-    what: "installs an older snapshot over newer state",
+    behaviour: "installs an older snapshot over newer state",
     seed: 13,
     trace:
       /never goes back .*: broken.* is asked to take a snapshot.* receives Image .* lets its commit index fall from/,
     edits: [inCompacting("if image.length > self.decided + 1:", "if True:")],
   },
   {
-    what: "keeps a log that conflicts with a snapshot",
+    behaviour: "keeps a log that conflicts with a snapshot",
     seed: 17,
     trace: /keeps the entries after that one.* \| \(2\) 1 follower/,
     edits: [inCompacting(conflicts, "if False:")],
   },
   {
-    what: "deletes a log that agrees with a snapshot",
+    behaviour: "deletes a log that agrees with a snapshot",
     seed: 59,
     trace: /deletes the entries after it/,
     edits: [inCompacting(conflicts, "if True:")],
   },
   {
-    what: "does not restore its state machine after a restart",
+    behaviour: "does not restore its state machine after a restart",
     seed: 2,
     trace: /which only its snapshot has.* crashes and restarts/,
     edits: [
@@ -50,25 +50,25 @@ const bugs = [
     ],
   },
   {
-    what: "saves a snapshot without its contents",
+    behaviour: "saves a snapshot without its contents",
     seed: 2,
     trace: /It holds no commands, but .* have x=1/,
     edits: [savesNoCommands],
   },
   {
-    what: "sends its current state as an older snapshot",
+    behaviour: "sends its current state as an older snapshot",
     seed: 2,
     trace: /It holds x=1, x=2.*, but the committed entries up to/,
     edits: [inCompacting("Image(self.epoch, *self.image)", "Image(self.epoch, *self.image[:2], self.commands)")],
   },
   {
-    what: "gives a snapshot the current term",
+    behaviour: "gives a snapshot the current term",
     seed: 1,
     trace: /but the committed entry \d is from term 1.* n1 \| \(3\)/,
     edits: [inCompacting("self.epoch_before(self.decided + 1), self.commands", "self.epoch, self.commands")],
   },
   {
-    what: "discards entries that are not committed",
+    behaviour: "discards entries that are not committed",
     seed: 2,
     trace: /but no server has committed entry/,
     edits: [
@@ -79,7 +79,7 @@ const bugs = [
     ],
   },
   {
-    what: "votes as if a log that is all in a snapshot were empty",
+    behaviour: "votes as if a log that is all in a snapshot were empty",
     seed: 18,
     trace: /Leader Completeness: broken.* is asked to take a snapshot/,
     edits: [
@@ -88,8 +88,8 @@ const bugs = [
   },
 ]
 
-for (const { what, seed, trace, edits } of bugs) {
-  test(`finds a Raft that ${what}, and the lab shows the same`, async (context) => {
+for (const { behaviour, seed, trace, edits } of bugs) {
+  test(`finds a Raft that ${behaviour}, and the lab shows the same`, async (context) => {
     const program = pythonAdapter(context, ...withSnapshots, ...edits)
     const out = await runWithProgram(program, `search --schedules 1 --seed ${seed}`, exitCodes.failure, trace)
 
@@ -156,16 +156,16 @@ const noOpFirst = inRaft(
 )
 
 const busyServers = [
-  { what: "is alone, and appends two entries", servers: 1, edits: [noOpFirst] },
+  { behaviour: "is alone, and appends two entries", servers: 1, edits: [noOpFirst] },
   {
-    what: "handles two messages, and commits before its leader",
+    behaviour: "handles two messages, and commits before its leader",
     servers: 3,
     edits: [handlesMessagesInPairs, followerCommits],
   },
 ]
 
-for (const { what, servers, edits } of busyServers) {
-  test(`no alarm for a server that ${what} in the call in which it compacts`, async (context) => {
+for (const { behaviour, servers, edits } of busyServers) {
+  test(`no alarm for a server that ${behaviour} in the call in which it compacts`, async (context) => {
     const program = pythonAdapter(context, ...withSnapshots, compactsAtOnce, ...edits)
     await runWithProgram(program, `search --schedules 6 --servers ${servers}`, exitCodes.success, "no violation")
   })

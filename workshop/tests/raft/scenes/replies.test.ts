@@ -6,8 +6,8 @@ import { expect, test } from "vitest"
 import { describeRefusal } from "../../../game/reasons.ts"
 import { paraphrase } from "../../../lab/page/descriptions.ts"
 import { loadLabRaft } from "../../../raft/scenes/load-raft.ts"
-import { applyFrames } from "../../../raft/scenes/replay.ts"
-import { expectedAnswer } from "../../../raft/scenes/replies.ts"
+import { statesFromRecords } from "../../../raft/scenes/replay.ts"
+import { expectedReply } from "../../../raft/scenes/replies.ts"
 import { courseScenes } from "../../../raft/scenes/saved-scenes.ts"
 import { isYes, type Scene } from "../../../raft/scenes/scene.ts"
 import { parseActions } from "../../../raft/scenes/notation.ts"
@@ -16,16 +16,16 @@ const { replay } = await loadLabRaft("reference")
 
 /** Replays a scene, and returns each request with its reply and the state in which its receiver was. */
 function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {
-  const { initial, frames } = replay({ servers, actions, seed: 1 })
-  const states = applyFrames(initial, frames, actions)
+  const { initial, stepRecords } = replay({ servers, actions, seed: 1 })
+  const states = statesFromRecords(initial, stepRecords, actions)
   const exchanges = []
 
-  for (const [i, { action, frame }] of states.entries()) {
+  for (const [i, { action, stepRecord }] of states.entries()) {
     const request = action?.type === "deliver" ? action.message : undefined
     if (request?.type !== "RequestVote" && request?.type !== "AppendEntries") continue
 
     const node = states[i - 1]?.nodes.find(({ id }) => id === request.to)
-    const reply = frame?.sent[0]
+    const reply = stepRecord?.sent[0]
     if (node && reply) exchanges.push({ request, node, reply })
   }
 
@@ -39,7 +39,7 @@ test("the lab and the game give the same reason for a refusal, and the reply its
   const why = "it is in term 2, and the message is from term 1"
 
   expect(paraphrase(reply).text).toBe("No")
-  expect(expectedAnswer(request, node).why).toBe(`${why} (the paper's section 5.1)`)
+  expect(expectedReply(request, node).why).toBe(`${why} (the paper's section 5.1)`)
   expect(describeRefusal(node, request)).toBe(`n2 refuses: ${why}`)
 })
 
@@ -49,5 +49,5 @@ test("in the course's scenes, the reference Raft always gives the expected answe
     .flatMap(exchangesIn)
 
   expect(all.filter(({ reply }) => !isYes(reply)).length).toBeGreaterThan(10)
-  expect(all.filter(({ request, node, reply }) => expectedAnswer(request, node).accepts !== isYes(reply))).toEqual([])
+  expect(all.filter(({ request, node, reply }) => expectedReply(request, node).accepts !== isYes(reply))).toEqual([])
 })

@@ -173,8 +173,8 @@ describe("workshop hunt", () => {
 
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
     const { replay } = await loadLabRaft(scene.raft)
-    const { frames } = replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
-    expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
+    const { stepRecords } = replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
+    expect(stepRecords.at(-1)?.broken?.property).toBe("Election Safety")
 
     await clone.expectSuccess("hunt C --subject reference", "This Raft survives your nemesis, in all 20 runs")
     await clone.expectFailure(

@@ -5,7 +5,7 @@
 import type { Entry, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { leadersIn } from "../../game/harm.ts"
-import { nodeIn, writesIn, type Position } from "../../game/position.ts"
+import { nodeIn, writesIn, type GameState } from "../../game/game-state.ts"
 import { entryName, entryNames } from "../../raft/scenes/replies.ts"
 import { boardView } from "../../web/board/board-view.ts"
 import { columnsFor, labelX, logX } from "../../web/board/draw-row.ts"
@@ -33,7 +33,7 @@ export function logsView(logs: readonly (readonly Entry[])[], states: readonly O
   return boardView(rows, { columns: columnsFor(rows, { room, left }) })
 }
 
-export const startView = ({ nodes }: Position): Markup =>
+export const startView = ({ nodes }: GameState): Markup =>
   logsView(
     nodes.map(({ log }) => log.entries),
     nodes.map((node) => ({ role: node.role, term: node.currentTerm, detail: describeVote(node) })),
@@ -43,14 +43,14 @@ export const startView = ({ nodes }: Position): Markup =>
  * Describes the facts that the picture does not show, but that a student needs to lose a write: what is committed, what
  * each leader has had confirmed, and which message is in flight.
  */
-export function describePast(position: Position): string {
-  const saved = writesIn(position.saved.map(({ entry }) => entry))
+export function describeUndrawnFacts(gameState: GameState): string {
+  const saved = writesIn(gameState.saved.map(({ entry }) => entry))
   const aboutSaved = saved.length === 0 ? "Nothing has been saved yet." : `Saved so far: ${formatList(saved)}.`
 
-  const leaders = leadersIn(position).map(describeConfirmed)
+  const leaders = leadersIn(gameState).map(describeConfirmed)
   if (leaders.length === 0) leaders.push("All servers have just restarted.")
 
-  return [aboutSaved, ...leaders, describeHeld(position)].join(" ")
+  return [aboutSaved, ...leaders, describeHeld(gameState)].join(" ")
 }
 
 function describeConfirmed({ id, matchIndex }: RaftNode): string {
@@ -61,14 +61,14 @@ function describeConfirmed({ id, matchIndex }: RaftNode): string {
   return `Since its election, ${id} has got a confirmation only ${formatList(confirmations)}.`
 }
 
-function describeHeld(position: Position): string {
-  const { held } = position
+function describeHeld(gameState: GameState): string {
+  const { held } = gameState
   if (held?.type === "AppendEntriesResponse") {
     return `A reply from ${held.from} to ${held.to} is on its way. It confirms ${held.to}'s log as it is in the picture.`
   }
   if (held?.type !== "AppendEntries") return "No message is on its way."
 
-  const previous = entryAt(nodeIn(position, held.from).log, held.prevLogIndex)
-  const place = previous ? `after ${entryName(previous)}` : "at the start of the log"
-  return `An earlier request from ${held.from} to ${held.to}, in term ${held.term}, is on its way. It says: “Put ${entryNames(held.entries)} ${place}.”`
+  const previous = entryAt(nodeIn(gameState, held.from).log, held.prevLogIndex)
+  const location = previous ? `after ${entryName(previous)}` : "at the start of the log"
+  return `An earlier request from ${held.from} to ${held.to}, in term ${held.term}, is on its way. It says: “Put ${entryNames(held.entries)} ${location}.”`
 }

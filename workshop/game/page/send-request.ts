@@ -4,23 +4,25 @@
  */
 import { pageData, post } from "../../web/page/common.ts"
 import { importRaft } from "../../lab/page/fetch-replay.ts"
-import { answerQuestion, type GameAnswers, type Question } from "../answers.ts"
-import type { GameData, ServerAnswers } from "../server.ts"
+import { handleGameRequest, type GameResponses, type GameRequest } from "../requests.ts"
+import type { GameData, BackendResponses } from "../backend.ts"
 
-export const { isSite } = pageData as GameData
+export const { isStaticSite } = pageData as GameData
 
 /** Sends a request to the backend. It must not be called on the static website. */
-export async function queryServer<Kind extends keyof ServerAnswers>(
-  question: Question<Kind>,
-): Promise<ServerAnswers[Kind]> {
-  return (await post(question)) as ServerAnswers[Kind]
+export async function sendToBackend<Kind extends keyof BackendResponses>(
+  request: GameRequest<Kind>,
+): Promise<BackendResponses[Kind]> {
+  return (await post(request)) as BackendResponses[Kind]
 }
 
 /** Sends a request to the backend or, on the static website, loads the level's Raft and handles the request here. */
-export async function query<Kind extends keyof GameAnswers>(question: Question<Kind>): Promise<GameAnswers[Kind]> {
-  if (!isSite) return await queryServer(question)
+export async function sendRequest<Kind extends keyof GameResponses>(
+  request: GameRequest<Kind>,
+): Promise<GameResponses[Kind]> {
+  if (!isStaticSite) return await sendToBackend(request)
 
-  return await answerQuestion(question, async (name) => {
+  return await handleGameRequest(request, async (name) => {
     const { raft } = await importRaft(name).catch(() => {
       throw new Error("This level could not be loaded. Check your connection, and reload the page.")
     })

@@ -1,4 +1,4 @@
-/** Puts a position on the board: the client, the servers, and the messages between them. */
+/** Puts a game state on the board: the client, the servers, and the messages between them. */
 import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { boardView, textRowView, type ServerSelection } from "../web/board/board-view.ts"
@@ -6,10 +6,10 @@ import { rowOf, describeTally, describeVote, type Highlight } from "../web/board
 import { shownMessage, type ShownMessage } from "../web/board/message.ts"
 import { html, type Markup } from "../web/markup.ts"
 import { formatMessageLabel, formatReadAnswer } from "./sentences.ts"
-import type { Position } from "./position.ts"
+import type { GameState } from "./game-state.ts"
 import type { MessageInFlight } from "./narration.ts"
 
-export interface PositionOptions {
+export interface GameStateViewOptions {
   readonly selection?: ServerSelection | undefined
   readonly highlights?: readonly Highlight[]
   /** The message that is travelling just now. */
@@ -23,30 +23,30 @@ export interface PositionOptions {
   readonly showsVotes: boolean
 }
 
-export function positionView(
-  position: Position,
-  { selection, highlights = [], flight = null, hasGutters = true, showsVotes }: PositionOptions,
+export function gameStateView(
+  gameState: GameState,
+  { selection, highlights = [], flight = null, hasGutters = true, showsVotes }: GameStateViewOptions,
 ): Markup {
-  const rows = position.nodes.map((node) => ({
-    ...rowOf(node, position.nodes, highlights),
-    detail: describeTally(node) ?? describeMemberList(node, position) ?? (showsVotes ? describeVote(node) : undefined),
+  const rows = gameState.nodes.map((node) => ({
+    ...rowOf(node, gameState.nodes, highlights),
+    detail: describeTally(node) ?? describeMemberList(node, gameState) ?? (showsVotes ? describeVote(node) : undefined),
   }))
 
   return boardView(rows, {
     selection,
-    above: showsVotes ? html`` : clientView(position, highlights),
-    messages: hasGutters ? messagesOnBoard(position, flight) : undefined,
+    above: showsVotes ? html`` : clientView(gameState, highlights),
+    messages: hasGutters ? messagesOnBoard(gameState, flight) : undefined,
   })
 }
 
-function clientView({ saved, reads }: Position, highlights: readonly Highlight[]): Markup {
+function clientView({ saved, reads }: GameState, highlights: readonly Highlight[]): Markup {
   const promised = saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command)
   const promise =
     promised.length === 0
       ? html`<span class="soft">has not been told “saved” yet</span>`
       : html`was told “saved” for <b>${formatList(promised)}</b>`
 
-  const harm = highlights.find(({ on }) => on === "client")?.words
+  const harm = highlights.find(({ target }) => target === "client")?.label
   if (harm !== undefined) return textRowView("Client", html`${promise}, but <b>${harm}</b>`, { hasViolation: true })
 
   const answer = reads.findLast((read) => read.answer)?.answer
@@ -58,13 +58,13 @@ const hasConfigurationEntry = ({ log }: RaftNode): boolean =>
   log.entries.some(({ command }) => command !== null && typeof command === "object")
 
 /** Says which configuration a server uses, in a game in which the membership can change. */
-function describeMemberList({ id, voters, oldVoters }: RaftNode, { nodes }: Position): string | undefined {
+function describeMemberList({ id, voters, oldVoters }: RaftNode, { nodes }: GameState): string | undefined {
   const membersCanChange = nodes.some((node) => node.voters.length !== nodes.length || hasConfigurationEntry(node))
   if (!membersCanChange || !voters.includes(id)) return undefined
   return oldVoters.length > 0 ? "both lists" : `the list of ${voters.length}`
 }
 
-function messagesOnBoard(position: Position, flight: MessageInFlight | null): readonly ShownMessage[] {
+function messagesOnBoard(gameState: GameState, flight: MessageInFlight | null): readonly ShownMessage[] {
   const messages: ShownMessage[] = []
   if (flight) {
     const { from, to, words, message } = flight
@@ -72,10 +72,10 @@ function messagesOnBoard(position: Position, flight: MessageInFlight | null): re
     messages.push(to === "network" ? { ...shown, detail: "held back" } : { ...shown, motion: "travels" })
   }
 
-  const { held } = position
+  const { held } = gameState
   const isFlightHeld = flight?.from === "network" || flight?.to === "network"
   if (held && !isFlightHeld) {
-    messages.push({ ...inGameWords(held, formatMessageLabel(held, position)), detail: "held back" })
+    messages.push({ ...inGameWords(held, formatMessageLabel(held, gameState)), detail: "held back" })
   }
   return messages
 }

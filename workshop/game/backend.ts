@@ -13,7 +13,7 @@ import { saveWin, wonLevels } from "../run/saved-results.ts"
 import { changedRafts, raftText } from "../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { pageFiles } from "../web/page-files.ts"
-import { answerQuestion, raftsOf, type GameAnswers } from "./answers.ts"
+import { handleGameRequest, loadRaftPair, type GameResponses } from "./requests.ts"
 import { playGame } from "./game.ts"
 import type { Level } from "./level.ts"
 import { findLevel } from "./levels/index.ts"
@@ -24,7 +24,7 @@ import type { OtherPages } from "../lab/lab-server.ts"
 /** The data embedded in the game's page. */
 export interface GameData {
   /** Whether the page is on the static website. That has no backend, so Raft runs in the browser. */
-  readonly isSite: boolean
+  readonly isStaticSite: boolean
   /** Whether the student had not started any project when the backend was started. */
   readonly isNewcomer?: boolean
   /** The commands that clone the course's repository, if its URL is known. */
@@ -37,7 +37,7 @@ export interface GameData {
  * The responses of the backend. It handles two more kinds of request than the browser can, since they need the
  * student's files.
  */
-export interface ServerAnswers extends GameAnswers {
+export interface BackendResponses extends GameResponses {
   readonly yours: YourRaftVerdict
   /**
    * The ids of the levels that were won in this clone. If the request's moves win its level, that win is recorded
@@ -65,18 +65,18 @@ export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
  * Returns the game's files and request handler, for the lab's HTTP server. A kit without suites has no planted bugs, so
  * it gets no files.
  */
-export async function gameOnServer(): Promise<OtherPages> {
+export async function gameBackend(): Promise<OtherPages> {
   const handle: OtherPages["handle"] = (request) => {
-    const question = gameQuestion.safeParse(request)
-    return question.success ? answerOnServer(question.data) : undefined
+    const parsed = gameRequest.safeParse(request)
+    return parsed.success ? handleInBackend(parsed.data) : undefined
   }
 
   const hasRafts = changedRafts().length > 0
-  const files = hasRafts ? await gameFiles({ isSite: false, isNewcomer: hasStartedNothing() }) : new Map()
+  const files = hasRafts ? await gameFiles({ isStaticSite: false, isNewcomer: hasStartedNothing() }) : new Map()
   return { files, handle }
 }
 
-const gameQuestion = z.object({
+const gameRequest = z.object({
   kind: z.enum(["game", "hint", "real", "scene", "yours", "won"]),
   level: z.string(),
   moves: z.string(),
@@ -85,9 +85,11 @@ const gameQuestion = z.object({
 /** Loads a level's Raft. Its code is never sent to the page, because a kit must not reveal the reference solutions. */
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
-async function answerOnServer(question: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
-  const { kind, ...game } = question
-  if (kind !== "yours" && kind !== "won") return await answerQuestion({ kind, ...game }, load)
+async function handleInBackend(
+  request: z.infer<typeof gameRequest>,
+): Promise<BackendResponses[keyof BackendResponses]> {
+  const { kind, ...game } = request
+  if (kind !== "yours" && kind !== "won") return await handleGameRequest({ kind, ...game }, load)
 
   const level = findLevel(game.level)
   const moves = parseMoves(game.moves)
@@ -97,12 +99,12 @@ async function answerOnServer(question: z.infer<typeof gameQuestion>): Promise<S
   }
 
   if (!level) throw new Error(`There is no level “${game.level}”.`)
-  const rafts = await raftsOf(level, load)
-  return await tryOnYours(level, rafts, moves)
+  const raftPair = await loadRaftPair(level, load)
+  return await tryOnYours(level, raftPair, moves)
 }
 
 async function saveIfWon(level: Level, moves: readonly Move[]): Promise<void> {
-  const rafts = await raftsOf(level, load)
-  const { harm } = playGame(level, rafts, moves)
+  const raftPair = await loadRaftPair(level, load)
+  const { harm } = playGame(level, raftPair, moves)
   if (harm) saveWin(level.id)
 }

@@ -18,12 +18,12 @@ import type { FullEffect } from "../../projects/11-the-rest-of-raft/contract.ts"
 export type GameEffect = Effect | Extract<FullEffect, { readonly type: "readable" | "notReadable" | "declined" }>
 
 /** What one step of a server returns: its new state and its effects. */
-export type Result = Stepped<RaftNode, GameEffect>
+export type StepResult = Stepped<RaftNode, GameEffect>
 
 /** A Raft implementation that the game can run: that of projects 4 to 7, or project 11's `as-raft.ts`. */
 export interface GameRaft {
   initialNode(id: ServerId, servers: readonly ServerId[]): RaftNode
-  step(node: RaftNode, event: RaftEvent): Result
+  step(node: RaftNode, event: RaftEvent): StepResult
   readonly restart?: (node: RaftNode) => RaftNode
 }
 
@@ -42,13 +42,13 @@ export interface SavedWrite {
 
 export interface ClientRead {
   readonly server: ServerId
-  /** How many writes of `Position.saved` were there when the read began. The answer must have them all. */
+  /** How many writes of `GameState.saved` were there when the read began. The answer must have them all. */
   readonly savedBefore: number
   /** The writes that the client saw; `null` until the server answers. */
   readonly answer: readonly string[] | null
 }
 
-export interface Position {
+export interface GameState {
   readonly nodes: readonly RaftNode[]
   /** The one message that the network keeps back. All others that a move does not deliver are lost. */
   readonly held: Message | null
@@ -62,7 +62,7 @@ export interface Position {
   readonly reads: readonly ClientRead[]
 }
 
-export function newPosition(raft: GameRaft, servers: number): Position {
+export function newGameState(raft: GameRaft, servers: number): GameState {
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   return {
     nodes: ids.map((id) => raft.initialNode(id, ids)),
@@ -74,7 +74,7 @@ export function newPosition(raft: GameRaft, servers: number): Position {
   }
 }
 
-export function nodeIn({ nodes }: Pick<Position, "nodes">, id: ServerId): RaftNode {
+export function nodeIn({ nodes }: Pick<GameState, "nodes">, id: ServerId): RaftNode {
   const node = nodes.find((server) => server.id === id)
   if (!node) throw new RangeError(`there is no server ${id}`)
   return node
@@ -84,7 +84,7 @@ export function nodeIn({ nodes }: Pick<Position, "nodes">, id: ServerId): RaftNo
 export type Input = RaftEvent | { readonly type: "restart" }
 
 /** Passes an input to a server. A restart keeps the persistent state of Figure 2, unless the Raft says otherwise. */
-export function respond(raft: GameRaft, node: RaftNode, input: Input): Result {
+export function respond(raft: GameRaft, node: RaftNode, input: Input): StepResult {
   if (input.type !== "restart") return raft.step(node, input)
 
   const { id, voters, oldVoters, currentTerm, votedFor, log } = node
@@ -92,22 +92,22 @@ export function respond(raft: GameRaft, node: RaftNode, input: Input): Result {
   return { state, effects: [], because: [] }
 }
 
-export function messagesIn({ effects }: Pick<Result, "effects">): readonly Message[] {
+export function messagesIn({ effects }: Pick<StepResult, "effects">): readonly Message[] {
   return effects.filter((effect) => effect.type === "send").map(({ message }) => message)
 }
 
 export const isReply = ({ type }: Pick<Message, "type">): boolean => type.endsWith("Response")
 
 /** The reply that a step sends to the sender of `request`. */
-export const replyTo = (request: Pick<Message, "from">, result: Pick<Result, "effects">): Message | undefined =>
+export const replyTo = (request: Pick<Message, "from">, result: Pick<StepResult, "effects">): Message | undefined =>
   messagesIn(result).find((message) => message.to === request.from && isReply(message))
 
 /** Returns the names of the clients' writes in some entries, without no-op and configuration entries. */
 export const writesIn = (entries: readonly Entry[]): readonly string[] =>
   entries.map(({ command }) => command).filter((command) => typeof command === "string")
 
-/** The answers that reads have got between two positions. */
-export function newReadAnswers(before: Position, after: Position): readonly (readonly string[])[] {
+/** The answers that reads have got between two game states. */
+export function newReadAnswers(before: GameState, after: GameState): readonly (readonly string[])[] {
   const unansweredBefore = after.reads.filter((_, i) => !before.reads[i]?.answer)
   return unansweredBefore.map(({ answer }) => answer).filter((answer) => answer !== null)
 }
@@ -115,19 +115,19 @@ export function newReadAnswers(before: Position, after: Position): readonly (rea
 /** Returns the name of a write, given how many came before it: A, B, C and so on. */
 export const writeName = (count: number): string => "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[count] ?? `W${count + 1}`
 
-/** The position after a server's step: with its new state, and what it has told the clients. */
-export function withResult(position: Position, before: RaftNode, result: Result): Position {
+/** The game state after a server's step: with its new state, and what it has told the clients. */
+export function withResult(gameState: GameState, before: RaftNode, result: StepResult): GameState {
   return {
-    nodes: position.nodes.map((node) => (node === before ? result.state : node)),
-    held: position.held,
-    voteRequests: position.voteRequests,
-    saved: withSavedWrites(position.saved, before, result),
-    writes: position.writes,
-    reads: withAnswers(position.reads, result),
+    nodes: gameState.nodes.map((node) => (node === before ? result.state : node)),
+    held: gameState.held,
+    voteRequests: gameState.voteRequests,
+    saved: withSavedWrites(gameState.saved, before, result),
+    writes: gameState.writes,
+    reads: withAnswers(gameState.reads, result),
   }
 }
 
-function withAnswers(reads: readonly ClientRead[], { state, effects }: Result): readonly ClientRead[] {
+function withAnswers(reads: readonly ClientRead[], { state, effects }: StepResult): readonly ClientRead[] {
   for (const effect of effects) {
     if (effect.type !== "readable") continue
 
@@ -138,7 +138,7 @@ function withAnswers(reads: readonly ClientRead[], { state, effects }: Result): 
   return reads
 }
 
-function withSavedWrites(saved: readonly SavedWrite[], before: RaftNode, result: Result): readonly SavedWrite[] {
+function withSavedWrites(saved: readonly SavedWrite[], before: RaftNode, result: StepResult): readonly SavedWrite[] {
   const { id, role, currentTerm } = result.state
 
   for (const { index, entry } of entriesTreatedAsSaved(before, result)) {
@@ -164,7 +164,7 @@ function withSavedWrites(saved: readonly SavedWrite[], before: RaftNode, result:
  */
 function entriesTreatedAsSaved(
   before: RaftNode,
-  { state, effects }: Result,
+  { state, effects }: StepResult,
 ): readonly { index: Index; entry: Entry }[] {
   const applied = effects.filter((effect) => effect.type === "apply")
   if (state.log === before.log) return applied
