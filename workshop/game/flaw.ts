@@ -49,8 +49,9 @@ export function flawIn(step: Step, real: GameRaft): FlawDifference | null {
   // A read may be answered only once an entry of the leader's term is committed. Comparing this step would not show
   // that flaw: the wrong decision was taken in an earlier step, and from that state on, real Raft would answer too.
   const hasCommittedInTerm = entryAt(state.log, state.commitIndex)?.term === state.currentTerm
-  if (countReadAnswers(step.result) > 0 && !hasCommittedInTerm)
+  if (countReadAnswers(step.result) > 0 && !hasCommittedInTerm) {
     return { instead: describeNoCommitInTerm(state), how: "waits" }
+  }
 
   return differenceIn(step, step.result, resultOn(real, step))
 }

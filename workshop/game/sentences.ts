@@ -224,7 +224,7 @@ export function describeMoveFailure(failure: MoveFailure, after: GameState): str
 
 /**
  * Returns the short label that the board shows on a travelling message.
- * @param game state  the state before the message arrives
+ * @param gameState  the state before the message arrives
  */
 export function formatMessageLabel(message: AnyMessage, gameState: GameState): string {
   switch (message.type) {

@@ -59,8 +59,9 @@ test("all that the game says is true, and every kind of sentence occurs", async 
       audit.checkTrial(level, raftPair, moves)
     }
 
-    for (const moves of games.flatMap(({ refused }) => refused))
+    for (const moves of games.flatMap(({ refused }) => refused)) {
       audit.checkGame(level, raftPair, moves, moves.length - 1)
+    }
     audit.checkGame(level, { ...raftPair, flawed: raftPair.real }, solutionOf(level))
   }
 
