@@ -17,10 +17,18 @@ import {
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
-/** @param number  the question's number, from 1 */
-export function gradeQuestion(question: ExamQuestion, number: number, answers: ExamAnswers, rafts: ExamRafts): Graded {
+/**
+ * Grades one question. If the teacher has entered points by hand, they replace the automatic result.
+ * @param number  the question's number, from 1
+ */
+export function gradeQuestion(
+  question: ExamQuestion,
+  number: number,
+  answers: ExamAnswers,
+  examRafts: ExamRafts,
+): Graded {
   const written = answerFieldsOf(question, number).map((field) => answers[field] ?? "")
-  const graded = gradeAutomatically(question, written, rafts)
+  const graded = gradeAutomatically(question, written, examRafts)
 
   const byHand = (answers[pointsField(number)] ?? "").trim()
   if (byHand === "") return graded
@@ -40,11 +48,11 @@ export function gradeQuestion(question: ExamQuestion, number: number, answers: E
   return { points, remarks, reviewNotes: [] }
 }
 
-function gradeAutomatically(question: ExamQuestion, written: readonly string[], rafts: ExamRafts): Graded {
+function gradeAutomatically(question: ExamQuestion, written: readonly string[], examRafts: ExamRafts): Graded {
   const [first = "", second = ""] = written
   switch (question.kind) {
     case "break":
-      return gradeBreak(question, first, rafts)
+      return gradeBreak(question, first, examRafts)
     case "logs":
       return gradeLogs(question, first, second)
     case "changes":
@@ -54,7 +62,10 @@ function gradeAutomatically(question: ExamQuestion, written: readonly string[], 
   }
 }
 
-/** Guessing gets about one of the four right, so the first right answer earns nothing. */
+/**
+ * Grades "Unsafe, slow or harmless?". Guessing gets about one of the four parts right, so the first right answer earns
+ * nothing.
+ */
 function gradeChanges(question: ChangesQuestion, written: readonly string[]): Graded {
   const parts = changesIn(question).map((change, i) => gradeChange(change, "abcd".charAt(i), written[i] ?? ""))
   const right = parts.filter(({ isRight }) => isRight).length
@@ -84,7 +95,9 @@ function gradeChange({ verdict, why }: OwnChange, part: string, answer: string) 
   return { isRight, remark, reviewNotes }
 }
 
-/** A verdict may be written in full, or as its first letter. */
+/**
+ * Reads "unsafe", "slow" or "harmless", written in full or as its first letter. Returns `undefined` for anything else.
+ */
 function readVerdict(text: string) {
   const word = withoutRemarks(text)
     .toLowerCase()
@@ -92,7 +105,10 @@ function readVerdict(text: string) {
   return verdicts.find((verdict) => word === verdict || word === verdict[0])
 }
 
-/** What the key gives for each of a question's fields. An explanation has a rubric instead. */
+/**
+ * Returns the answer key's text for each of a question's fields. An explanation has a rubric instead, so its list is
+ * empty.
+ */
 export function rightAnswers(question: ExamQuestion): readonly string[] {
   switch (question.kind) {
     case "break":

@@ -1,13 +1,17 @@
 /**
- * Plays random moves on a correct Raft. The positions in "Break this Raft" are made this way, so each can really occur.
+ * Plays random moves on a correct Raft. The cluster states in "Break this Raft" are made this way, so each can really
+ * occur.
  */
 import type { Random } from "../lib/random.ts"
 import { moveTypeOf, type Move, type MoveType } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
 import { play } from "../game/play.ts"
-import { newPosition, nodeIn, type GameRaft, type Position } from "../game/position.ts"
+import { newGameState, nodeIn, type GameRaft, type GameState } from "../game/game-state.ts"
 
-/** With three servers, there are so few choices that a neighbour's answer often works. */
+/**
+ * The servers in every exam question. There are five, because three would leave so few choices that a neighbour's
+ * answer would often work.
+ */
 export const serverIds: readonly string[] = ["n1", "n2", "n3", "n4", "n5"]
 
 /** The most entries that a history leaves in a log. */
@@ -23,27 +27,28 @@ const weightedMoveTypes: readonly MoveType[] = [
   "write",
   "write",
   "write",
-  "copy",
-  "copy",
-  "copy",
+  "replicate",
+  "replicate",
+  "replicate",
   "restart",
 ]
 
 interface History {
   readonly moves: readonly Move[]
-  readonly position: Position
+  readonly gameState: GameState
 }
 
 /**
- * Leaders come and go, and then all servers restart, so that their terms, votes and logs are all that there is to know.
- * @param opening  the kinds of move to make after that
- * @returns `null` if one of those is not possible
+ * Plays random elections, writes and replication, and then restarts all servers. After that, their terms, votes and
+ * logs are their whole state, so a picture can show all of it.
+ * @param opening  the kinds of move to make after the restarts
+ * @returns `null` if one of the `opening` moves is not possible
  */
 export function randomHistory(raft: GameRaft, opening: readonly MoveType[], random: Random): History | null {
-  let history: History = { moves: [], position: newPosition(raft, serverIds.length) }
+  let history: History = { moves: [], gameState: newGameState(raft, serverIds.length) }
 
   const isUseful = (move: Move): boolean =>
-    move.kind !== "write" || nodeIn(history.position, move.server).log.entries.length < longestLog
+    move.kind !== "write" || nodeIn(history.gameState, move.server).log.entries.length < longestLog
 
   const length = minMoves + random.next() * maxExtraMoves
   for (let i = 0; i < length; i++) {
@@ -51,7 +56,7 @@ export function randomHistory(raft: GameRaft, opening: readonly MoveType[], rand
     history = withRandomMove(raft, history, moveType, random, isUseful) ?? history
   }
 
-  for (const { id } of history.position.nodes) {
+  for (const { id } of history.gameState.nodes) {
     history = withMove(raft, history, { kind: "restart", server: id }) ?? history
   }
 
@@ -72,7 +77,7 @@ function withRandomMove(
   random: Random,
   isUseful: (move: Move) => boolean = () => true,
 ): History | null {
-  const moves = offeredMoves(history.position, [moveType]).filter(
+  const moves = offeredMoves(history.gameState, [moveType]).filter(
     (move) => moveTypeOf(move) === moveType && isUseful(move),
   )
   for (const move of random.shuffled(moves)) {
@@ -82,7 +87,7 @@ function withRandomMove(
   return null
 }
 
-function withMove(raft: GameRaft, { moves, position }: History, move: Move): History | null {
-  const { after, failure } = play(raft, position, move)
-  return failure ? null : { moves: [...moves, move], position: after }
+function withMove(raft: GameRaft, { moves, gameState }: History, move: Move): History | null {
+  const { after, failure } = play(raft, gameState, move)
+  return failure ? null : { moves: [...moves, move], gameState: after }
 }

@@ -1,11 +1,14 @@
-/** Says what happened in a move. Every sentence is read from the servers' states and messages, never from the level. */
+/**
+ * Writes the sentences that tell the player what happened in a move. They are derived only from the servers' states and
+ * messages. This code does not know which level is played, so it describes what a flawed Raft really did.
+ */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
-import type { MoveFailure, Played, Step } from "./play.ts"
-import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type Position } from "./position.ts"
+import type { MoveFailure, PlayedMove, Step } from "./play.ts"
+import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type GameState } from "./game-state.ts"
 import {
   copiesOf,
   describeRefusal,
@@ -17,10 +20,10 @@ import {
 import { describeMismatch, entryNames } from "../raft/scenes/replies.ts"
 
 /**
- * The sentences on one step.
- * @param earlier  the position before it
+ * Returns the sentences that describe one step of one server.
+ * @param earlier  the game state before the step
  */
-export function describeStep(step: Step, earlier: Position): readonly string[] {
+export function describeStep(step: Step, earlier: GameState): readonly string[] {
   const clauses = [
     describeRestart(step),
     describeAnswer(step),
@@ -53,7 +56,8 @@ function describeAnswer({ input, before, result }: Step): string | null {
   }
   if (!reply) return `${before.id} does not reply`
 
-  // A flawed server may go back to the request's older term, which is then not its reason to refuse.
+  // A flawed server may adopt the request's older term. Then "the message is from an older term" would be a false
+  // reason for its refusal, so none is given.
   const termWentBack = result.state.currentTerm < before.currentTerm
   if (!isYes(reply)) return termWentBack ? null : describeRefusal(before, input)
   if (input.type === "RequestVote") return `${before.id} votes for ${input.from}`
@@ -118,7 +122,7 @@ function describeMembers({ before, result: { state } }: Step): string | null {
   return newcomers.length === 0 ? null : `${id} will make ${formatList(newcomers)} members once they have its log`
 }
 
-function describeSaved({ result: { state, effects }, after }: Step, earlier: Position): readonly string[] {
+function describeSaved({ result: { state, effects }, after }: Step, earlier: GameState): readonly string[] {
   const appliedEntries = effects.filter((effect) => effect.type === "apply").map(({ entry }) => entry)
   const newlySaved = after.saved.slice(earlier.saved.length).map(({ entry }) => entry.command)
   const savedEarlier = writesIn(appliedEntries).filter((write) => !newlySaved.includes(write))
@@ -138,7 +142,7 @@ const formatSaved = (writes: readonly string[]): string =>
 export const formatReadAnswer = (writes: readonly string[]): string =>
   writes.length === 0 ? "an empty list" : formatList(writes)
 
-function describeReads({ result: { state, effects }, after }: Step, earlier: Position): readonly string[] {
+function describeReads({ result: { state, effects }, after }: Step, earlier: GameState): readonly string[] {
   const answers = newReadAnswers(earlier, after)
   const clauses = answers.map((answer) => `${state.id} answers the read with ${formatReadAnswer(answer)}`)
 
@@ -147,8 +151,11 @@ function describeReads({ result: { state, effects }, after }: Step, earlier: Pos
   return clauses
 }
 
-/** The sentences on the position after a move: what is held, and what a leader still waits for. */
-export function describeOutcome({ move, before, after, steps }: Played): readonly string[] {
+/**
+ * Returns the sentences that close a move's narration: which message is now held back, or what the leader still waits
+ * for.
+ */
+export function describeOutcome({ move, before, after, steps }: PlayedMove): readonly string[] {
   if (after.held && !before.held) {
     const kind = isReply(after.held) ? "reply" : "request"
     return [`You hold back ${after.held.from}'s ${kind} to ${after.held.to}.`]
@@ -161,9 +168,10 @@ export function describeOutcome({ move, before, after, steps }: Played): readonl
     const isWaiting = after.reads.at(-1)?.answer === null
     return isWaiting ? [`${describeWaiting(leader)}.`] : []
   }
-  if (move.kind !== "write" && move.kind !== "copy" && move.kind !== "deliver") return []
+  if (move.kind !== "write" && move.kind !== "replicate" && move.kind !== "deliver") return []
 
-  // Explain the write that the player expects to be saved: the new one, or else one with many copies.
+  // Explain why the write that the player expects to be committed is not. After `write`, that is the new write.
+  // Otherwise it is the last uncommitted write on a majority, or else the first uncommitted write.
   const unsaved = unsavedWrites(leader, after)
   const lastOnMajority = unsaved.findLast(({ index }) => copiesOf(leader, index) >= majorityOf(leader))
   const expected = move.kind === "write" ? unsaved.at(-1) : (lastOnMajority ?? unsaved[0])
@@ -171,7 +179,7 @@ export function describeOutcome({ move, before, after, steps }: Played): readonl
 }
 
 /** The writes in a leader's log that neither it nor any other server treats as saved. */
-function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: Position) {
+function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: GameState) {
   const savedWrites = saved.map(({ entry }) => entry.command)
   return log.entries
     .map((entry, i) => ({ entry, index: i + 1 }))
@@ -179,7 +187,7 @@ function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: Position) {
     .filter(({ entry }) => typeof entry.command === "string" && !savedWrites.includes(entry.command))
 }
 
-export function describeMoveFailure(failure: MoveFailure, after: Position): string {
+export function describeMoveFailure(failure: MoveFailure, after: GameState): string {
   switch (failure.kind) {
     case "no such server":
       return `There are only the servers ${formatList(after.nodes.map(({ id }) => id))}.`
@@ -200,7 +208,7 @@ export function describeMoveFailure(failure: MoveFailure, after: Position): stri
     case "not candidate":
       return `${failure.server} is not a candidate.`
     case "not member":
-      return `${failure.server} starts no election.`
+      return `${failure.server} starts no election. Only a member of the cluster may start one.`
     case "unknown to":
       return `${failure.server} sends nothing to ${failure.other}.`
     case "no vote":
@@ -215,18 +223,18 @@ export function describeMoveFailure(failure: MoveFailure, after: Position): stri
 }
 
 /**
- * A few words for a message on its way.
- * @param position  before it arrives
+ * Returns the short label that the board shows on a travelling message.
+ * @param gameState  the state before the message arrives
  */
-export function formatMessageLabel(message: AnyMessage, position: Position): string {
+export function formatMessageLabel(message: AnyMessage, gameState: GameState): string {
   switch (message.type) {
     case "RequestVote":
       return "Vote for me?"
     case "AppendEntries":
-      return formatRequest(message, position)
+      return formatRequest(message, gameState)
     case "AppendEntriesResponse":
       if (message.success) return "Got it"
-      return message.term > nodeIn(position, message.to).currentTerm ? `No, it is term ${message.term}` : "No"
+      return message.term > nodeIn(gameState, message.to).currentTerm ? `No, it is term ${message.term}` : "No"
     case "Confirm":
       return "Do I still lead?"
     case "ConfirmResponse":
@@ -236,17 +244,17 @@ export function formatMessageLabel(message: AnyMessage, position: Position): str
   }
 }
 
-function formatRequest(message: Extract<AnyMessage, { type: "AppendEntries" }>, position: Position): string {
+function formatRequest(message: Extract<AnyMessage, { type: "AppendEntries" }>, gameState: GameState): string {
   const { from, to, entries, prevLogIndex, prevLogTerm, leaderCommit } = message
   if (entries.length > 2) return `Add ${entries.length} entries`
   if (entries.length > 0) return `Add ${entryNames(entries)}`
 
   // A heartbeat either asks about the previous entry, or brings the news that this entry is committed.
-  const previous = entryAt(nodeIn(position, from).log, prevLogIndex)
+  const previous = entryAt(nodeIn(gameState, from).log, prevLogIndex)
   if (previous?.term !== prevLogTerm) return "I am the leader"
 
   const name = typeof previous.command === "string" ? previous.command : `entry ${prevLogIndex}`
-  const receiver = nodeIn(position, to)
+  const receiver = nodeIn(gameState, to)
   const hasEntry = entryAt(receiver.log, prevLogIndex)?.term === prevLogTerm
   const learnsOfCommit = leaderCommit >= prevLogIndex && receiver.commitIndex < prevLogIndex
   if (!hasEntry || !learnsOfCommit) return `Do you have ${name}?`

@@ -1,24 +1,27 @@
-/** Replays a win on the student's own Raft, and says what in their code decided. */
+/**
+ * Replays a player's winning moves on the student's own Raft, and says whether it stays safe, and which part of their
+ * code is responsible.
+ */
 import { loadCode, timeLimit } from "../raft/scenes/load-raft.ts"
 import { raftForStudent } from "../raft/scenes/scene.ts"
 import { runWithin } from "../suite/time-limit.ts"
-import type { Rafts } from "./game.ts"
+import type { RaftPair } from "./game.ts"
 import type { Level } from "./level.ts"
 import type { Move } from "./moves.ts"
-import type { GameRaft } from "./position.ts"
-import { tryOn, type RaftTrial } from "./trial.ts"
+import type { GameRaft } from "./game-state.ts"
+import { replayOnRaft, type RaftTrial } from "./trial.ts"
 import { isUnwritten } from "../course/unwritten.ts"
 
 export interface YourRaftVerdict {
   /** `null` if the student's code did not run to the end. */
   readonly trial: RaftTrial | null
   readonly outcome: "holds" | "breaks" | "undecided"
-  /** Names of code are in backticks. */
+  /** The verdict in words. Identifiers in it are in backticks. */
   readonly text: string
 }
 
 /** @throws UsageError if the student's files do not load */
-export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<YourRaftVerdict> {
+export async function tryOnYours(level: Level, raftPair: RaftPair, moves: readonly Move[]): Promise<YourRaftVerdict> {
   const undecided = (text: string): YourRaftVerdict => ({ trial: null, outcome: "undecided", text })
   if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
 
@@ -32,9 +35,10 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
 
   const unwritten: string[] = []
   const raft = recordUnwritten(unwritten, code.raft)
-  const trial = runWithin(() => tryOn(raft, level, rafts, moves), timeLimit)?.value
+  const trial = runWithin(() => replayOnRaft(raft, level, raftPair, moves), timeLimit)?.value
 
-  // A kit without solutions has nothing to put in place of the student's later projects.
+  // Unwritten functions normally fall back to the reference, but a kit without solutions has no reference to fall back
+  // to.
   if (unwritten[0] !== undefined) return undecided(`These moves need more of your Raft: ${unwritten[0]}`)
   if (!trial) {
     return {
@@ -44,7 +48,7 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
     }
   }
 
-  return { trial, ...judge(trial, project, name) }
+  return { trial, ...verdictOf(trial, project, name) }
 }
 
 /**
@@ -62,7 +66,7 @@ function recordUnwritten(unwritten: string[], raft: GameRaft): GameRaft {
   return { ...raft, step }
 }
 
-function judge({ broken, turningPoint }: RaftTrial, project: number, name: string): Omit<YourRaftVerdict, "trial"> {
+function verdictOf({ broken, turningPoint }: RaftTrial, project: number, name: string): Omit<YourRaftVerdict, "trial"> {
   if (broken) {
     const text = `Yours breaks too, in move ${broken.at + 1}: ${broken.sentence} Look at \`${name}\` in project ${project}, or run \`npx workshop test ${project}\`.`
     return { outcome: "breaks", text }
@@ -74,8 +78,8 @@ function judge({ broken, turningPoint }: RaftTrial, project: number, name: strin
   }
 
   const { at, instead, how, because } = turningPoint
-  // `because` lists the handlers and triggers that acted. It lacks those that only wait, and the functions of project
-  // 4.
+  // Name the handlers and triggers that acted, which `because` lists. If the Raft was right by waiting, or if a plain
+  // function of project 4 decided, `because` does not have the cause, so name the whole export.
   const acted = how === "does" ? because.filter((part) => part.startsWith(`${name}.`)) : []
   const names = acted.length > 0 ? acted : [name]
   const parts = names.map((part) => `\`${part}\``).join(" and ")

@@ -1,4 +1,4 @@
-/** The data and the commands that the live cluster's page exchanges with its server. */
+/** The data and the commands that the live cluster's page (`lab --cluster`) exchanges with its HTTP backend. */
 import * as z from "zod/mini"
 import type { Health } from "../raft/cluster/local-cluster.ts"
 
@@ -27,14 +27,15 @@ export interface ServerData {
 /** The data for the live cluster page. All of it is sent several times a second. */
 export interface ClusterData {
   /** The label that says whose servers are running. */
-  readonly what: string
+  readonly label: string
   /** The current time. All times are in milliseconds since the start. */
   readonly now: number
   readonly servers: readonly ServerData[]
-  /** For each point in time, how long each client had been waiting. */
+  /** Samples over time. Each says how long each client had been waiting for a reply, in milliseconds. */
   readonly waits: readonly { readonly at: number; readonly times: readonly number[] }[]
+  /** How many of the clients' requests have got a reply. */
   readonly answered: number
-  /** How many of those answers have been checked. */
+  /** How many of those replies have been checked for linearizability. */
   readonly checked: number
   /** `working`: clients are running. `checking`: they have stopped. Any other value is the result. */
   readonly end: "working" | "checking" | "passed" | { readonly violation: string }
@@ -46,7 +47,7 @@ export const historyLength = 60_000
 export const clusterCommand = z.object({
   command: z.enum(["kill", "pause", "start", "cut off", "connect", "heal", "check", "resume", "send"]),
   /** The server's id or, for `send`, the command to send. */
-  what: z.string(),
+  argument: z.string(),
 })
 
 export type ClusterCommand = z.infer<typeof clusterCommand>

@@ -1,7 +1,12 @@
-/** Keeps a page's open answers, and the steps of its pictures, while the reader visits the lab. */
-import { positionOf, showStep } from "./player.ts"
+/**
+ * Saves a book page's state when the reader follows a picture's link to the lab, and restores it on their return. The
+ * state (the "bookmark") says which answers are unfolded, and which step each animated picture shows.
+ */
+import { currentStepIndex, showStep } from "./player.ts"
 
-/** In the tab's storage. A project's page has two addresses. */
+/**
+ * The page's key in `sessionStorage`. `folder/` and `folder/index.html` are the same page, so they get the same key.
+ */
 const storageKey = (): string => `bookmark:${location.pathname.replace(/index\.html$/, "")}`
 
 const answers = (): readonly HTMLDetailsElement[] => [...document.querySelectorAll("details")]
@@ -13,7 +18,7 @@ export function saveBookmarkBeforeLab(): void {
     if (!leadsToLab) return
 
     const bookmark = new URLSearchParams()
-    for (const player of players()) bookmark.set(player.id, String(positionOf(player)))
+    for (const player of players()) bookmark.set(player.id, String(currentStepIndex(player)))
     for (const [i, { open }] of answers().entries()) {
       if (open) bookmark.append("open", String(i))
     }
@@ -21,7 +26,7 @@ export function saveBookmarkBeforeLab(): void {
   })
 }
 
-/** A bookmark is used once, so that a later reading begins with closed answers. */
+/** Restores the page's bookmark, if there is one, and deletes it, so that a later visit begins with folded answers. */
 export function restoreBookmark(): void {
   const saved = sessionStorage.getItem(storageKey())
   if (saved === null) return
@@ -30,10 +35,10 @@ export function restoreBookmark(): void {
   const bookmark = new URLSearchParams(saved)
   for (const i of bookmark.getAll("open")) answers()[Number(i)]?.setAttribute("open", "")
   for (const player of players()) {
-    const position = Number(bookmark.get(player.id))
-    if (position > 0) showStep(player, position)
+    const stepIndex = Number(bookmark.get(player.id))
+    if (stepIndex > 0) showStep(player, stepIndex)
   }
 
-  // The open answers have moved the picture that the address names.
+  // Unfolding the answers has shifted the page, so scroll back to the picture that the URL's fragment names.
   document.getElementById(location.hash.slice(1))?.scrollIntoView()
 }

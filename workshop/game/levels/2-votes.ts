@@ -1,3 +1,4 @@
+/** The levels about granting and counting votes. */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
 export const votes: LevelGroup = {
@@ -10,7 +11,7 @@ export const votes: LevelGroup = {
       raft: "vote-twice",
       decidedIn: { project: 7, name: "election" },
       start: "",
-      moveTypes: ["timeout", "ask"],
+      moveTypes: ["timeout", "requestVote"],
       flaw: "A server can vote for more than one candidate in the same term.",
       goal: "two leaders",
       task: "*Put two servers in charge at once:* get two leaders in the same term.",
@@ -36,7 +37,7 @@ export const votes: LevelGroup = {
       decidedIn: { project: 7, name: "election" },
       servers: 5,
       start: "elect n1 with n2 n3",
-      moveTypes: ["timeout", "ask"],
+      moveTypes: ["timeout", "requestVote"],
       flaw: "A candidate counts how often it hears “yes”, and not who said it.",
       goal: "two leaders",
       task: "*Win without a majority:* get a second leader in a term that already has one.",

@@ -1,12 +1,19 @@
+/**
+ * The levels about delayed messages. One of them cannot be broken, so each offers `claims`: reasons why it might be
+ * safe.
+ */
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
-/** Each level explains its new move, since a student may come to it straight from a project. */
+/**
+ * The introductions to the two new moves. Every level repeats one, since a student may come to it straight from a
+ * project.
+ */
 const holdReply =
   "Messages can be late. Here, you can let a server's request arrive, but hold back the reply to it, and deliver that later."
 const holdRequest =
   "Messages can be late. Here, you can hold back a leader's request before it arrives, and deliver it later."
 
-/** The right reason in one level, and a wrong one in the others. */
+/** A reason for "it cannot be broken". It is right in the level `no-reply`, and wrong in the others. */
 const likeTheNetwork = "By losing or delaying messages, I could make real Raft behave just like this one."
 
 export const lateMessages: LevelGroup = {
@@ -19,7 +26,7 @@ export const lateMessages: LevelGroup = {
       raft: "count-old-votes",
       decidedIn: { project: 7, name: "election" },
       start: "",
-      moveTypes: ["timeout", "ask", "ask, hold reply"],
+      moveTypes: ["timeout", "requestVote", "requestVote, hold reply"],
       flaw: "A candidate counts a vote even if it was given in an earlier term.",
       goal: "two leaders",
       task: "*Win one election twice,* if you can: get two leaders in the same term.",
@@ -62,7 +69,7 @@ export const lateMessages: LevelGroup = {
       title: "Yes to what?",
       raft: "rep-match-guess",
       decidedIn: { project: 5, name: "replication" },
-      moveTypes: [...defaultSetup.moveTypes, "copy, hold reply"],
+      moveTypes: [...defaultSetup.moveTypes, "replicate, hold reply"],
       flaw: "When a follower replies “Got it”, the leader assumes that the follower has its whole log.",
       goal: "lost write",
       task: "*Mislead the leader,* if you can: let it say “saved”, then elect a server without that write.",
@@ -104,7 +111,7 @@ export const lateMessages: LevelGroup = {
       id: "no-reply",
       title: "No reply",
       raft: "silent-to-the-past",
-      moveTypes: [...defaultSetup.moveTypes, "copy, hold request"],
+      moveTypes: [...defaultSetup.moveTypes, "replicate, hold request"],
       flaw: "A server ignores a message from an older term without a reply, so it does not tell an old leader to stop.",
       goal: "lost write",
       task: "*Use the silence,* if you can: get a write saved that a later leader does not have.",
@@ -147,7 +154,7 @@ export const lateMessages: LevelGroup = {
       title: "Late post",
       raft: "log-truncate-always",
       decidedIn: { project: 4, name: "appendEntries" },
-      moveTypes: [...defaultSetup.moveTypes, "copy, hold request"],
+      moveTypes: [...defaultSetup.moveTypes, "replicate, hold request"],
       flaw: "When a follower is sent entries, it deletes everything that comes after them in its log.",
       goal: "lost write",
       task: "*Undo a copy,* if you can: make a saved write vanish from a follower, and elect a leader without it.",

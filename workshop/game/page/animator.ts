@@ -1,20 +1,20 @@
 /** Plays a narration on the board: each message travels, and then its effects appear. */
 import { html, type Markup } from "../../web/markup.ts"
-import type { Position } from "../position.ts"
+import type { GameState } from "../game-state.ts"
 import { sentencesIn, type MessageInFlight, type Sentence, type Narration } from "../narration.ts"
 
-/** In milliseconds: long enough to read a few words. */
+/** How long a message travels, in milliseconds. It is long enough to read a few words. */
 const flightTime = 850
 
 /** What has happened so far, and the message that is travelling. */
 interface NarrationFrame {
-  readonly position: Position
+  readonly gameState: GameState
   readonly sentences: readonly Sentence[]
   readonly flight: MessageInFlight | null
 }
 
 export class NarrationAnimator {
-  /** Set while a narration plays. */
+  /** What to draw just now; `null` unless a narration is playing. */
   frame: NarrationFrame | null = null
   /** Identifies the current call of `play`, so that an earlier call notices that it was skipped. */
   #run: symbol | null = null
@@ -24,22 +24,25 @@ export class NarrationAnimator {
     this.#draw = draw
   }
 
-  /** Resolves after the narration has ended or was skipped. With reduced motion, that is at once. */
+  /**
+   * Plays a narration, and resolves when it has ended or was skipped. If the player prefers reduced motion, it ends at
+   * once.
+   */
   async play(narration: Narration): Promise<void> {
     this.skip()
     const run = Symbol()
     this.#run = run
 
     const segments = matchMedia("(prefers-reduced-motion: reduce)").matches ? [] : narration.segments
-    let position = narration.before
+    let gameState = narration.before
     const told: Sentence[] = []
     for (const { flight, sentences, after } of segments) {
-      this.frame = { position, sentences: told, flight }
+      this.frame = { gameState, sentences: told, flight }
       this.#draw()
       if (flight) await new Promise((resolve) => setTimeout(resolve, flightTime))
       if (this.#run !== run) return
 
-      position = after
+      gameState = after
       told.push(...sentences)
     }
 
@@ -53,7 +56,10 @@ export class NarrationAnimator {
   }
 }
 
-/** Plain events run on as one paragraph. The flaw, a near miss and a failure each stand out below it. */
+/**
+ * Shows sentences grouped by kind. Ordinary events share one paragraph. The flaw, near misses and failures each get a
+ * highlighted paragraph below it.
+ */
 export function sentencesView(sentences: readonly Sentence[]): Markup {
   const paragraphs: Markup[] = []
   for (const kind of ["event", "flaw", "near miss", "failure"] as const) {
@@ -73,7 +79,7 @@ export function messagesView({ segments }: Narration): Markup | false {
   const flights = segments.map(({ flight }) => flight).filter((flight) => flight !== null)
   if (flights.length === 0) return false
 
-  const name = (place: string): string => (place === "network" ? "held back" : place)
+  const name = (endpoint: string): string => (endpoint === "network" ? "held back" : endpoint)
   const items = flights.map(({ from, to, words }) => html`<li>${name(from)} → ${name(to)}: ${words}</li>`)
   return html`<details>
     <summary>The messages of this move</summary>

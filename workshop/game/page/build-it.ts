@@ -2,13 +2,16 @@
 import { html, type Markup } from "../../web/markup.ts"
 import { pageData } from "../../web/page/common.ts"
 import { panelView } from "../../web/page/frame.ts"
-import type { GameData } from "../server.ts"
+import type { GameData } from "../backend.ts"
 
-const { isSite, isNewcomer = false, cloneCommands = [], projects } = pageData as GameData
+const { isStaticSite, isNewcomer = false, cloneCommands = [], projects } = pageData as GameData
 
 const pageOf = (project: number): string => `../projects/${projects[project - 1] ?? ""}/`
 
-/** Is shown above "Now build it", which would otherwise send a newcomer into the middle of the course unwarned. */
+/**
+ * Tells a student who has not started any project to begin with project 1. It is shown above "Now build it", which
+ * leads to a project in the middle of the course.
+ */
 export function whereToBeginView(project: number | undefined): Markup | false {
   if (!isNewcomer || project === undefined) return false
 
@@ -19,12 +22,13 @@ export function whereToBeginView(project: number | undefined): Markup | false {
 }
 
 /**
- * A student is sent to the project's page. A visitor has no clone yet, and is told how to begin.
+ * Shows the "Now build it" button. In a clone, it links to the project's page. On the static website, the visitor has
+ * no clone yet, so it opens instructions for getting one.
  * @param project  the number of the project that the game has just spoken of
  */
 export function buildItView(project = 1): Markup {
   const page = pageOf(project)
-  if (!isSite) return html`<a class="button" href="${page}">Now build it</a>`
+  if (!isStaticSite) return html`<a class="button" href="${page}">Now build it</a>`
 
   const commands = [...cloneCommands, "npm ci", "npm start"].join("\n")
   const where = cloneCommands.length > 0 ? "a terminal" : "a clone of the course's repository"

@@ -24,7 +24,10 @@ export interface Guide {
   readonly action: SceneAction | null
   /** Whether the reader is only watching a scene with notes. */
   readonly isWatching: boolean
-  /** Whether later steps are hidden, because the reader is predicting. */
+  /**
+   * Whether the reader is being asked for a prediction. Later steps are then hidden, since they would give the answer
+   * away.
+   */
   readonly isAsking: boolean
   /** The servers that are isolated at this point in the scene. */
   readonly isolated: readonly string[]
@@ -32,8 +35,11 @@ export interface Guide {
   readonly backTo: number | undefined
 }
 
-/** Where the current step lies among the scene's notes and the other steps that have something to tell. */
-interface NotePosition {
+/**
+ * Where the current step lies among the scene's "stops", which are the steps that the "Next" button leads to: those
+ * with a note, the first violation, and the like. All numbers are step indexes.
+ */
+interface NoteProgress {
   /** Whether any notes apply to the current branch and the selected Raft. */
   readonly hasNotes: boolean
   /** The latest note up to the current step. */
@@ -49,14 +55,14 @@ interface NotePosition {
   readonly endsAt: number
   /** The step that the "Next" button leads to. */
   readonly nextStop: number | undefined
-  /** The step from which "Next" leads here. Beyond the last stop, it is the step before. */
+  /** The step that the "Back" button leads to: the previous stop or, after the last stop, simply the previous step. */
   readonly previousStop: number
 }
 
-interface GuideContent extends NotePosition {
+interface GuideContent extends NoteProgress {
   /** Asks the reader to predict a reply. */
   readonly question: Markup | null
-  /** Given only when there is nothing else to tell. */
+  /** The suggested next action. It is given only when there is no note or question to show. */
   readonly advice: Advice | null
   readonly isWatching: boolean
 }
@@ -76,8 +82,8 @@ export function guideFor(session: LabSession): Guide {
 
 function chooseContent(session: LabSession): GuideContent {
   const { replay, difference, isPredicting, pendingAction, raft, at } = session
-  const position = notePositionOf(session)
-  const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = position
+  const noteProgress = noteProgressOf(session)
+  const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = noteProgress
 
   const wantsPrediction = pendingAction !== null || isPredicting || noteAsks
   const question = wantsPrediction ? nextQuestionView(session) : null
@@ -88,10 +94,10 @@ function chooseContent(session: LabSession): GuideContent {
   const state = replay.states[at]
   const advice = state && needsAdvice ? advise(state) : null
 
-  return { ...position, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
+  return { ...noteProgress, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
 }
 
-function notePositionOf(session: LabSession): NotePosition {
+function noteProgressOf(session: LabSession): NoteProgress {
   const { replay, difference, isPredicting, raft, scene, tree, at } = session
   const brokenAt = firstViolation(replay.states)
   const departsAt = difference && scene.notes.length > 0 ? difference.at : Infinity
@@ -211,7 +217,7 @@ function isolatedIn({ scene, tree, replay, at }: LabSession): readonly string[] 
   return nextNote.away.filter((id) => !connected.includes(id))
 }
 
-/** Takes the place of the notes from the step at which they no longer describe the selected Raft. */
+/** Shows a notice instead of the scene's notes, from the step at which they no longer describe the selected Raft. */
 function departureView(states: readonly ClusterState[], departure: number, isEnd: boolean): Markup {
   const ending = isEnd && describeEnding(states)
   const endingNote = ending && html`<p class="note">${ending}</p>`
@@ -230,11 +236,19 @@ function notesOf({ scene, tree, difference }: LabSession): readonly Note[] {
 }
 
 /** Yes and no buttons, used to predict a reply or to continue. */
-const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
-  ["Yes", "No"].map((word) => html`<button class="next" data-${what}="${to ?? word.toLowerCase()}">${word}</button>`)
+const yesOrNo = (attribute: "guess" | "walk", to?: number): readonly Markup[] =>
+  ["Yes", "No"].map(
+    (word) => html`<button class="next" data-${attribute}="${to ?? word.toLowerCase()}">${word}</button>`,
+  )
 
 /** A button that runs the same scene on another Raft, shown only if the comparison is useful. */
-function otherRaftView({ scene, raft, difference, replay, data: { changed, isSite } }: LabSession): Markup | false {
+function otherRaftView({
+  scene,
+  raft,
+  difference,
+  replay,
+  data: { changed, isStaticSite },
+}: LabSession): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
   const hasNotes = scene.notes.length > 0
@@ -252,7 +266,7 @@ function otherRaftView({ scene, raft, difference, replay, data: { changed, isSit
 
   const [basicRafts, fullRafts] = referenceAndStudentNames
   const [reference, yours] = bug.isFull ? fullRafts : basicRafts
-  return isSite
+  return isStaticSite
     ? button(reference, "a correct Raft")
     : button(yours, "your Raft (or the reference, until you write it)")
 }

@@ -10,7 +10,7 @@ import { rowOf, describeTally } from "../../web/board/row.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { deliverableMessages } from "./controls.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
-import { fieldsOf, isOpaque } from "./descriptions.ts"
+import { fieldsOf, isProgramMessage } from "./descriptions.ts"
 import type { LabSession } from "./lab-session.ts"
 
 /**
@@ -46,36 +46,42 @@ export function serversView(
 const messageIn = (action: Action | null): Message | undefined =>
   action && "message" in action ? action.message : undefined
 
-/** All messages. The first is the one that the chosen server's button delivers. */
+/**
+ * Returns the messages to draw while the reader acts by hand: all that can be delivered, beginning with the one that
+ * the chosen server's button delivers.
+ */
 function messagesByHand(state: ClusterState, next: Action | null, { chosen }: ServerSelection): readonly Message[] {
   const isNext = (message: Message): number => Number(message === messageIn(next))
   const isForChosen = ({ to }: Message): number => Number(to === chosen)
   return deliverableMessages(state).toSorted((a, b) => isForChosen(b) - isForChosen(a) || isNext(b) - isNext(a))
 }
 
-/** A scene leaves many messages in flight for good. Returns those that it goes on with, then those just sent. */
+/**
+ * Returns the messages to draw while the reader watches a scene: those that a later step uses, and then those just
+ * sent. A scene leaves many other messages in flight for good.
+ */
 function messagesInScene(
-  { inFlight, frame }: ClusterState,
+  { inFlight, stepRecord }: ClusterState,
   later: readonly ClusterState[],
   isolated: readonly string[],
 ): readonly Message[] {
   const usedLater = later.flatMap(({ action }) => messageIn(action) ?? [])
-  const justSent = frame?.sent.filter(({ to }) => !isolated.includes(to)) ?? []
+  const justSent = stepRecord?.sent.filter(({ to }) => !isolated.includes(to)) ?? []
   return [...new Set([...usedLater, ...justSent])].filter((message) => inFlight.includes(message))
 }
 
-function toShown(message: Message, { frame, inFlight }: ClusterState): ShownMessage {
+function toShown(message: Message, { stepRecord, inFlight }: ClusterState): ShownMessage {
   const { from, to, term } = message
   const id = inFlight.indexOf(message)
-  const motion = frame?.sent.includes(message) ? "travels" : undefined
-  if (isOpaque(message)) return { id, from, to, term, motion, words: [message.name, message.text] }
+  const motion = stepRecord?.sent.includes(message) ? "travels" : undefined
+  if (isProgramMessage(message)) return { id, from, to, term, motion, words: [message.name, message.text] }
   return { ...shownMessage(message), id, motion }
 }
 
 /** The read that the server has just answered or refused, or those that wait. */
-function describeReads(node: RaftNode, { frame }: ClusterState): string | undefined {
-  const result = frame?.reads.at(-1)
-  if (result && frame?.after?.id === node.id) return describeRead(result)
+function describeReads(node: RaftNode, { stepRecord }: ClusterState): string | undefined {
+  const result = stepRecord?.reads.at(-1)
+  if (result && stepRecord?.after?.id === node.id) return describeRead(result)
 
   const waiting = waitingReads(node)
   if (waiting.length === 0) return undefined
@@ -93,7 +99,7 @@ const fields = {
 const maxListedEntries = 12
 
 /**
- * A line for each server. Each field leads to the step that last changed it.
+ * Lists each server's fields, as buttons. A click on a field goes to the step that last changed it.
  * @param chosen  the server whose role, term and last entries are listed too
  */
 export function fieldsView({ nodes }: ClusterState, chosen: string | null): Markup {

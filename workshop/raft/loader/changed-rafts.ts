@@ -14,7 +14,7 @@ import { parseRaftName } from "./raft-name.ts"
 export interface ChangedRaft {
   readonly id: string
   /** The change, as a clause. */
-  readonly what: string
+  readonly description: string
   /** Whether it includes project 11. */
   readonly isFull: boolean
   /** Whether it is a correct Raft in spite of the change. */
@@ -40,14 +40,22 @@ export interface Planted {
 
 const loadableStages = [...raftStages, fullStage]
 
-/** The correct variants that `changedRafts` lists. They look like bugs. */
+/** The ids of the correct variants that `changedRafts` lists. They were chosen because they look like bugs. */
 const safeVariants = ["silent-to-the-past"]
 
-/** The chapters that `as-raft.ts` enables. A bug in another of project 11's files would change nothing in the lab. */
+/**
+ * The files of the project 11 chapters that the lab runs (see `as-raft.ts`). A bug in any other file of project 11
+ * would change nothing in the lab.
+ */
 const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
 
 const voteNotSaved: RaftChange = {
-  raft: { id: "vote-not-saved", what: "does not save its vote, so a restart forgets it", isFull: false, isSafe: false },
+  raft: {
+    id: "vote-not-saved",
+    description: "does not save its vote, so a restart forgets it",
+    isFull: false,
+    isSafe: false,
+  },
   unsafe: 3,
   bundle: () => bundleEntryText(referenceSource, "forgetful"),
 }
@@ -57,13 +65,13 @@ const voteNotSaved: RaftChange = {
  * give away the bug that they have to find.
  */
 const ticketA: RaftChange = {
-  raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
+  raft: { id: "ticket-a", description: "the one in project 9's first ticket", isFull: false, isSafe: false },
   unsafe: 3,
   bundle: () => bundleEntryText(referenceSource, "ticketA"),
 }
 
 const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): RaftChange => ({
-  raft: { id: bug.id, what: bug.description, isFull: stage === fullStage, isSafe },
+  raft: { id: bug.id, description: bug.description, isFull: stage === fullStage, isSafe },
   planted: { stage, bug },
   unsafe: "unsafe" in bug ? bug.unsafe : undefined,
   bundle: () => mutantText(stage, bug),
@@ -141,7 +149,7 @@ export function changedRafts(): readonly ChangedRaft[] {
 }
 
 /**
- * Also finds the planted bugs that are not on the list.
+ * Finds a changed Raft for the lab by its id. It also finds the planted bugs that `changedRafts` does not list.
  * @throws UsageError if the lab cannot run such a Raft
  */
 export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft

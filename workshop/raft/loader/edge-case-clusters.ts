@@ -1,8 +1,9 @@
 /**
- * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind
- * of name, or a membership change. So `search` and `simulate` end with runs in edge-case clusters. Each differs from a
- * new cluster in a single way, which one sentence describes. Only the Raft is wrapped, so anyone's tools can run it,
- * and a trace still has n1 to n3 and small indexes.
+ * Builds "edge-case clusters", which start in an unusual state: with a large term or index, a long log, unusual server
+ * names, or a membership change in progress. Some bugs need such a state, and a new cluster never reaches it in a short
+ * run. So `search` and `simulate` end with runs in these clusters.
+ * ¶ Each differs from a new cluster in a single way, which one sentence describes. Only the Raft is wrapped, so
+ * anyone's tools can run it, and a trace still has n1 to n3 and small indexes.
  */
 import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
@@ -20,8 +21,8 @@ export const edgeCaseSeed = (seed: number): number => firstSeed + (seed % (seedC
 
 export interface EdgeCaseCluster {
   readonly raft: Raft
-  /** What the reader of a trace must know. */
-  readonly what: string
+  /** A sentence that tells the reader of a trace how this cluster differs from a new one. */
+  readonly description: string
 }
 
 type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => EdgeCaseCluster
@@ -39,7 +40,7 @@ const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: Server
   initialNode: (id) => ({ ...raft.initialNode(id, ids), ...fields(id) }),
 })
 
-/** A number that is about to gain a digit or a bit. */
+/** Returns a number 2 to 4 below a power of ten or of two, so that a short run makes it gain a digit or a bit. */
 function nearlyRound(random: Random): number {
   const round = random.pick([10, 100, 256, 1000, 2 ** 16, 1e6, 2 ** 31, 2 ** 32])
   const distance = 2 + random.below(3)
@@ -48,10 +49,16 @@ function nearlyRound(random: Random): number {
 
 const lateTerm: CreateCluster = (raft, ids, random) => {
   const currentTerm = nearlyRound(random)
-  return { raft: beginningWith(raft, ids, () => ({ currentTerm })), what: `The servers begin in term ${currentTerm}.` }
+  return {
+    raft: beginningWith(raft, ids, () => ({ currentTerm })),
+    description: `The servers begin in term ${currentTerm}.`,
+  }
 }
 
-/** A few more entries than a limit that someone might choose, such as 100 or 1024. */
+/**
+ * Returns a list of entries that is slightly longer than a limit that someone might choose, such as 10, 100, 256 or
+ * 1024.
+ */
 function manyEntries(random: Random): readonly Entry[] {
   const length = random.pick([12, 103, 103, 260, 1030, 1030])
   return Array.from({ length }, (_, i) => ({ term: 1, command: `old ${i + 1}` }))
@@ -72,12 +79,13 @@ const longLogs: CreateCluster = (raft, ids, random) => {
       currentTerm: 1,
       log: logOf(entries.slice(0, lengths[ids.indexOf(id)])),
     })),
-    what: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(shares)}.`,
+    description: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(shares)}.`,
   }
 }
 
 const longConflict: CreateCluster = (raft, ids, random) => {
-  if (ids.length < 3) return longLogs(raft, ids, random) // the others are no majority
+  // With fewer than three servers, those other than n1 are no majority, and could not have committed an entry.
+  if (ids.length < 3) return longLogs(raft, ids, random)
 
   const entries = manyEntries(random)
   const sharedLength = random.pick([0, 0, entries.length - 3])
@@ -88,7 +96,7 @@ const longConflict: CreateCluster = (raft, ids, random) => {
   const rest = { log, commitIndex: index, lastApplied: index }
   return {
     raft: beginningWith(raft, ids, (id) => ({ currentTerm: 2, ...(id === "n1" ? old : rest) })),
-    what: `n1 has ${entries.length} entries from term 1. The others have committed an entry from term 2, at index ${index}.`,
+    description: `n1 has ${entries.length} entries from term 1. The others have committed an entry from term 2, at index ${index}.`,
   }
 }
 
@@ -104,11 +112,14 @@ const changingMembers: CreateCluster = (raft, ids, random) => {
   const oldVoters = isFirstNew ? last : first
   return {
     raft: beginningWith(raft, ids, () => ({ voters, oldVoters })),
-    what: `The members are changing: \`voters\` has ${formatList(voters)}, and \`oldVoters\` has ${formatList(oldVoters)}.`,
+    description: `The members are changing: \`voters\` has ${formatList(voters)}, and \`oldVoters\` has ${formatList(oldVoters)}.`,
   }
 }
 
-/** Names that contain each other, that are numbers, that differ only in case, and that end alike. */
+/**
+ * Unusual ways to name the nth server. The names are prefixes of each other (n1, n10, n11, or 1, 11, 111), are numbers
+ * from 0, differ only in case, or have the same ending.
+ */
 export const edgeCaseNames: readonly ((n: number) => ServerId)[] = [
   (n) => `n${n.toString(2)}`,
   (n) => "1".repeat(n),
@@ -120,7 +131,7 @@ export const edgeCaseNames: readonly ((n: number) => ServerId)[] = [
 const otherNames: CreateCluster = (raft, ids, random) => {
   const nameOf = random.pick(edgeCaseNames)
   const names = ids.map((_, i) => nameOf(i + 1))
-  const view = (from: readonly ServerId[], to: readonly ServerId[]): View => ({
+  const view = (from: readonly ServerId[], to: readonly ServerId[]): Translation => ({
     name: (id) => to[from.indexOf(id)] ?? id,
     shift: 0,
   })
@@ -128,7 +139,7 @@ const otherNames: CreateCluster = (raft, ids, random) => {
   const renamings = ids.map((id, i) => `${id} is "${names[i]}"`)
   return {
     raft: translated(raft, view(ids, names), view(names, ids)),
-    what: `The Raft knows the servers by other names: ${formatList(renamings)}.`,
+    description: `The Raft knows the servers by other names: ${formatList(renamings)}.`,
   }
 }
 
@@ -142,28 +153,31 @@ const afterSnapshot: CreateCluster = (raft, ids, random) => {
   }
 
   const compacted = beginningWith(raft, ids, () => start)
-  const view = (shift: Index): View => ({ name: (id) => id, shift })
+  const view = (shift: Index): Translation => ({ name: (id) => id, shift })
   return {
     raft: translated(compacted, view(index), view(-index)),
-    what: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
+    description: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
   }
 }
 
-/** Changes names and indexes between the tools and the Raft. Fields that the Raft has added stay as they are. */
-interface View {
+/**
+ * A translation between what the tools see and what the Raft sees: `name` maps a server's id, and `shift` is added to
+ * every log index. Fields that the Raft has added are not translated.
+ */
+interface Translation {
   readonly name: (id: ServerId) => ServerId
   readonly shift: Index
 }
 
 /** Wraps a Raft: `inward` translates what it is given, and `outward` translates its results back. */
-function translated(raft: Raft, inward: View, outward: View): Raft {
+function translated(raft: Raft, inward: Translation, outward: Translation): Raft {
   return {
     initialNode: (id, voters) => translateNode(outward, raft.initialNode(inward.name(id), voters.map(inward.name))),
     step: (node, event) => {
       const innerEvent = "from" in event ? translateMessage(inward, event) : event
       const { state, effects, because } = raft.step(translateNode(inward, node), innerEvent)
 
-      // The tools see no base, and have no snapshot to send.
+      // The tools see a log that starts at index 0 and have no snapshot to send, so requests for one are dropped.
       const shown = effects.filter(({ type }) => type !== "needSnapshot")
       return {
         state: translateNode(outward, state),
@@ -174,7 +188,7 @@ function translated(raft: Raft, inward: View, outward: View): Raft {
   }
 }
 
-function translateNode({ name, shift }: View, node: RaftNode): RaftNode {
+function translateNode({ name, shift }: Translation, node: RaftNode): RaftNode {
   const { log } = node
   const byPeer = (indexes: RaftNode["nextIndex"]) =>
     Object.fromEntries(Object.entries(indexes).map(([peer, index]) => [name(peer), index + shift]))
@@ -194,7 +208,7 @@ function translateNode({ name, shift }: View, node: RaftNode): RaftNode {
   }
 }
 
-function translateMessage({ name, shift }: View, original: Message): Message {
+function translateMessage({ name, shift }: Translation, original: Message): Message {
   const message = { ...original, from: name(original.from), to: name(original.to) }
   if (message.type === "AppendEntries") {
     return { ...message, prevLogIndex: message.prevLogIndex + shift, leaderCommit: message.leaderCommit + shift }
@@ -205,7 +219,7 @@ function translateMessage({ name, shift }: View, original: Message): Message {
   return message.type === "RequestVote" ? { ...message, lastLogIndex: message.lastLogIndex + shift } : message
 }
 
-function translateEffect(view: View, effect: Effect): Effect {
+function translateEffect(view: Translation, effect: Effect): Effect {
   if (effect.type === "send") return { ...effect, message: translateMessage(view, effect.message) }
   if (effect.type === "refused") return { ...effect, leader: effect.leader && view.name(effect.leader) }
   return "index" in effect ? { ...effect, index: effect.index + view.shift } : effect

@@ -1,10 +1,14 @@
+/** Runs a bundled module in this process, and maps its stack traces back to the student's files. */
 import { SourceMap, type SourceMapPayload } from "node:module"
 import { Script } from "node:vm"
 import { deepFreeze } from "../../suite/freeze.ts"
 import type { Location } from "../../lib/location.ts"
 
-/** The source maps of the evaluated modules, in base 64. Stack traces call the module at position N `bundle-N.cjs`. */
-const maps: string[] = []
+/**
+ * The source maps of the evaluated modules, in Base64. In a stack trace, the module whose map has index N is called
+ * `bundle-N.cjs`.
+ */
+const sourceMaps: string[] = []
 
 /**
  * Evaluates a CommonJS module from `loader.ts`, which may call `freeze`.
@@ -12,8 +16,8 @@ const maps: string[] = []
  */
 export function evaluate(text: string, require: NodeJS.Require): unknown {
   const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
-  const filename = map === undefined ? "bundle.cjs" : `bundle-${maps.length}.cjs`
-  if (map !== undefined) maps.push(map)
+  const filename = map === undefined ? "bundle.cjs" : `bundle-${sourceMaps.length}.cjs`
+  if (map !== undefined) sourceMaps.push(map)
 
   // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an
   // error.
@@ -28,14 +32,17 @@ export function evaluate(text: string, require: NodeJS.Require): unknown {
 /** Matches a line of a stack trace, and captures the file, the row and the column. */
 const stackFrame = /^ +at (.+):(\d+):(\d+)\)?$/gm
 
-/** Matches a path from its last `projects/` on, unless it leads to a given file. */
+/**
+ * Matches a path from its last `projects/` on, unless it leads into a project's `given/` folder, which has the provided
+ * code.
+ */
 const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
 
 /** The topmost stack frame in a student's project, in any language, such as `projects/04-the-log/index.ts:12`. */
 export function studentFrameOf({ stack = "" }: Error): Location | undefined {
   for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
     const moduleNumber = /bundle-(\d+)\.cjs$/.exec(file)?.[1]
-    const map = maps[Number(moduleNumber)]
+    const map = sourceMaps[Number(moduleNumber)]
     const location =
       map === undefined ? { file, line: Number(row) } : originalLocation(map, Number(row), Number(column))
     if (!location) continue

@@ -1,3 +1,7 @@
+/**
+ * Finds the code that a command or a page is asked to run: the student's, the reference solution, or the code in a
+ * folder.
+ */
 import { importedStages } from "../../course/project-files.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import { findSubject, codeSourceForTool, referenceSource, type CodeSource } from "../../run/code-source.ts"
@@ -34,11 +38,11 @@ export async function loadForPage<T>(
   noun: string,
   last: Stage,
   on: Whose | undefined,
-  load: (source: CodeSource, what: string) => Promise<T>,
+  load: (source: CodeSource, label: string) => Promise<T>,
 ): Promise<T> {
-  const what = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`
+  const label = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`
   try {
-    return await load(findCode(name, last, on), what)
+    return await load(findCode(name, last, on), label)
   } catch (error) {
     const isNotWritten = error instanceof NothingWritten || isUnwritten(error)
     if (name !== "mine" || !isNotWritten) throw error

@@ -133,7 +133,10 @@ export function toSceneAction(action: Action, world: Pick<World, "inFlight">): S
   return request === "choose" ? toExactProposal(action) : { type: request ?? "propose", server: action.server }
 }
 
-/** How a message is identified depends on which other messages are in flight. */
+/**
+ * Converts an action on a message to a scene's action, which identifies the message by its type, sender and receiver,
+ * and by how many newer such messages are in flight.
+ */
 export function toMessageAction(
   type: MessageAction["type"],
   message: Message,
@@ -142,10 +145,10 @@ export function toMessageAction(
   const kind = { messageType: message.type, from: message.from, to: message.to }
   const matching = messagesLike(kind, inFlight)
 
-  let position = matching.indexOf(message)
-  if (position === -1) position = matching.findIndex((other) => isSame(other, message))
+  let index = matching.indexOf(message)
+  if (index === -1) index = matching.findIndex((other) => isSame(other, message))
 
-  return { type, ...kind, newer: matching.length - 1 - position }
+  return { type, ...kind, newer: matching.length - 1 - index }
 }
 
 export function toExactProposal({ server, command }: Extract<Action, { readonly type: "propose" }>): ExactProposal {

@@ -1,4 +1,7 @@
-/** The game's page as the built site has it, in a browser the size of a phone. */
+/**
+ * Tests the game's page, as the static website has it, in a browser. The window has the size of a phone unless a test
+ * says otherwise.
+ */
 import { gzipSync } from "node:zlib"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
@@ -6,7 +9,7 @@ import type { Files } from "../../lib/files.ts"
 import { lessons } from "../../game/guide.ts"
 import { findLevel, levels } from "../../game/levels/index.ts"
 import { formatMove, parseMoves, serversIn } from "../../game/moves.ts"
-import { gameFiles } from "../../game/server.ts"
+import { gameFiles } from "../../game/backend.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
 import {
   accessibilityProblems,
@@ -23,7 +26,7 @@ let browser: Browser
 let files: Files
 
 beforeAll(async () => {
-  const game = await gameFiles({ isSite: true })
+  const game = await gameFiles({ isStaticSite: true })
   const site = new Map(await staticLabFiles())
   for (const [name, file] of game) site.set(`lab/${name}`, file)
   files = site

@@ -1,4 +1,7 @@
-/** Reads `workshop book` in a fresh clone. The clone gets the pages that `npm run docs` has built, to save a build. */
+/**
+ * Tests the pages that `workshop book` serves in a fresh clone. The clone gets the pages that `npm run docs` has built,
+ * to save a build.
+ */
 import { once } from "node:events"
 import { cpSync } from "node:fs"
 import { join } from "node:path"
@@ -6,7 +9,7 @@ import { createInterface } from "node:readline"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import { documents, rewrite } from "../../book/pages.ts"
-import { repositoryAddress } from "../../book/repository.ts"
+import { repositoryUrl } from "../../book/repository.ts"
 import { pictureSources } from "../../book/scene-pictures.ts"
 import { findLevel } from "../../game/levels/index.ts"
 import { git } from "../../lib/git.ts"
@@ -18,7 +21,10 @@ import { addPrivateFiles } from "../classroom/leaks.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
 
-/** Its folder has a # in its name, so the tests fail if private files or a student's work cause a build. */
+/**
+ * A student's clone. Its folder has a # in its name, where the book cannot be built. So the tests fail if private files
+ * or a student's work trigger a build.
+ */
 const clone = new SharedClone()
 const newcomer = new SharedClone()
 const introduction = "docs/learn/introduction.html"
@@ -29,7 +35,7 @@ beforeAll(async () => {
   for (const { path } of [clone, newcomer]) {
     cpSync(join(stateFolder, "book.bin"), join(path, ".workshop/book.bin"))
     git(path, ["init"])
-    git(path, ["remote", "add", "origin", repositoryAddress() ?? "none"]) // the front page has this address
+    git(path, ["remote", "add", "origin", repositoryUrl() ?? "none"]) // the front page has this address
   }
   addPrivateFiles(clone)
   if (hasBrowser) browser = await launchBrowser()

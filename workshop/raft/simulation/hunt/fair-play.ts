@@ -15,12 +15,15 @@ export class NemesisError extends Error {
   override readonly name = "NemesisError"
 }
 
-/** More than every kind of attack on every server and message of a step. */
+/**
+ * The most attacks that a nemesis may return for one step. It is enough for every kind of attack on every server and
+ * message.
+ */
 const maxAttacks = 100
 
 /**
- * The nemesis gets frozen data, and the simulator gets copies of its attacks. Those that are not in `attack.ts` cause a
- * `NemesisError`.
+ * Wraps a nemesis so that it cannot cheat. The nemesis gets frozen data, and the simulator gets validated copies of its
+ * attacks. An attack that `attack.ts` does not define causes a `NemesisError`.
  */
 export function withFairPlay(create: CreateNemesis): CreateNemesis {
   return (random) => {
@@ -56,7 +59,7 @@ const time = z.custom<number>((value) => typeof value === "number" && value >= 0
 const message = z.custom<Message>((value) => value !== undefined, "expected one of the messages in `sent`")
 const server = z.string("expected a server's id, such as `after.id`")
 
-const shape = z.discriminatedUnion(
+const attackSchema = z.discriminatedUnion(
   "kind",
   [
     z.strictObject({ kind: z.literal(["crash", "isolate", "hurry"]), server, for: time }),
@@ -68,7 +71,7 @@ const shape = z.discriminatedUnion(
 )
 
 function parseAttack(value: unknown, seen: Seen): Attack {
-  const parsed = shape.safeParse(value)
+  const parsed = attackSchema.safeParse(value)
   if (!parsed.success) {
     const [issue] = parsed.error.issues
     const field = issue?.path[0]

@@ -22,7 +22,8 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
   const rows = rowsOf(run)
   const keyTime = keyTimeOf(run)
 
-  // What follows that time shows why the attack went no further, or why the cluster did not recover.
+  // The rows after the key time are shown too, since they tell why the attack went no further, or why the cluster did
+  // not recover.
   const center = rows.findLastIndex(({ at }) => at <= keyTime)
   const to = Math.min(rows.length, Math.max(maxRows, center + Math.ceil(maxRows / 2)))
   const from = Math.max(0, to - maxRows)
@@ -32,8 +33,9 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
 }
 
 /**
- * The time that matters most: that of the violation; or, if the cluster did not recover, of the last attack that never
- * ends. Without a violation, it is that of the last of the ticket's preconditions that the run has met.
+ * Returns the time around which a shortened table is centred. For a safety violation, it is the time of the violation.
+ * If the cluster did not recover, it is the time of the last attack that never ends. Without a violation, it is the
+ * time at which the run met the last of the ticket's preconditions that it reached.
  */
 function keyTimeOf({ violation, happenings, reached = [] }: Shown): Millis {
   if (!violation) return reached.at(-1)?.at.now ?? 0
@@ -59,7 +61,7 @@ function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] 
     const at = happening.now
     const preconditions = reached
       .filter((met) => met.at === happening)
-      .map(({ precondition }) => cyan(`▶ ${precondition.what}`))
+      .map(({ precondition }) => cyan(`▶ ${precondition.description}`))
     const note = describe(happening, preconditions.length > 0 || at === violation?.at)
     if (note === undefined) continue
     rows.push({ at, cells: happening.nodes.map((node) => cellOf(node, affected)), note })
@@ -143,12 +145,12 @@ function describeAttacks(attacks: readonly Attack[]): readonly string[] {
     if ("server" in attack) {
       onServers.push(describeServerAttack(attack))
     } else {
-      const what = describeMessageAttack(attack)
-      receivers.set(what, [...(receivers.get(what) ?? []), attack.message.to])
+      const description = describeMessageAttack(attack)
+      receivers.set(description, [...(receivers.get(description) ?? []), attack.message.to])
     }
   }
 
-  const onMessages = [...receivers].map(([what, to]) => `${what} (to ${to.join(", ")})`)
+  const onMessages = [...receivers].map(([description, to]) => `${description} (to ${to.join(", ")})`)
   return onServers.length > 0 ? [onServers.join(", "), ...onMessages] : onMessages
 }
 
@@ -158,10 +160,10 @@ function describeServerAttack({ kind, server, for: duration }: Extract<Attack, {
 }
 
 function describeMessageAttack(attack: Extract<Attack, { message: Message }>): string {
-  const what = `${attack.kind} ${nameOf(attack.message)}`
-  if (attack.kind === "delay") return `${what} by ${formatMillis(attack.by)}`
-  if (attack.kind === "duplicate") return `${what} after ${formatMillis(attack.after)}`
-  return what
+  const description = `${attack.kind} ${nameOf(attack.message)}`
+  if (attack.kind === "delay") return `${description} by ${formatMillis(attack.by)}`
+  if (attack.kind === "duplicate") return `${description} after ${formatMillis(attack.after)}`
+  return description
 }
 
 function formatMillis(time: Millis): string {

@@ -1,4 +1,7 @@
-/** The adapters in docs/adapters, with edits that plant bugs. */
+/**
+ * Helpers for the tests of `--program`. They copy the example adapters in docs/adapters, and plant bugs in the copies
+ * by replacing text.
+ */
 
 import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs"
@@ -102,7 +105,7 @@ export async function expectSameInLab(choice: ProgramChoice, out: string): Promi
   onTestFinished(() => opened?.close())
 
   const { replay } = await loadProgram(opened)
-  const last = replay({ ...scene, seed: 1 }).frames.at(-1)
+  const last = replay({ ...scene, seed: 1 }).stepRecords.at(-1)
   const violation = last?.broken ?? last?.brokenInvariant
 
   expect(violation?.property).toBe(scene.title)

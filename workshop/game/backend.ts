@@ -1,4 +1,7 @@
-/** The game's files, and the answers to its page. The lab's server serves both. */
+/**
+ * The game's part of the local HTTP backend: the page's files, and the handlers of its requests. `lab/lab-server.ts`
+ * serves both.
+ */
 import { join } from "node:path"
 import * as z from "zod"
 import { stages } from "../course/stages.ts"
@@ -10,7 +13,7 @@ import { saveWin, wonLevels } from "../run/saved-results.ts"
 import { changedRafts, raftText } from "../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { pageFiles } from "../web/page-files.ts"
-import { answerQuestion, raftsOf, type GameAnswers } from "./answers.ts"
+import { handleGameRequest, loadRaftPair, type GameResponses } from "./requests.ts"
 import { playGame } from "./game.ts"
 import type { Level } from "./level.ts"
 import { findLevel } from "./levels/index.ts"
@@ -20,26 +23,35 @@ import type { OtherPages } from "../lab/lab-server.ts"
 
 /** The data embedded in the game's page. */
 export interface GameData {
-  /** Whether this is the built site, where Raft runs in the browser. */
-  readonly isSite: boolean
-  /** Whether the student had started no project when the server began. */
+  /** Whether the page is on the static website. That has no backend, so Raft runs in the browser. */
+  readonly isStaticSite: boolean
+  /** Whether the student had not started any project when the backend was started. */
   readonly isNewcomer?: boolean
-  /** How a visitor gets the course, if its address is known. */
+  /** The commands that clone the course's repository, if its URL is known. */
   readonly cloneCommands?: readonly string[]
   /** The names of the projects' folders, in order. */
   readonly projects: readonly string[]
 }
 
-/** What only a server can answer. */
-export interface ServerAnswers extends GameAnswers {
+/**
+ * The responses of the backend. It handles two more kinds of request than the browser can, since they need the
+ * student's files.
+ */
+export interface BackendResponses extends GameResponses {
   readonly yours: YourRaftVerdict
-  /** The ids of the levels that were won in this clone. If the question's game is a win, it is added first. */
+  /**
+   * The ids of the levels that were won in this clone. If the request's moves win its level, that win is recorded
+   * first.
+   */
   readonly won: readonly string[]
 }
 
 export const gamePage = "play.html"
 
-/** The game's files belong beside the lab's: the page links to the lab, and on the site it loads the lab's Rafts. */
+/**
+ * Builds the game's files. They must be served in the same folder as the lab's: the page links to the lab, and on the
+ * static website it loads the lab's Raft modules.
+ */
 export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
   const folder = join(root, "workshop/game/page")
   const description = "A puzzle game. Each level's Raft lacks one rule, and you show what that costs."
@@ -49,19 +61,22 @@ export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
   )
 }
 
-/** The game, for the lab's server. A kit without suites has no Rafts to play with. */
-export async function gameOnServer(): Promise<OtherPages> {
+/**
+ * Returns the game's files and request handler, for the lab's HTTP server. A kit without suites has no planted bugs, so
+ * it gets no files.
+ */
+export async function gameBackend(): Promise<OtherPages> {
   const handle: OtherPages["handle"] = (request) => {
-    const question = gameQuestion.safeParse(request)
-    return question.success ? answerOnServer(question.data) : undefined
+    const parsed = gameRequest.safeParse(request)
+    return parsed.success ? handleInBackend(parsed.data) : undefined
   }
 
   const hasRafts = changedRafts().length > 0
-  const files = hasRafts ? await gameFiles({ isSite: false, isNewcomer: hasStartedNothing() }) : new Map()
+  const files = hasRafts ? await gameFiles({ isStaticSite: false, isNewcomer: hasStartedNothing() }) : new Map()
   return { files, handle }
 }
 
-const gameQuestion = z.object({
+const gameRequest = z.object({
   kind: z.enum(["game", "hint", "real", "scene", "yours", "won"]),
   level: z.string(),
   moves: z.string(),
@@ -70,9 +85,11 @@ const gameQuestion = z.object({
 /** Loads a level's Raft. Its code is never sent to the page, because a kit must not reveal the reference solutions. */
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
-async function answerOnServer(question: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
-  const { kind, ...game } = question
-  if (kind !== "yours" && kind !== "won") return await answerQuestion({ kind, ...game }, load)
+async function handleInBackend(
+  request: z.infer<typeof gameRequest>,
+): Promise<BackendResponses[keyof BackendResponses]> {
+  const { kind, ...game } = request
+  if (kind !== "yours" && kind !== "won") return await handleGameRequest({ kind, ...game }, load)
 
   const level = findLevel(game.level)
   const moves = parseMoves(game.moves)
@@ -82,12 +99,12 @@ async function answerOnServer(question: z.infer<typeof gameQuestion>): Promise<S
   }
 
   if (!level) throw new Error(`There is no level “${game.level}”.`)
-  const rafts = await raftsOf(level, load)
-  return await tryOnYours(level, rafts, moves)
+  const raftPair = await loadRaftPair(level, load)
+  return await tryOnYours(level, raftPair, moves)
 }
 
 async function saveIfWon(level: Level, moves: readonly Move[]): Promise<void> {
-  const rafts = await raftsOf(level, load)
-  const { harm } = playGame(level, rafts, moves)
+  const raftPair = await loadRaftPair(level, load)
+  const { harm } = playGame(level, raftPair, moves)
   if (harm) saveWin(level.id)
 }

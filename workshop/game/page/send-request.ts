@@ -1,0 +1,31 @@
+/**
+ * Sends the game page's requests to the local HTTP backend. The static website has no backend, so there the requests
+ * are handled in the browser.
+ */
+import { pageData, post } from "../../web/page/common.ts"
+import { importRaft } from "../../lab/page/fetch-replay.ts"
+import { handleGameRequest, type GameResponses, type GameRequest } from "../requests.ts"
+import type { GameData, BackendResponses } from "../backend.ts"
+
+export const { isStaticSite } = pageData as GameData
+
+/** Sends a request to the backend. It must not be called on the static website. */
+export async function sendToBackend<Kind extends keyof BackendResponses>(
+  request: GameRequest<Kind>,
+): Promise<BackendResponses[Kind]> {
+  return (await post(request)) as BackendResponses[Kind]
+}
+
+/** Sends a request to the backend or, on the static website, loads the level's Raft and handles the request here. */
+export async function sendRequest<Kind extends keyof GameResponses>(
+  request: GameRequest<Kind>,
+): Promise<GameResponses[Kind]> {
+  if (!isStaticSite) return await sendToBackend(request)
+
+  return await handleGameRequest(request, async (name) => {
+    const { raft } = await importRaft(name).catch(() => {
+      throw new Error("This level could not be loaded. Check your connection, and reload the page.")
+    })
+    return raft
+  })
+}
