@@ -50,7 +50,8 @@ export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Prom
 }
 
 /**
- * The default limits are meant for requests. `KEYS` may list any number of keys, and an error may quote a long name.
+ * The decoder's limits for replies. Its defaults are meant for requests, whereas `KEYS` may list any number of keys,
+ * and an error may quote a long name.
  */
 const replyLimits = { maxItems: Number.MAX_SAFE_INTEGER, maxLineBytes: Number.MAX_SAFE_INTEGER }
 

@@ -1,3 +1,6 @@
+// The key-value store as a pure state machine: `apply` takes a state and a command, and returns a new state and a
+// reply.
+
 import type { Applied, Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { array, bulk, dispatch, error, integer, ok } from "../../projects/01-kv-server/given/commands.ts"
 
@@ -91,8 +94,9 @@ function matchingKeys(state: KvState, pattern: string): RespValue {
 }
 
 /**
- * Each `*` matches as little as possible; on a mismatch, the last `*` matches one more character. The running time is
- * therefore at most proportional to the product of the two lengths.
+ * Whether a key matches a pattern, in which `*` stands for any text and `?` for one character. Each `*` matches as
+ * little as possible; on a mismatch, the last `*` matches one more character. The running time is therefore at most
+ * proportional to the product of the two lengths.
  */
 function matches(pattern: string, key: string): boolean {
   let inPattern = 0

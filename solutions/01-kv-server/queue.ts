@@ -10,7 +10,10 @@ interface Waiter<T> {
   readonly reject: (error: Error) => void
 }
 
-/** At any given time, either the list of items or the list of waiting consumers is empty. */
+/**
+ * A queue whose consumers wait for items. At any given time, either the list of items or the list of waiting consumers
+ * is empty.
+ */
 export class AsyncQueue<T> implements Contract<T> {
   readonly #items: T[] = []
   readonly #waiters: Waiter<T>[] = []

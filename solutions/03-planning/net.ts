@@ -1,3 +1,5 @@
+// The network between servers: length-prefixed messages over TCP, with a bounded queue and reconnection for each peer.
+
 import { once } from "node:events"
 import { createConnection, createServer, type Server, type Socket } from "node:net"
 import type { Address, NetOptions, PeerStatus, RaftNet, ServerId } from "../../projects/03-planning/contract.ts"
@@ -15,7 +17,10 @@ const dialMs = 3000
  */
 const unfinishedMs = 10_000
 
-/** A peer uses only one connection. Any others are stale connections whose closure has not been detected yet. */
+/**
+ * How many incoming connections are allowed for each server in the cluster. A peer uses only one; any others are stale
+ * connections whose closure has not been detected yet.
+ */
 const connectionsPerPeer = 4
 
 /**
@@ -97,7 +102,10 @@ export async function startRaftNet<M extends { readonly from: ServerId; readonly
   }
 }
 
-/** An error in this server's own handler is not the sender's fault, so the connection stays open. */
+/**
+ * Passes a message to `onMessage`, and logs any error. An error in this server's own handler is not the sender's fault,
+ * so the connection stays open.
+ */
 function deliver<M extends { readonly from: ServerId }>(message: M, options: NetOptions<M>): void {
   try {
     options.onMessage(message)

@@ -1,6 +1,6 @@
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 
-/** Half is not enough: the other half could decide something else. */
+/** Whether more than half of the servers agree. Half is not enough: the other half could decide something else. */
 function isMajority(servers: readonly ServerId[], agrees: (server: ServerId) => boolean): boolean {
   return servers.filter(agrees).length > servers.length / 2
 }

@@ -1,3 +1,5 @@
+// Turns a schedule into text for people: what each action did, and tables of the servers' logs.
+
 import { lastIndex } from "#04-the-log"
 import type { Index, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"

@@ -1,3 +1,6 @@
+// *History variables* record facts about a run that no single server's state keeps: who led each term, and which
+// entries were committed and applied. The properties compare the servers with this record.
+
 import type { Committed, HistoryVariables } from "../../projects/08-testing/contract.ts"
 import type { Entry, Index, Log, RaftNode } from "../../projects/03-planning/contract.ts"
 

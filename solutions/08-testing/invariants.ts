@@ -129,7 +129,10 @@ export function brokenInvariant(step: Stepped, among = invariants): Violation | 
   return null
 }
 
-/** After a crash, a server has only its persistent state (Figure 2) and whatever its snapshot covers. */
+/**
+ * Whether a server looks as if it has just restarted. After a crash, it has only its persistent state (Figure 2) and
+ * whatever its snapshot covers.
+ */
 function hasRestarted({ role, leader, commitIndex, lastApplied, log }: RaftNode): boolean {
   return role === "follower" && leader === null && commitIndex === lastApplied && commitIndex <= log.base.index
 }

@@ -1,3 +1,6 @@
+// The properties that the fuzzer and the model checker check. An `always` property must hold after every step. A
+// `sometimes` property must come true at least once, which shows that a search has reached interesting states.
+
 import type { Index, Log, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Always, Transition, Property, Sometimes, Violation } from "../../projects/08-testing/contract.ts"
 import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
@@ -195,8 +198,9 @@ export const properties: readonly Property[] = [
 ]
 
 /**
- * A state property is not rechecked while its inputs are unchanged: it must have held before, or the search would have
- * stopped. Most actions change at most one field, so this avoids most of the work.
+ * Returns the first `always` property that a transition violates, or `null`. A state property is not rechecked while
+ * its inputs are unchanged: it must have held before, or the search would have stopped. Most actions change at most one
+ * field, so this avoids most of the work.
  */
 export function inspect(
   properties: readonly (Property & Partial<Unchanged>)[],

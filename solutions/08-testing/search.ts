@@ -149,6 +149,7 @@ export function suggest(world: World, next: Random): Action {
 /** The maximum number of messages in flight. If there are more, the oldest ones are lost. */
 const maxInFlight = 30
 
+/** Draws the next action according to the fault mix. `count` selects the command, if the action is a proposal. */
 function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: number): Action {
   const oldest = inFlight[0]
   if (oldest && inFlight.length > maxInFlight) return { type: "drop", message: oldest }
@@ -181,7 +182,10 @@ function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: 
 /** Commonly used commands. Clients repeat commands, even committed ones, and some distinct commands look alike. */
 const commonCommands: readonly Json[] = ["x", "5", 5, null, "", ["x"], "long ".repeat(20)]
 
-/** Every other command is unique, so that entries from different leaders differ. */
+/**
+ * Returns a command to propose. An even `count` gives a unique command, so that entries from different leaders differ.
+ * An odd one gives one of `commonCommands`.
+ */
 function commandFor(count: number): Json {
   return count % 2 === 0 ? `c${String(count)}` : (commonCommands[count % commonCommands.length] ?? null)
 }

@@ -1,3 +1,5 @@
+// A virtual clock. It never waits: `run` jumps from one scheduled callback to the next.
+
 import type { Millis, VirtualClock } from "../../projects/09-simulation/contract.ts"
 
 export function createClock(): VirtualClock {
@@ -53,8 +55,8 @@ interface Due {
 }
 
 /**
- * Callbacks due at the same time run in the order they were scheduled. Without `order`, ties would depend on the heap's
- * layout.
+ * Whether `a` runs before `b`. Callbacks due at the same time run in the order they were scheduled. Without `order`,
+ * ties would depend on the heap's layout.
  */
 function isBefore(a: Due, b: Due): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order)

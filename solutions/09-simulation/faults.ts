@@ -1,3 +1,5 @@
+// Turns a fault plan, which says how often each kind of fault happens, into a random list of faults with their times.
+
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { Distribution, Fault, FaultPlan, Random } from "../../projects/09-simulation/contract.ts"
 import { requireFaultPlan } from "../../projects/09-simulation/given/check.ts"

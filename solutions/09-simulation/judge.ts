@@ -1,3 +1,6 @@
+// The two checkers of a simulation, one for safety and one for liveness. Each throws `Broken` when it finds a
+// violation.
+
 import { emptyHistory, inspect, remember } from "#08-testing"
 import type { Effect, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { HistoryVariables, Property } from "../../projects/08-testing/contract.ts"
@@ -63,8 +66,9 @@ export class LivenessJudge {
   }
 
   /**
-   * When messages are lost, a single request may fail, for example because of a new election. However, a client's
-   * requests must not keep failing for longer than the cluster may need to recover.
+   * Records that a client got no reply to the request that it made at the time `invoked`. A single request may fail,
+   * for example because of a new election. However, a client's requests must not keep failing for longer than the
+   * cluster may need to recover.
    */
   gaveUp(client: string, invoked: Millis): void {
     if (invoked < this.deadline) return

@@ -1,3 +1,5 @@
+// The simulated network. It carries no messages: it only decides when each one arrives, if at all, and how often.
+
 import type { Link, Millis, Network, NetworkOptions, Random } from "../../projects/09-simulation/contract.ts"
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import { requireLink } from "../../projects/09-simulation/given/check.ts"
@@ -71,6 +73,7 @@ class Channel {
     this.#random = random
   }
 
+  /** Returns the arrival times of a message that is sent now: none if it is lost, and two if it is duplicated. */
   travel(now: Millis): readonly Millis[] {
     const last = this.#last
     const arrivals = this.#arrivals(now)

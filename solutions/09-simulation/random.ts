@@ -32,7 +32,7 @@ class Stream implements Random {
   }
 
   next(): number {
-    // 53 bits, the full precision of a number between 0 and 1.
+    // Combine 27 and 26 random bits into 53, the full precision of a number between 0 and 1.
     const high = this.#bits() >>> 5
     const low = this.#bits() >>> 6
     return (high * 2 ** 26 + low) / 2 ** 53
@@ -74,6 +74,7 @@ class Stream implements Random {
   }
 }
 
+/** An arbitrary constant (2³² divided by the golden ratio) that is mixed into the state of every fork. */
 const forkSalt = 0x9e3779b9
 
 /** One step of sfc32. */

@@ -1,3 +1,6 @@
+// Runs one deterministic simulation: a cluster, its clients and its faults, all on a virtual clock. The same options
+// always give the same run.
+
 import type { Fault, Random, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"
 import { Broken } from "../../projects/09-simulation/given/broken.ts"
 import { Clients } from "./clients.ts"

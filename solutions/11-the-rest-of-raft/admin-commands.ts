@@ -37,7 +37,8 @@ export function decide<C>(
   const why = whyNot(options, replica, adminCommand)
   if (why !== undefined) return refuse(why)
 
-  // A message that arrives before the next heartbeat may have been sent long before the admin command.
+  // A server counts as responding only if it has replied since the first heartbeat after the admin command. A reply
+  // that arrived earlier may have been sent long before the command.
   const responds = (server: ServerId): boolean => server === node.id || isHeardSince(replica, server, since + 1)
   // A new server need not respond yet, since it gets no vote until it has caught up (rule 21). But one with a
   // matchIndex, from an earlier change, could get its vote at once, so it must respond.
@@ -61,6 +62,7 @@ export function decide<C>(
     return start(adminCommand, "started; run `members` to check progress")
   }
 
+  // The change would remove this leader, so it first transfers leadership to the remaining voter with the most entries.
   // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
   const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
   if (to === undefined) {
@@ -77,7 +79,10 @@ export function decide<C>(
   return start(handOver, `${node.id} is the leader but is not on this list: ${advice}`)
 }
 
-/** `step` is pure, so the replica can try an admin command to see whether Raft would decline it. */
+/**
+ * Returns the reason to refuse an admin command, or `undefined` if there is none. `step` is pure, so the replica can
+ * try the command to see whether Raft would decline it.
+ */
 function whyNot<C>(
   { step, cluster }: ReplicaOptions,
   { node }: FullReplica<C>,
@@ -92,7 +97,8 @@ function whyNot<C>(
     )
   }
 
-  // A change that replaces an earlier one causes a `declined` for that one (rule 21), so leave it out.
+  // Try the command without the pending change, if there is one. Replacing that change would cause a `declined` effect
+  // too (rule 21), which must not be mistaken for a refusal of this command.
   const { effects } = step({ ...node, change: null }, adminCommand)
   return effects.find((effect) => effect.type === "declined")?.why
 }

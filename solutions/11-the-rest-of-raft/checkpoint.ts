@@ -18,7 +18,8 @@ export function nextCheckpoint<C>(options: ReplicaOptions, replica: FullReplica<
   if (node.lastApplied === checkpoint.index) return checkpoint
   if (appliedInLog <= compactAt - entriesKept) return { index: node.lastApplied, machine: service.machine }
 
-  // After many entries at once, the checkpoint is so old that too many entries would stay.
+  // If many entries were applied in one batch, the checkpoint lags so far that a compaction would leave too many
+  // entries in the log. It is then moved forward.
   const isTooOld = appliedInLog >= compactAt && node.lastApplied - checkpoint.index > compactAt / 2
   return isTooOld ? replayed(options, replica, node.lastApplied - entriesKept) : checkpoint
 }

@@ -28,10 +28,12 @@ export function trackFollowers<C>(replica: FullReplica<C>, event: FullEvent): Fu
   const isRefusal = event.type === "AppendEntriesResponse" && !event.success && event.term === node.currentTerm
   if (!isRefusal || !Object.hasOwn(node.matchIndex, event.from)) return heard
 
-  // A refusal of an earlier message may be older than the follower's last success (rule 48).
+  // Ignore a refusal of any message but the one at `nextIndex`: it may be older than the follower's last success (rule
+  // 48).
   if (event.refusedIndex !== undefined && event.refusedIndex + 1 !== node.nextIndex[event.from]) return heard
 
-  // The follower may have lost entries that it acknowledged. Raft would never go back far enough to resend them.
+  // Reset matchIndex, because the follower may have lost entries that it acknowledged. Raft never goes back below
+  // matchIndex, so it would not resend them.
   return { ...heard, node: { ...node, matchIndex: { ...node.matchIndex, [event.from]: 0 } } }
 }
 
@@ -41,8 +43,9 @@ export function isHeardSince<C>({ heardAt }: FullReplica<C>, server: ServerId, h
 }
 
 /**
- * Whether compacting up to `index` would send a follower back to the start of a long snapshot. If that happened with
- * every compaction, the follower would never catch up.
+ * Whether a responsive follower still lacks entries up to `index`, while the snapshot is too large for one message.
+ * Compacting would then make that follower start over with a new snapshot. If that happened with every compaction, the
+ * follower would never catch up.
  */
 export function isNeededByFollower<C>(replica: FullReplica<C>, index: Index): boolean {
   const { role, id, snapshot, matchIndex } = replica.node

@@ -45,7 +45,10 @@ export function serveRead(limits: Limits, state: MachineState, request: Request)
   return limited(limits).apply(state, toEntry(request)).result ?? error("ERR this is not a read")
 }
 
-/** A client that repeats a refused command must get the same reply, even if there is room by then. */
+/**
+ * Stores `reply` in the request's session, if it has one. A client that repeats a refused command must get the same
+ * reply, even if the store has room by then.
+ */
 function withReply(state: MachineState, request: Request | null, reply: RespValue): MachineState {
   if (request?.type !== "once") return state
   const session = state.sessions[request.session]

@@ -86,7 +86,7 @@ export const prevote: Part<PreVoteEvent> = {
         ? startElection(node)
         : undefined,
 
-    /** A new leader starts with no replies and has a full timeout to collect them. */
+    /** Clears `active` on a server that is not the leader, so that old replies do not count if it is elected later. */
     resetActive: (node) => (node.role !== "leader" && node.active.length > 0 ? { set: { active: [] } } : undefined),
   },
 }
@@ -132,12 +132,13 @@ function answer(node: FullNode, { from, proposedTerm }: PreVote, voteGranted: bo
   })
 }
 
+/** Sets `heard`, which means that a leader has been in contact recently, and abandons any pre-vote in progress. */
 function hearLeader(node: FullNode): Change<FullNode, FullEffect> | undefined {
   if (node.role === "leader" || (node.heard && node.preVote.granted.length === 0)) return undefined
   return { set: { heard: true, preVote: { term: 0, granted: [] } } }
 }
 
-/** `active` lists the servers that have replied to this leader since its last election timeout. */
+/** Adds the sender to `active`: the servers that have replied to this leader since its last election timeout. */
 function markActive({ role, active }: FullNode, { from }: ToLeader): Change<FullNode, FullEffect> | undefined {
   return role !== "leader" || active.includes(from) ? undefined : { set: { active: [...active, from] } }
 }

@@ -1,3 +1,6 @@
+// Frames the contents of the write-ahead log as checksummed records, and reads them back. A *torn* record is one that
+// was only partly written when the server crashed.
+
 import { crc32 } from "node:zlib"
 import { bytesOf } from "../../projects/11-the-rest-of-raft/given/text.ts"
 
@@ -57,6 +60,7 @@ function recordEnd(file: Buffer, at: number): number | null {
   return at + headLength + file.readUInt32LE(at)
 }
 
+/** Whether a complete record with correct checksums starts at `at`. */
 function isWhole(file: Buffer, at: number): boolean {
   const end = recordEnd(file, at)
   if (end === null || end > file.length) return false
@@ -64,8 +68,9 @@ function isWhole(file: Buffer, at: number): boolean {
 }
 
 /**
- * Every record is fsynced before the next one is written, so only the last one can be torn. If another record follows,
- * this one was complete, and the server may have acknowledged it.
+ * Whether the invalid record at `at` can be explained by a crash. Every record is fsynced before the next one is
+ * written, so only the last record can be torn. If another record follows, the invalid one was once complete, and the
+ * server may have acknowledged it.
  */
 function isTorn(file: Buffer, at: number, end: number | null): boolean {
   if (end !== null) return end >= file.length

@@ -1,3 +1,7 @@
+// A *replica* is a Raft node together with its state machine and its waiting clients. This file turns a batch of inputs
+// (messages, timeouts and client requests) into outputs (a save, messages and replies), and does no I/O itself. The
+// type parameter `C` is whatever the caller uses to identify a client.
+
 import { serve } from "#06-consensus"
 import type { Effect } from "../../projects/03-planning/contract.ts"
 import type {
@@ -131,7 +135,9 @@ function handleOne<C>(
   }
 }
 
-/** An admin command waits until `runAdminCommand` can decide on it. Only one can wait at a time. */
+/**
+ * Stores an admin command until `runAdminCommand` can decide on it. A second command is refused while the first waits.
+ */
 function queueAdminCommand<C>(replica: FullReplica<C>, client: C, adminCommand: AdminCommand): FullHandled<C> {
   if (replica.adminCommand) {
     return { replica, outputs: [{ type: "reply", client, reply: error("ERR another admin command is waiting") }] }
@@ -159,8 +165,8 @@ function propose<C>(
 }
 
 /**
- * Reads are not added to the log; they wait until Raft says that the state machine may be read. Raft sees reads that
- * arrive together as a single read, with the timestamp of the last one.
+ * Asks Raft for permission to serve a group of reads. They are not added to the log, but wait until Raft says that the
+ * state machine may be read. Raft sees the group as a single read, with the timestamp of its last request.
  */
 function startRead<C>(
   options: ReplicaOptions,
@@ -208,6 +214,9 @@ function runStep<C>(
   return { replica: current, outputs }
 }
 
+/**
+ * Passes a step's `accepted`, `refused` and `apply` effects to project 6's `serve`, and returns the clients' replies.
+ */
 function apply<C>(
   options: ReplicaOptions,
   replica: FullReplica<C>,
@@ -247,7 +256,10 @@ function concernsMachine(effect: FullEffect): effect is ServedEffect {
   return effect.type === "accepted" || effect.type === "refused" || effect.type === "apply"
 }
 
-/** The snapshot does not record the outcome of its entries, so clients waiting for them get `UNKNOWN`. */
+/**
+ * Replaces the state machine with a snapshot's state. Clients that wait for an entry covered by the snapshot get
+ * `UNKNOWN`, because a snapshot does not record the results of its entries.
+ */
 function restore<C>(replica: FullReplica<C>, { lastIncludedIndex, data }: Snapshot): FullHandled<C> {
   const machine = read(data)
   const isPast = ({ index }: { readonly index: number }): boolean => index <= lastIncludedIndex
@@ -265,8 +277,9 @@ function restore<C>(replica: FullReplica<C>, { lastIncludedIndex, data }: Snapsh
 type ReadAnswer = Extract<FullEffect, { readonly type: "readable" | "notReadable" }>
 
 /**
- * With a lease, a read can be served before an earlier one. Earlier reads on its connection are served with it, or they
- * could see a newer state.
+ * Serves or redirects the reads that Raft has decided on, and any earlier reads on the same connections. With a lease,
+ * Raft may allow a read before an earlier one. If the earlier read kept waiting, it could see a newer state than the
+ * later read did.
  */
 function answerRead<C>(options: ReplicaOptions, replica: FullReplica<C>, answer: ReadAnswer): FullHandled<C> {
   const connections = connectionsOf(replica.reads[answer.read] ?? [])
@@ -285,6 +298,7 @@ function answerRead<C>(options: ReplicaOptions, replica: FullReplica<C>, answer:
   return { replica: { ...replica, reads }, outputs }
 }
 
+/** Starts or refuses the waiting admin command, if there is one and `decide` has reached a decision. */
 function runAdminCommand<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {
   const { adminCommand } = replica
   const decision = adminCommand && decide(options, replica, adminCommand)
@@ -300,6 +314,7 @@ function runAdminCommand<C>(options: ReplicaOptions, replica: FullReplica<C>): F
 
 const unknown = error("UNKNOWN the command was not committed in time; it may still be applied later")
 
+/** Answers `UNKNOWN` to a client whose request has timed out, and forgets the request, if it is still waiting. */
 function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
   const { service } = replica
   const waiting = service.waiting.filter(({ proposal }) => proposal.client !== client)
@@ -318,7 +333,10 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
 /** For the sake of a follower that is catching up, the log may grow to this many times `compactAt`. */
 const maxLogFactor = 10
 
-/** Creates the snapshot from an earlier state, the checkpoint, so that some applied entries stay in the log. */
+/**
+ * Compacts the log once it has `compactAt` applied entries. The snapshot is made from an earlier state of the state
+ * machine (see `checkpoint.ts`), so that some applied entries stay in the log.
+ */
 function compact<C>(options: ReplicaOptions, old: FullReplica<C>): FullHandled<C> {
   const checkpoint = nextCheckpoint(options, old)
   const replica = checkpoint === old.checkpoint ? old : { ...old, checkpoint }

@@ -11,6 +11,7 @@ import type {
 import { configurationAt } from "../../projects/11-the-rest-of-raft/given/configuration.ts"
 import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
 
+/** The maximum number of characters of a snapshot that one InstallSnapshot carries. */
 export const maxChunk = 65_536
 
 type SnapshotEvent = Compact | InstallSnapshot | InstallSnapshotResponse | HeartbeatTimeout
@@ -29,7 +30,9 @@ export const snapshots: Part<SnapshotEvent> = {
         : undefined,
   },
   handlers: {
-    /** Applied entries are in the state machine and need not stay in the log. */
+    /**
+     * Replaces the entries up to `index` with a snapshot. They must have been applied, so that `data` includes them.
+     */
     compact: (node, { index, data }) => {
       const lastIncludedTerm = termAt(node.log, index)
       if (lastIncludedTerm === null || index <= node.log.base.index || index > node.lastApplied) return undefined
@@ -42,7 +45,7 @@ export const snapshots: Part<SnapshotEvent> = {
     InstallSnapshot: (node, message) => (node.role === "leader" ? undefined : receive(node, message)),
 
     InstallSnapshotResponse: (node, answer) => {
-      if (!Object.hasOwn(node.nextIndex, answer.from)) return undefined // it has been removed since
+      if (!Object.hasOwn(node.nextIndex, answer.from)) return undefined // the sender has left the cluster
 
       const installing = node.installing[answer.from]
       if (!isInProgress(node, installing, answer.lastIncludedIndex)) return undefined
@@ -56,7 +59,10 @@ export const snapshots: Part<SnapshotEvent> = {
       return sendChunk(node, answer.from, answer.received)
     },
 
-    /** Asks whether the current chunk has arrived. To send it again would fill a slow link with copies (rule 76). */
+    /**
+     * Sends a probe to each follower that is receiving the snapshot, to ask whether the current chunk has arrived.
+     * Resending the chunk itself would fill a slow link with copies (rule 76).
+     */
     heartbeatTimeout: (node) => {
       const receivers = Object.entries(node.installing).filter(([peer]) => needsSnapshot(node, peer))
       return node.role === "leader" && receivers.length > 0
@@ -131,6 +137,10 @@ function installed(node: FullNode, from: ServerId, index: number): Change<FullNo
   }
 }
 
+/**
+ * Handles a chunk on a follower: adds it to the chunks received so far, and installs the snapshot after the last one.
+ * The reply says how many characters the follower has, so that the leader knows where to continue.
+ */
 function receive(node: FullNode, message: InstallSnapshot): Change<FullNode, FullEffect> {
   const { from, term, lastIncludedIndex, offset, done } = message
   const answer = (received: number, installed: boolean) => answerTo(node, message, received, installed)

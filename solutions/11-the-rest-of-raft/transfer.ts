@@ -13,7 +13,10 @@ import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.
 export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> = {
   name: "transfer",
   guards: {
-    /** New entries would keep delaying the transfer, because the successor needs all of them first. */
+    /**
+     * Refuses proposals during a transfer. The successor needs every entry first, so new entries would keep delaying
+     * it.
+     */
     refuseProposals: ({ role, transfer }, { type }) =>
       role === "leader" && transfer !== null && type === "propose"
         ? { stop: true, effects: [{ type: "refused", leader: null }] }
@@ -44,7 +47,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
         : undefined,
   },
   triggers: {
-    /** The successor must have the whole log; otherwise, it might not win, or entries would be lost. */
+    /** Sends TimeoutNow once the successor has the whole log. With less, it might not win, or entries would be lost. */
     handOver: (node) => {
       const { role, transfer, matchIndex, log, id, currentTerm } = node
       if (role !== "leader" || transfer === null || transfer.told) return undefined
@@ -55,10 +58,12 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       return { set: { transfer: { ...transfer, told: true }, toldIn: currentTerm }, effects: [send(message)] }
     },
 
+    /** Forgets the transfer once this server is no longer the leader. */
     isOver: ({ role, transfer }) => (role !== "leader" && transfer !== null ? { set: { transfer: null } } : undefined),
   },
 }
 
+/** Returns the reason to decline a transfer to the server `to`, or `undefined` if the transfer may start. */
 function whyNot(node: FullNode, to: ServerId): string | undefined {
   const { id, role, leader, voters, oldVoters } = node
   if (role !== "leader") return `${id} is not the leader (known leader: ${leader ?? "none"})`

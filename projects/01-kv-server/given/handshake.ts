@@ -102,8 +102,8 @@ export class Handshake {
   }
 
   /**
-   * Like `encode`, for a reply that is not ready yet (project 10). By then, a later command may have chosen another
-   * version.
+   * Returns the encoder for the protocol version chosen so far. Project 10 keeps it for a reply that is not ready yet,
+   * because a later command may choose another version before that reply is written.
    */
   get encoder(): (reply: RespValue) => Uint8Array {
     return this.#protocol === 3 ? encodeAs3 : encode
@@ -197,7 +197,8 @@ const maxKeywordBytes = 40
 const keyword = (arg = ""): string => arg.slice(0, maxKeywordBytes).toUpperCase()
 
 /**
- * Quotes the subcommand as the client sent it. In upper case, some bytes turn into characters that cannot be sent back.
+ * Returns the error for an unknown subcommand. It quotes the subcommand as the client sent it, because in upper case
+ * some bytes turn into characters that cannot be sent back.
  */
 const unknown = (command: string, [typed = ""]: readonly string[]): RespValue =>
   error(`ERR unknown subcommand '${command} ${typed.slice(0, maxKeywordBytes)}'`)

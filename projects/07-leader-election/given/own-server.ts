@@ -13,7 +13,7 @@ export interface ServerOptions {
   readonly id: ServerId
   /** Every server's UDP port on 127.0.0.1, including this one's. */
   readonly ports: Readonly<Record<ServerId, number>>
-  /** It already listens on this server's port. */
+  /** A UDP socket that is already listening on this server's port. */
   readonly socket: Socket
   /** `clock.every(milliseconds, callback)` starts a repeating timer, and returns a function that stops it. */
   readonly clock: Clock
@@ -41,8 +41,8 @@ const usage = "npx workshop run 7j --id n1 [--fresh] [--port 7001]"
 const ids = ["n1", "n2", "n3"]
 
 /**
- * A message may carry 100 commands, and macOS limits a datagram to 9,216 bytes by default. A larger one would be lost
- * on every retry, and the follower would never catch up.
+ * The maximum size of a command, as JSON. A message may carry 100 commands, and macOS limits a datagram to 9,216 bytes
+ * by default. A larger datagram would be lost on every retry, and the follower would never catch up.
  */
 const maxCommandBytes = 60
 
@@ -107,7 +107,10 @@ async function listen(id: ServerId, port: number | undefined): Promise<Socket> {
   }
 }
 
-/** A server that fails as it starts may have left a timer running, so the process would not end by itself. */
+/**
+ * Starts the server, or prints the error and exits. The exit is explicit because a server that fails as it starts may
+ * have left a timer running.
+ */
 function startOrExit(start: () => Server): Server {
   try {
     return start()

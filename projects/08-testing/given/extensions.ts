@@ -8,7 +8,10 @@ import type { Action, Transition, Raft, World } from "../contract.ts"
 export interface ExtendedRaft extends Raft {
   /** Returns a server's state after a crash. By default, Figure 2's persistent state survives. */
   readonly restart?: (node: RaftNode) => RaftNode
-  /** Called for each random schedule. The result chooses the next action, or leaves that to the fuzzer with `null`. */
+  /**
+   * Called once for each random schedule. The function that it returns chooses each next action, or returns `null` to
+   * let the fuzzer choose.
+   */
   readonly moreActions?: (seed: number) => (world: World) => Action | null
   /** Whether two messages that are not equal still mean the same. `shrink` then uses one in place of the other. */
   readonly isEquivalent?: (a: Message, b: Message) => boolean

@@ -12,12 +12,13 @@ export interface HuntOptions extends Pick<SimulateOptions, "seed" | "servers" | 
   readonly raft: Raft
   readonly nemesis: CreateNemesis
   /**
-   * Is called with every event of the trace. Formatting them would take as long as the run, and few runs are ever
-   * looked at.
+   * Called with every event of the trace. The events are not formatted as lines, because that would take as long as the
+   * run itself, and few runs are ever looked at.
    */
   readonly onEvent?: (event: TraceEvent) => void
 }
 
+/** The result of a hunt. */
 export interface Hunted extends Omit<Simulated, "hash"> {
   readonly happenings: readonly Happening[]
   /** Whether most servers stayed down. If so, Raft promises no progress, and none was expected. */
@@ -31,7 +32,7 @@ export type Happening = {
   readonly down: readonly ServerId[]
 } & (
   | { readonly type: "step"; readonly seen: Seen; readonly attacks: readonly Attack[] }
-  /** A server enters or leaves the state that such attacks cause. An attack that overlaps another does neither. */
+  /** An attack on a server begins or ends. An attack that only extends an active one of its kind is not reported. */
   | { readonly type: "begins" | "ends"; readonly kind: ServerAttack["kind"]; readonly server: ServerId }
   /** The time for attacks is over, and the cluster must now recover. */
   | { readonly type: "attacksEnd" }

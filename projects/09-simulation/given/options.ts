@@ -1,3 +1,5 @@
+// Provided. Validates the options of `simulate`, and fills in their defaults.
+
 import { properties as figure3 } from "#08-testing"
 import type { ServerId } from "../../03-planning/contract.ts"
 import type { Property, Raft } from "../../08-testing/contract.ts"

@@ -2,17 +2,17 @@ import { lastIndex } from "#04-the-log"
 import type { Effect, Feature, Json, Propose, RaftNode } from "../../03-planning/contract.ts"
 
 /**
- * A `propose` that brings further commands with it. Other features see only the first, and their decision holds for
- * all.
+ * A `propose` event with further commands in `more`. Other features see only the first command. If they accept or
+ * refuse it, the same holds for the rest.
  */
 export interface ProposeMore extends Propose {
   readonly more?: readonly Json[]
 }
 
 /**
- * Provided. Follows project 5's handler, which has appended or refused the first command. The others are appended
- * together, because each append copies the log. The triggers run afterwards, so all the new entries are sent in one
- * message.
+ * Provided. The feature that appends the commands in `more`. It runs after project 5's handler, which has appended or
+ * refused the first command. The others are appended together, because each append copies the log. The triggers run
+ * afterwards, so all the new entries are sent in one message.
  */
 export const batches: Feature<RaftNode, ProposeMore, Effect> = {
   name: "batches",

@@ -40,7 +40,7 @@ export class Connections {
   readonly #connect: typeof connect
   #isClosed = false
 
-  /** @param open  makes a connection. Only tests need another than project 1's */
+  /** @param open  opens a connection. The default is project 1's `connect`; only tests replace it */
   constructor(open = connect) {
     this.#connect = open
   }
@@ -66,8 +66,8 @@ export class Connections {
       isConnected = true
       return { type: "reply", reply: await withDeadline(until, open.command(...words)) }
     } catch (error) {
-      // A word is not a byte string (project 1, rule 3). No server would be sent it, so there is no point in trying
-      // another.
+      // A RangeError means that a word of the command is not a byte string (project 1, rule 3). The command cannot be
+      // sent to any server, so it gets an error reply and is not retried.
       if (isConnected && error instanceof RangeError) {
         return { type: "reply", reply: errorReply(`ERR ${error.message}`) }
       }

@@ -14,7 +14,10 @@ await runServer(usage, {}, async (options) => {
   return await startServer(options)
 })
 
-/** `startServer` keeps a journal that is there (rule 42), so whoever expects an empty store would get the old one. */
+/**
+ * Refuses `--new` if the server has a journal. `startServer` would keep that journal (rule 42), so an operator who
+ * expects an empty store would get the old data.
+ */
 function requireNoJournal({ data, id }: ServerOptions): void {
   const file = join(data, `${id}.journal`)
   if (existsSync(file) && statSync(file).size > 0) {

@@ -1,3 +1,5 @@
+// Provided. Finds configurations in a log. A *configuration* says which servers are voters (section 6).
+
 import { lastIndex, termAt } from "#04-the-log"
 import type { Entry, Index, Json, Log } from "../../03-planning/contract.ts"
 import type { Configuration, ConfigurationCommand, FullNode } from "../contract.ts"

@@ -1,3 +1,6 @@
+// Provided. Project 10's state machine as this project uses it, with helpers to turn its state into a snapshot and
+// back, and to classify requests.
+
 import { machine } from "#10-the-system"
 import * as z from "zod"
 import type { Json } from "../../03-planning/contract.ts"
@@ -13,8 +16,8 @@ export const fullMachine: StateMachine<MachineState, RespValue | null> = {
 }
 
 /**
- * A snapshot is written and read in one go, and `KEYS` searches in one go. Beyond these limits, that would take too
- * long.
+ * The maximum size of the store, in characters of JSON, and the maximum number of keys that `KEYS` searches. A server
+ * does nothing else while it serializes a snapshot or runs `KEYS`, and beyond these limits that would take too long.
  */
 export const limits: Limits = { maxState: 25_000_000, maxKeys: 25_000 }
 

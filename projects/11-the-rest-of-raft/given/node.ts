@@ -1,3 +1,5 @@
+// Provided. Creates a server's state: what a new server has on disk, and the node that starts from a saved state.
+
 import { initialNode } from "#03-planning"
 import { emptyLog, lastIndex, lastTerm } from "#04-the-log"
 import type { ServerId } from "../../03-planning/contract.ts"

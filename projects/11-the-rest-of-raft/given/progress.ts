@@ -26,8 +26,8 @@ export interface Refusal {
 }
 
 /**
- * For a guard, which sees events of every type.
- * @returns `undefined` unless the event refuses an AppendEntries
+ * Returns the sender and the refused index if an event is a refusal of an AppendEntries, and otherwise `undefined`. It
+ * is meant for a guard, which sees events of every type.
  */
 export function refusalIn(event: Typed): Refusal | undefined {
   return isRefusal(event) ? { from: event.from, refusedIndex: event.refusedIndex ?? 0 } : undefined

@@ -1,3 +1,5 @@
+// Provided. Builds the replies that a replica sends to its clients.
+
 import type { Cluster, RaftNode, ServerId } from "../../03-planning/contract.ts"
 import type { Answer } from "../../06-consensus/contract.ts"
 import type { RespValue } from "../../10-the-system/contract.ts"

@@ -54,7 +54,8 @@ function withFlags(common: FullServerOptions, flags: Flags["more"]): FullServerO
 }
 
 /**
- * Refuses an option that would be ignored next to the others. `openOwnDisk` refuses those that do not fit the folder.
+ * Throws a `UsageError` if an option would have no effect in combination with the others. Options that do not fit the
+ * state of the server's folder are refused later, by `openOwnDisk`.
  */
 function requireEffect(flags: Flags["more"]): void {
   const passed = (...names: readonly string[]): readonly string[] =>
@@ -76,7 +77,7 @@ function requireEffect(flags: Flags["more"]): void {
   }
 }
 
-/** The secret is read from a file because anyone on the machine can see a command line. */
+/** Reads the cluster's secret. It comes from a file because anyone on the machine can see a command line. */
 function readSecret(file: string): string {
   const secret = readText(file).trim()
   if (secret.length < 16) throw new UsageError(`--secret-file ${file}: a secret must have at least 16 characters`)

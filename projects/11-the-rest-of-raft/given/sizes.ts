@@ -30,6 +30,7 @@ export function isSlowSearch(state: MachineState, { name, args }: Command, maxSt
   const [pattern = ""] = args
   if (name.toUpperCase() !== "KEYS" || !pattern.includes("*")) return false
 
+  // The number of characters after the first `*`. Each may be compared with every character of every key.
   const tries = pattern.length - pattern.indexOf("*") - 1
   // The keys are no longer than the whole store, so most searches pass without listing them.
   if (tries * sizeOf(state.store) <= maxState) return false

@@ -3,7 +3,8 @@ import type { Change, Effect, RaftNode } from "../../03-planning/contract.ts"
 
 /**
  * Provided. Project 5's `replication`, as it runs with chapter 7 (`flow.ts`). It still appends commands, answers the
- * leader and keeps `matchIndex`. Chapter 7 sends a leader's messages and moves `nextIndex`.
+ * leader and keeps `matchIndex`. But it no longer sends a leader's messages or moves `nextIndex`, because chapter 7
+ * does that.
  */
 export const withoutSending: typeof replication = {
   ...replication,

@@ -44,7 +44,7 @@ export function lookUp(cache: number[], key: number, compute: () => number): num
   return known === unknown ? store(cache, key, compute()) : known
 }
 
-/** Fills the gaps in a cache, because arrays with holes are slow. */
+/** Marks a cache entry that has not been computed. Gaps are filled with it, because arrays with holes are slow. */
 const unknown = -1
 
 function store(cache: number[], key: number, value: number): number {

@@ -1,3 +1,5 @@
+// The model checker's set of visited states. A *row* is a cluster's state as an array of numbers: see `space.ts`.
+
 const initialRows = 512
 
 /** The hash table has at least two slots for each row, and a slot takes two numbers. */
@@ -97,7 +99,7 @@ export function at(array: Int32Array, index: number): number {
   return array[index] ?? 0
 }
 
-/** Faster than the built-in `set` for short arrays. */
+/** Copies one array into another. For short arrays, this loop is faster than the built-in `set`. */
 export function copy(from: Int32Array, into: Int32Array): void {
   for (let i = 0; i < from.length; i++) into[i] = at(from, i)
 }

@@ -1,3 +1,6 @@
+// The model checker's compact form of states. Every distinct server state, message and history gets a number, its id.
+// The state of a whole cluster is then a *row*, a short array of such ids, whose layout `StateSpace.begin` describes.
+
 import type { Effect, Message, RaftEvent, RaftNode, ServerId, Stepped } from "../../../projects/03-planning/contract.ts"
 import type { Bounds, HistoryVariables, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import { lastIndex } from "../log.ts"
@@ -78,7 +81,10 @@ export class StateSpace {
     )
   }
 
-  /** Equal logs are stored as a single object, so that properties can detect a changed log by comparing references. */
+  /**
+   * Returns the id of a server's state, after renaming the servers with `names`. Equal logs are stored as a single
+   * object, so that properties can detect a changed log by comparing references.
+   */
   nodeId(node: RaftNode, names = this.#names): number {
     const named = normalize(node, names)
     return this.nodes.id({ ...named, log: this.#logs.value(this.#logs.id(named.log)) })

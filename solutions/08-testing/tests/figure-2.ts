@@ -13,7 +13,9 @@ import { observe } from "./observe.ts"
 
 export { commitmentRules, electionRules, replicationRules, type Breach, type Rule }
 
-/** In the order in which a server acts, so that the first rule to break is the cause and not a consequence. */
+/**
+ * All rules, in the order in which a server acts, so that the first rule to break is the cause and not a consequence.
+ */
 export const figure2: readonly Rule[] = [...electionRules, ...replicationRules, ...commitmentRules]
 
 /** Returns how the step breaks the first rule that it breaks, or `null` if it obeys them all. */

@@ -1,4 +1,4 @@
-// Helpers for the tests.
+// Helpers for the tests: run a test on many cases, and freeze its inputs.
 
 import { messageOf } from "../world.ts"
 

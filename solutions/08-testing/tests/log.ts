@@ -1,4 +1,4 @@
-// Project 4: tests every combination of a small log and a small message.
+// Tests for project 4: they try every combination of a small log and a small message.
 
 import assert from "node:assert/strict"
 import { isDeepStrictEqual } from "node:util"

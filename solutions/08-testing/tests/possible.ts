@@ -1,4 +1,5 @@
-// Which states and events a cluster of correct servers can produce. A correct Raft may do anything in the others.
+// Decides which states and events can occur in a cluster of correct servers. The tests skip all others, because a
+// correct Raft may do anything in an impossible situation.
 
 import type { AppendEntries, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { lastIndex, termAt } from "../log.ts"
@@ -11,8 +12,8 @@ export const refusalWithIndex = "a refusal has a matchIndex"
 const finishing = [...commitmentRules, ...electionRules]
 
 /**
- * Whether a correct server would already have become the leader, or committed or applied more entries. That is so if a
- * step that changes nothing would break one of the rules for those.
+ * Whether a correct server in this state would already have become the leader, or committed or applied more entries. To
+ * find out, this checks a step that changes nothing against the rules for elections and commitment.
  */
 export const hasWorkLeft = (server: RaftNode): boolean =>
   findBreach(finishing, server, { type: "heartbeatTimeout" }, server, []) !== null
@@ -39,6 +40,7 @@ export function whyImpossible(server: RaftNode, event: RaftEvent): string | null
   }
 }
 
+/** Returns the reason why no correct leader sends this message to a server in this state, or `null` if one can. */
 function whyNotSent(server: RaftNode, message: AppendEntries): string | null {
   const { role, currentTerm, leader, log, commitIndex } = server
   const { term, from, prevLogIndex, prevLogTerm, entries } = message

@@ -110,6 +110,7 @@ function someEvents(
   ]
 }
 
+/** A server's state, and events to try on that state, each on its own. */
 export interface Situation {
   readonly server: RaftNode
   readonly events: readonly RaftEvent[]
@@ -124,9 +125,9 @@ export function someSituation(next: Random): Situation {
   return { server, events: someEvents(server, mine, theirs, next) }
 }
 
-const seeded = random(7) // with any seed, these scenarios expose nearly all known bugs
+const seeded = random(7) // the seed is arbitrary: any seed exposes nearly all known bugs
 
-/** The tests run on hundreds of Rafts, so each situation is generated only once. */
+/** A cache of the situations generated so far, because the tests run on hundreds of Rafts. */
 const generated: Situation[] = []
 
 /** Returns servers in states that a correct one can reach, with events that they could receive. */

@@ -3,7 +3,10 @@ import type { Fault, Millis } from "../../../projects/09-simulation/contract.ts"
 import { attackTime, type Attack, type ServerAttack } from "../../../projects/09-simulation/given/attack.ts"
 import type { Cluster, Parts } from "../simulated-cluster.ts"
 
-/** Every copy of a refusal causes another request. Without a limit, copies could flood a correct Raft. */
+/**
+ * The maximum number of messages that a run duplicates. Every copy of a refusal causes another request, so without a
+ * limit, copies could flood a correct Raft.
+ */
 const maxCopies = 300
 
 /** A callback for when a server enters or leaves the state that an attack causes. */
@@ -24,7 +27,7 @@ export class Attacker {
     this.#report = report
   }
 
-  /** The server that took the step must finish it first, so each attack on a server gets a callback of its own. */
+  /** Schedules the attacks on servers. They begin at the current time, but only after the current step has finished. */
   attackServers(attacks: readonly Attack[]): void {
     const { clock } = this.#parts
     for (const attack of attacks) {
@@ -57,8 +60,8 @@ export class Attacker {
   }
 
   /**
-   * An attack that overlaps one of its kind only makes that one last longer. Clocks would otherwise get faster and
-   * faster.
+   * Starts an attack, and schedules its end. If the same kind of attack is already active on that server, the active
+   * one is extended instead. Otherwise, repeated `hurry` attacks would make a clock faster and faster.
    */
   #begin(attack: ServerAttack): void {
     const { clock, trace } = this.#parts
@@ -100,7 +103,10 @@ export class Attacker {
 /** Later than the end of any hunt. A trace is JSON, which has no `Infinity`. */
 const farFuture: Millis = 3_600_000
 
-/** Attacks end by `attackTime`. But a crash or a fast clock that asks for longer than that is permanent. */
+/**
+ * Returns when an attack ends: at `attackTime` at the latest. The exception is a `crash` or a `hurry` whose duration
+ * exceeds `attackTime`, which is permanent.
+ */
 function endOf(attack: ServerAttack, now: Millis): Millis {
   const isPermanent = attack.for > attackTime && attack.kind !== "isolate"
   return isPermanent ? farFuture : Math.min(now + attack.for, attackTime)

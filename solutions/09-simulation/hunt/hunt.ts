@@ -18,8 +18,8 @@ import { Attacker } from "./attacker.ts"
 import { awaitRecovery } from "./recovery.ts"
 
 /**
- * A correct server takes a few hundred steps in a hunt. An exchange that never ends could take millions, with few
- * messages in flight.
+ * The step limit of a hunt, per server. A correct server takes a few hundred steps. An endless exchange of messages
+ * could take millions, with too few in flight at once to count as a message storm.
  */
 const maxStepsEach = 15_000
 

@@ -41,8 +41,8 @@ function awaitLeader(parts: Parts): void {
 }
 
 /**
- * One client after another sends a single request. No requests follow the first reply, because some bugs show only in
- * an idle cluster.
+ * Waits until a client gets a reply. One client after another sends a single request. No requests follow the first
+ * reply, because some bugs show only in an idle cluster.
  */
 function awaitReply(parts: Parts, clients: Clients): void {
   let isAnswered = false

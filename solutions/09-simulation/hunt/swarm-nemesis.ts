@@ -14,7 +14,10 @@ export function swarmNemesis(random: NemesisRandom): Nemesis {
   return (seen) => parts.flatMap((part) => part(seen))
 }
 
-/** Fast clocks fit more elections into a run. If only some are fast, the same servers lead again and again. */
+/**
+ * Speeds up the clocks of all servers, or of two, at the start of a run. Fast clocks fit more elections into a run. If
+ * only some are fast, the same servers lead again and again.
+ */
 function fastClocks(random: NemesisRandom): Nemesis {
   let hasBegun = false
   return ({ after, others }) => {
@@ -93,7 +96,10 @@ function onMessages(random: NemesisRandom): Nemesis {
     })
 }
 
-/** Each leader's entries reach only some followers, and each leader has different ones. */
+/**
+ * Drops all AppendEntries on some links, which are drawn anew for each term. So each leader's entries reach only some
+ * followers.
+ */
 function onLinks(random: NemesisRandom): Nemesis {
   const share = random.pick([0, 0, 0.4, 0.8])
   const dead = new Map<string, boolean>()

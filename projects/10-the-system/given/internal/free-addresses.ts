@@ -3,9 +3,10 @@ import { createServer, type Server } from "node:net"
 import type { Address, ServerOptions } from "../../contract.ts"
 
 /**
- * Listens on a server's two addresses for a moment. A server opens its disk before it listens, so without this trial a
- * start on a busy port would record that the disk has been used, and at which addresses.
- * @throws Error if it cannot listen on one of them
+ * Checks that a server's two addresses are free, by listening on them for a moment. A server opens its disk before it
+ * listens. Without this check, a first start that fails on a busy port would still mark the disk as used, and in
+ * project 11 tie it to these addresses.
+ * @throws Error if it cannot listen on one of the addresses
  */
 export async function requireFreeAddresses({ cluster, id }: ServerOptions): Promise<void> {
   const own = cluster[id]

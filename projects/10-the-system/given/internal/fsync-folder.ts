@@ -27,8 +27,8 @@ export function makeFolder(path: string): void {
 }
 
 /**
- * Provided. Node names the file only if opening it fails. This adds it to errors from reading, writing and fsyncing
- * too.
+ * Provided. Runs `work`, and adds `path` to the message of any file system error that lacks it. Node names the file if
+ * opening it fails, but not if reading, writing or fsyncing does.
  */
 export function withPathInErrors<T>(path: string, work: () => T): T {
   try {

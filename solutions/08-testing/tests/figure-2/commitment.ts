@@ -1,4 +1,6 @@
-// Sections 5.3 and 5.4.2; project 6.
+// Checks a step against the rules for committing and applying entries (sections 5.3 and 5.4.2). The numbers passed to
+// `breach` and its helpers are those of the rules in project 6's spec. `observe.ts` explains `during` and the other
+// fields of a step.
 
 import type { Index, RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { lastIndex, termAt } from "../../log.ts"
@@ -26,7 +28,7 @@ function leaderCommits({ before, after }: Observed): Breach | null {
   return wrongCommitIndex(oldVoters.length > 0 ? [1, 4] : [1], n, after)
 }
 
-/** A follower commits up to leaderCommit, but not past the message. */
+/** A follower commits up to leaderCommit, but not past the last entry that the leader's message covers. */
 function followerCommits({ during, after, fromLeader, merged }: Observed): Breach | null {
   const proven = fromLeader && merged ? Math.min(fromLeader.leaderCommit, lastNew(fromLeader)) : 0
   const expected = Math.max(during.commitIndex, proven)

@@ -1,4 +1,6 @@
-// Sections 5.1, 5.2 and 5.4.1; project 7.
+// Checks a step against the rules for terms and elections (sections 5.1, 5.2 and 5.4.1). The numbers passed to `breach`
+// and its helpers are those of the rules in project 7's spec. `observe.ts` explains `during` and the other fields of a
+// step.
 
 import { isDeepStrictEqual as same } from "node:util"
 import type { RaftNode, RequestVote, ServerId } from "../../../../projects/03-planning/contract.ts"
@@ -76,8 +78,8 @@ function answersCandidate(step: Observed): Breach | null {
 }
 
 /**
- * The rules that give the answer to a request. One rule is enough to refuse a vote, but granting it takes both the rule
- * of one vote per term and the election restriction.
+ * Returns the numbers of the rules that decide a vote request. One rule is enough to refuse a vote, but granting it
+ * takes both the rule of one vote per term and the election restriction.
  */
 function rulesThatDecide(request: RequestVote, node: RaftNode): readonly number[] {
   if (!isFreeFor(request, node)) return [6]

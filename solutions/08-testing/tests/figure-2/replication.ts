@@ -1,4 +1,5 @@
-// Section 5.3; project 5.
+// Checks a step against the rules for log replication (section 5.3). The numbers passed to `breach` and its helpers are
+// those of the rules in project 5's spec. `observe.ts` explains `during` and the other fields of a step.
 
 import { isDeepStrictEqual as same } from "node:util"
 import type {

@@ -1,4 +1,5 @@
-// What the rules of Figure 2 have in common.
+// Types and helpers for the rules in this folder. A rule is a function that checks one step against Figure 2, and a
+// *breach* is its report of a step that fails.
 
 import type { Message, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Observed } from "../observe.ts"

@@ -32,6 +32,7 @@ export class AdmissionControl {
   #isAdmissionScheduled = false
 
   /**
+   * Reserves room for a command of this size.
    * @param onRoom  if there is no room now, this is called once, as soon as there may be room again
    * @returns a function to call once the command has its reply, or null if there is no room
    */
@@ -52,7 +53,7 @@ export class AdmissionControl {
     }
   }
 
-  /** A command that exceeds the entire limit is accepted when nothing else is in flight. */
+  /** Whether there is no room for `needed` more commands. When nothing is in flight, there is room for any size. */
   #isFullFor(needed: number): boolean {
     return this.#used > 0 && this.#used + needed > this.#size
   }

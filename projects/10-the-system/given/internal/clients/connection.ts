@@ -208,7 +208,11 @@ export class Connection {
     if (this.#isEnded && !this.#hasInput) this.#flushSoon()
   }
 
-  /** @returns false if there is currently no room for the command */
+  /**
+   * Starts one command: answers it here if it is invalid or part of the handshake, and otherwise passes it to the
+   * server.
+   * @returns false if there is currently no room for the command
+   */
   #begin(value: RespValue): boolean {
     if (value.type === "array" && value.items.length === 0) return true // Redis also ignores empty commands
 
@@ -256,7 +260,7 @@ export class Connection {
   }
 
   /**
-   * Waits until the current callback has returned, so that replies that become ready at the same time are written
+   * Schedules `#flush` for after the current callback, so that replies that become ready at the same time are written
    * together.
    */
   #flushSoon(): void {

@@ -23,7 +23,10 @@ export class ReadScheduler {
     this.#scheduleNextTurn()
   }
 
-  /** @param isFirst  whether this client goes ahead of those about to start a long command */
+  /**
+   * Queues a client for a later turn of the event loop, in which `read` is called.
+   * @param isFirst  whether this client goes ahead of the clients that are about to start a long command
+   */
   wait(read: () => void, isFirst: boolean): void {
     const queue = isFirst ? this.#first : this.#later
     queue.push(read)

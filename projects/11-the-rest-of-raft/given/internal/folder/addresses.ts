@@ -14,9 +14,9 @@ export type ListenOptions = Pick<FullServerOptions, "cluster" | "id" | "hasMoved
 type Addresses = NonNullable<Identity["addresses"]>
 
 /**
- * Returns the identity of the folder `where`, with the addresses in the cluster file: the same object, if it has them
- * already.
- * @throws Error if they have changed and the operator has not said so, or the other way round
+ * Returns the identity of the folder `where`, updated with this server's addresses from the cluster file. If the
+ * identity has those addresses already, it returns the same object.
+ * @throws Error if the addresses have changed without `--moved`, or if `--moved` is passed and they have not changed
  */
 export function withAddresses(identity: Identity, where: string, options: ListenOptions): Identity {
   const { id, hasMoved = false } = options

@@ -55,7 +55,8 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
  */
 export async function restoreFrom(file: string, options: ServerOptions): Promise<FirstStart> {
   const { data: folders, id } = options
-  // `openOwnDisk` refuses a used folder, with advice that suits a command that was repeated by mistake.
+  // Skip this check if the folder has been used. `openOwnDisk` will refuse it, with better advice for an operator who
+  // has repeated the command by mistake.
   if (!hasIdentity(join(folders, id))) await requireOldClusterGone(options)
 
   const text = readText(file)
@@ -79,7 +80,10 @@ export async function restoreFrom(file: string, options: ServerOptions): Promise
   return { option: "--restore", identity: { member, cluster: { founder: member }, founders: [] }, restored }
 }
 
-/** What is left of the old cluster could run next to the restored one. Folders on other machines cannot be seen. */
+/**
+ * Throws if another server of the old cluster is still running or still has its folder, because it could run next to
+ * the restored cluster. Folders on other machines cannot be detected.
+ */
 async function requireOldClusterGone({ cluster, data, id }: ServerOptions): Promise<void> {
   const refusal = (problem: string): Error =>
     new Error(

@@ -11,7 +11,10 @@ export function readText(file: string): string {
 /** The file that `replaceText` writes first. */
 export const draftOf = (file: string): string => `${file}.new`
 
-/** Returns once the text is on disk. A crash or a full disk leaves the old file or the new one. */
+/**
+ * Replaces a file atomically, and returns once the text is on disk. A crash or a full disk leaves either the old file
+ * or the new one.
+ */
 export function replaceText(file: string, text: string): void {
   const draft = draftOf(file)
   const handle = openSync(draft, "w")

@@ -35,8 +35,8 @@ export class Directory {
   }
 
   /**
-   * The cluster file as the replica needs it: by id. It has every member that this server has heard from or has looked
-   * up.
+   * The addresses from the cluster file, keyed by member id as the replica needs them. They cover every member that
+   * this server has heard from or has looked up.
    */
   get addresses(): Cluster {
     return this.#addresses
@@ -85,7 +85,10 @@ export class Directory {
     }
   }
 
-  /** Call this with every packet. */
+  /**
+   * Records which member sent a packet, and reports to the operator if the sender is in another cluster, or is a leader
+   * for which this server is not a voter. Call this with every packet.
+   */
   hear(packet: Stamped): void {
     const { member, cluster } = this.#options.gate.identity
     const { from, to, stamp } = packet
@@ -128,7 +131,10 @@ function describeNonVoter(name: string, voters: readonly string[]): string {
   )
 }
 
-/** Only the operator knows which of the two clusters is the right one, so neither server stops. */
+/**
+ * Returns the warning for two servers from different clusters. Neither server stops, because only the operator knows
+ * which cluster is the right one.
+ */
 function describeDifferentClusters(name: string, other: string): string {
   return (
     `${name} and ${other} are from different clusters, so they ignore each other, but clients can reach both. ` +

@@ -30,7 +30,7 @@ export function tryToFound(gate: Gate, directory: Directory, node: FullNode): Sa
   return { currentTerm: term, votedFor: null, log: { ...node.log, entries }, snapshot: node.snapshot }
 }
 
-/** @returns for whom this server is waiting, or null unless it is a founder that waits */
+/** Returns a line that tells the operator which servers this founder is waiting for, or null if it is not waiting. */
 export function describeWait({ identity }: Gate, directory: Directory, node: FullNode): string | null {
   if (!isWaiting(identity, node)) return null
 
@@ -52,7 +52,10 @@ export function describeWait({ identity }: Gate, directory: Directory, node: Ful
   )
 }
 
-/** A founder that has entered its own cluster, and crashed before it saved entry 1, is still waiting. */
+/**
+ * Whether this server is a founder that has no configuration yet. That includes a founder that recorded its own cluster
+ * in its identity, and then crashed before it saved entry 1.
+ */
 function isWaiting({ member, cluster, founders }: Identity, { voters }: FullNode): boolean {
   return voters.length === 0 && founders.includes(nameOf(member)) && (cluster === null || cluster.founder === member)
 }

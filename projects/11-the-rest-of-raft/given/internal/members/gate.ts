@@ -13,7 +13,7 @@ import { nameOf } from "./names.ts"
 export interface Stamp {
   readonly cluster: ClusterId | null
   readonly from: ServerId
-  /** Null in a `Hello`, which is for whoever runs under a name. */
+  /** The receiver's member id. It is null in a `Hello`, which is meant for whichever member runs under the name. */
   readonly to: ServerId | null
 }
 
@@ -22,6 +22,7 @@ export interface Stamp {
  */
 type Hello = Addressed & { readonly type: "Hello"; readonly voters: readonly ServerId[] }
 
+/** A packet between servers, with its `Stamp`. */
 export type Stamped = (FullMessage | Hello) & { readonly stamp: Stamp }
 
 interface GateOptions {

@@ -6,7 +6,8 @@ import { formatMember, nameOf } from "./names.ts"
 export type Closable = Operated & { close(): void }
 
 /**
- * Provided. Returns an engine for project 10's console and `CLUSTER` commands, which know servers only by their names.
+ * Provided. Wraps an engine so that it shows server names (`n3`) in place of member ids (`n3@5f0c2a91`, see
+ * `names.ts`). Project 10's console and `CLUSTER` commands know servers only by their names.
  */
 export function namedEngine(engine: Closable): Closable {
   let last = { node: engine.node, named: namedNode(engine.node) }
@@ -36,7 +37,7 @@ function namedNode(node: RaftNode): RaftNode {
     votedFor: votedFor === null ? null : nameOf(votedFor),
     voters: voters.map(nameOf),
     oldVoters: oldVoters.map(nameOf),
-    // The log may be long, and most commands do not look at it.
+    // The log is converted only on demand: it may be long, and most commands do not look at it.
     get log() {
       return { ...log, entries: log.entries.map(namedEntry) }
     },

@@ -5,7 +5,8 @@ import { entryText } from "../../text.ts"
 const longestLog = 16 * 1024 * 1024
 
 /**
- * The number of entries in a log, at least and at most. An upper limit is needed because each append copies the array.
+ * The bounds on the number of entries at which a log is compacted. An upper bound is needed because each append copies
+ * the array.
  */
 const fewestEntries = 2_000
 const mostEntries = 20_000
