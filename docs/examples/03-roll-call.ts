@@ -21,8 +21,8 @@ function handle(id: string, event: CallEvent): void {
     results.push(effect.type === "send" ? `${effect.message.type} to ${effect.message.to}` : "the meeting opens")
   }
 
-  const what = event.type === "call" ? "calls" : `gets ${event.type} from ${event.from}, round ${event.round}`
-  console.log(`${id} ${what.padEnd(26)} -> ${results.join(", ") || "nothing"}`)
+  const description = event.type === "call" ? "calls" : `gets ${event.type} from ${event.from}, round ${event.round}`
+  console.log(`${id} ${description.padEnd(26)} -> ${results.join(", ") || "nothing"}`)
 }
 
 function deliverAll(): void {

@@ -1,11 +1,11 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { createClock } from "#09-simulation"
 
-const heartbeat = 50
+const heartbeatMs = 50
 const hour = 3_600_000
 
 let start = performance.now()
-for (let i = 0; i < 40; i++) await wait(heartbeat)
+for (let i = 0; i < 40; i++) await wait(heartbeatMs)
 console.log(`real time: 40 heartbeats in ${Math.round(performance.now() - start)} ms`)
 
 const clock = createClock()
@@ -13,10 +13,10 @@ let heartbeats = 0
 
 function sendHeartbeat(): void {
   heartbeats++
-  clock.at(clock.now + heartbeat, sendHeartbeat)
+  clock.at(clock.now + heartbeatMs, sendHeartbeat)
 }
 
 start = performance.now()
-clock.at(heartbeat, sendHeartbeat)
+clock.at(heartbeatMs, sendHeartbeat)
 clock.run(hour)
 console.log(`virtual time: ${heartbeats} heartbeats, a whole hour, in ${Math.round(performance.now() - start)} ms`)

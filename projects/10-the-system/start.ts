@@ -1,6 +1,6 @@
 import { decodeMessage, describe, encodeMessage, netCommands, runLine, startRaftNet } from "#03-planning"
 import { notImplemented } from "../not-implemented.ts"
-import type { Addressed, Folder, Operated, RaftServer, ServerOptions, ServerParts } from "./contract.ts"
+import type { Addressed, Folder, ConsoleTarget, RaftServer, ServerOptions, ServerParts } from "./contract.ts"
 
 // 10d: wires together the journal, project 3's network layer, the timers, the engine, the listener and the console.
 // Each part uses only the dependencies passed to it here. Which commands get an immediate reply, and which go through
@@ -11,9 +11,10 @@ export function startServer(options: ServerOptions, folder?: Folder): Promise<Ra
 }
 
 /** The startup code shared by all servers. Project 11 passes in its own parts. */
-export function startWith<M extends Addressed, D extends { close(): void }, E extends Operated & { close(): void }>(
-  options: ServerOptions,
-  parts: ServerParts<M, D, E>,
-): Promise<RaftServer> {
+export function startWith<
+  M extends Addressed,
+  D extends { close(): void },
+  E extends ConsoleTarget & { close(): void },
+>(options: ServerOptions, parts: ServerParts<M, D, E>): Promise<RaftServer> {
   return notImplemented("startWith", "10, rules 27, 29 and 46")
 }

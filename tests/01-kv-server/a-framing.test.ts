@@ -78,13 +78,13 @@ function chunkings(wire: string): readonly { chunks: readonly Uint8Array[]; how:
 }
 
 /** Checks that the decoder returns a protocol error and no messages. */
-function requireProtocolError(wire: string, what: string, limits?: Parameters<typeof decode>[1]): void {
+function requireProtocolError(wire: string, description: string, limits?: Parameters<typeof decode>[1]): void {
   for (const { chunks, how } of chunkings(wire)) {
     const { values, error } = decode(chunks, limits)
     const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
     // Call `holds` only on a failure, because formatting its message takes longer than decoding.
     if (isRefused) continue
-    holds(false, what + how, "no values, and an error starting with “Protocol error”", show({ values, error }))
+    holds(false, description + how, "no values, and an error starting with “Protocol error”", show({ values, error }))
   }
 }
 

@@ -11,9 +11,9 @@ const ok = simple("OK")
  * Lets a server that has not been reading read everything, and waits until all its connections are closed. A server
  * that does not read never notices that the client has closed a connection.
  */
-async function readToEnd({ sockets }: Listener, what: string): Promise<void> {
+async function readToEnd({ sockets }: Listener, description: string): Promise<void> {
   for (const socket of sockets) socket.resume()
-  await until(what, () => sockets.every(({ closed }) => closed))
+  await until(description, () => sockets.every(({ closed }) => closed))
 }
 
 group("1e", "The client", () => {

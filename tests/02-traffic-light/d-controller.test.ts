@@ -40,8 +40,8 @@ class Hardware {
 
   async waitForLights(shown: string): Promise<void> {
     while (this.shown !== shown) {
-      const what = `the datagrams that make the lights show ${shown}; they currently show ${this.shown}`
-      await awaiting(what, new Promise<void>((resolve) => (this.#wake = resolve)))
+      const description = `the datagrams that make the lights show ${shown}; they currently show ${this.shown}`
+      await awaiting(description, new Promise<void>((resolve) => (this.#wake = resolve)))
     }
   }
 

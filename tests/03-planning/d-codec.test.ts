@@ -86,15 +86,15 @@ function withField(packet: unknown, path: readonly string[], value: unknown): ob
 }
 
 /** Checks that `encoded` cannot be decoded and that the error contains all of `words`. */
-function refusesBytes(encoded: Uint8Array, words: readonly string[], what: string): void {
-  refuses(() => project.decodeMessage(encoded), words, `decode ${what}`)
+function refusesBytes(encoded: Uint8Array, words: readonly string[], description: string): void {
+  refuses(() => project.decodeMessage(encoded), words, `decode ${description}`)
 }
 
 /** Checks that an invalid value at `path` is rejected with an error that mentions the path. */
 function refusesAt(packet: Packet, path: string, value: unknown): void {
-  const what = `${packet.type} with ${path} ${value === undefined ? "missing" : show(value)}`
+  const description = `${packet.type} with ${path} ${value === undefined ? "missing" : show(value)}`
   const invalid = withField(packet, path.split("."), value)
-  refusesBytes(encodeByHand(invalid), [path], what)
+  refusesBytes(encodeByHand(invalid), [path], description)
 }
 
 /** Returns the path of every field in a packet, such as `entries.0.term`. Keys inside a command are skipped. */
@@ -284,8 +284,8 @@ group("3d", "Packets as bytes", () => {
     const whole = Buffer.from(JSON.stringify({ v: 1, ...voteRequest, from: "nX" }), "utf8")
     const at = whole.indexOf("X")
     for (const byte of [0xff, 0x80, 0xc3]) {
-      const what = `a RequestVote with the byte ${byte.toString(16)} (invalid UTF-8) in a server id`
-      refusesBytes(whole.fill(byte, at, at + 1), [], what)
+      const description = `a RequestVote with the byte ${byte.toString(16)} (invalid UTF-8) in a server id`
+      refusesBytes(whole.fill(byte, at, at + 1), [], description)
     }
   })
 

@@ -57,8 +57,8 @@ async function startWithPeer(after: After, options?: Partial<NetOptions<TextMess
 
 /** Waits for a log line that contains `words`. */
 async function waitForLog(node: Node, words: readonly string[], scenario: string): Promise<void> {
-  const what = `a log line containing ${words.join(" and ")}: ${scenario}`
-  await until(what, () => node.log.some((line) => words.every((word) => line.includes(word))))
+  const description = `a log line containing ${words.join(" and ")}: ${scenario}`
+  await until(description, () => node.log.some((line) => words.every((word) => line.includes(word))))
 }
 
 /** Waits longer than a server's redial delay of 1 to 4 ms. */

@@ -52,8 +52,8 @@ interface Result extends Pick<Stepped<CallNode, CallEffect>, "state" | "effects"
 
 /** Gives a server one event. The effects are sorted by receiver. */
 function handle(node: CallNode, event: CallEvent): Result {
-  const what = event.type === "call" ? "call" : `${event.type} from ${event.from}, round ${event.round}`
-  const scenario = `${node.id}, in a cluster of ${node.voters.length}, has ${show(meetingOf(node))}\nevent: ${what}`
+  const description = event.type === "call" ? "call" : `${event.type} from ${event.from}, round ${event.round}`
+  const scenario = `${node.id}, in a cluster of ${node.voters.length}, has ${show(meetingOf(node))}\nevent: ${description}`
   const step = wrapAsExport("rollCall", compose<CallNode, CallEffect, [CallEvent]>(exercise.rollCall), returns(stepped))
 
   try {

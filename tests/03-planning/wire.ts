@@ -104,8 +104,8 @@ export async function waitForMessages(node: Node, texts: readonly string[], scen
 export const peerStatus = ({ net }: Node, peer: ServerId) => net.peers().find(({ id }) => id === peer)
 
 export async function waitForConnected(node: Node, peer: ServerId, expected = true): Promise<void> {
-  const what = `peers() to say that ${peer} is ${expected ? "" : "not "}connected`
-  await until(what, () => peerStatus(node, peer)?.connected === expected)
+  const description = `peers() to say that ${peer} is ${expected ? "" : "not "}connected`
+  await until(description, () => peerStatus(node, peer)?.connected === expected)
 }
 
 // ---- The suite's own sockets. They use none of the code under test. ----

@@ -328,8 +328,8 @@ group("4g", "Properties of every log and every message", () => {
       const before = logOf(1, ...Array<number>(sharedCount).fill(3), 4)
       const appendAll = (): void => {
         const { success, log } = sampledProject.appendEntries(before, 1, 1, newEntries)
-        const what = `12,000 term 3 entries, of which the log already has ${sharedCount}: success, and the number of entries`
-        same([success, log.entries.length], [true, 12_001], what)
+        const description = `12,000 term 3 entries, of which the log already has ${sharedCount}: success, and the number of entries`
+        same([success, log.entries.length], [true, 12_001], description)
       }
       citing([12, 13], () => onFullStack(appendAll))
     }

@@ -58,9 +58,9 @@ export function formatLog({ base, entries }: Log): string {
 
 /** Formats a call to `appendEntries`. */
 export function formatCall(before: Log, prevIndex: Index, prevTerm: Term, sent: readonly Entry[]): string {
-  const what =
+  const description =
     sent.length === 0 ? "no entries" : `entries with ${formatLog({ base: { index: 0, term: 0 }, entries: sent })}`
-  return `a log with ${formatLog(before)}; appendEntries with prevIndex ${prevIndex}, prevTerm ${prevTerm} and ${what}`
+  return `a log with ${formatLog(before)}; appendEntries with prevIndex ${prevIndex}, prevTerm ${prevTerm} and ${description}`
 }
 
 /** Calls `appendEntries` with one entry for each of `terms`, right after `prevIndex`. */

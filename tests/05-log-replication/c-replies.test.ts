@@ -1,7 +1,7 @@
 // Tests of how a leader updates nextIndex and matchIndex when a follower replies.
 // These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
 import { test, group, holds, same } from "#suite"
-import { successReply, leader, logOf, refusalReply, sentOf, servers } from "../raft/build.ts"
+import { successReply, leader, logOf, refusalReply, sentOfType, servers } from "../raft/build.ts"
 import { formatStep } from "../raft/format.ts"
 import { project, rows } from "./project.ts"
 
@@ -66,7 +66,7 @@ group("5e", "What a leader learns from replies", () => {
     const answered = project.step(afterHeartbeat.state, successReply("n2", "n1", 1, 10))
     const proposed = project.step(answered.state, { type: "propose", command: "set x 1" })
 
-    const messages = [afterHeartbeat, answered, proposed].flatMap(({ effects }) => sentOf(effects, "AppendEntries"))
+    const messages = [afterHeartbeat, answered, proposed].flatMap(({ effects }) => sentOfType(effects, "AppendEntries"))
     const most = Math.max(...messages.map(({ entries }) => entries.length))
     holds(most <= 100, "a follower that lacks 250 entries", "at most 100 entries in one AppendEntries", String(most))
   })

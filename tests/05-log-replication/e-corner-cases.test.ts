@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util"
 import { test, group, holds, matches, rethrow, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { successReply, emptyJsonValues, leader, logOf, sentOf, server, withCommand } from "../raft/build.ts"
+import { successReply, emptyJsonValues, leader, logOf, sentOfType, server, withCommand } from "../raft/build.ts"
 import { Cluster, type Stepper } from "../raft/stepped-cluster.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
@@ -39,7 +39,7 @@ group("5h", "Corner cases", () => {
       matches(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe reply`)
 
       const effects = [...proposed.effects, ...afterHeartbeat.effects, ...answered.effects]
-      const sentEntries = sentOf(effects, "AppendEntries", "n2").flatMap(({ entries }) => entries)
+      const sentEntries = sentOfType(effects, "AppendEntries", "n2").flatMap(({ entries }) => entries)
       matches(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry n2 receives`)
     }
   })
@@ -132,9 +132,9 @@ group("5h", "Corner cases", () => {
     const stepper: Stepper = sampledProject
     const calls: { node: RaftNode; event: RaftEvent; expected: string }[] = []
 
-    const checkPlain = (node: RaftNode, what: string) => {
+    const checkPlain = (node: RaftNode, description: string) => {
       const restored: unknown = JSON.parse(JSON.stringify(node))
-      holds(isDeepStrictEqual(restored, node), what, "plain JSON data", show(node))
+      holds(isDeepStrictEqual(restored, node), description, "plain JSON data", show(node))
     }
 
     const run = (server: string, events: string) => {

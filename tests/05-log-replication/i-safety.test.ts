@@ -1,7 +1,7 @@
 // Each safety test looks for one kind of safety violation in every step of randomly generated runs.
 // `tests/raft/safety/safety-test.ts` explains how.
 import { group } from "#suite"
-import { sentOf } from "../raft/build.ts"
+import { sentOfType } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { changedInPlace } from "../raft/safety/mutated-arguments.ts"
 import { anyOf, defineSafetyTests, type ViolationFinder, type MinimumProgress } from "../raft/safety/safety-test.ts"
@@ -56,7 +56,7 @@ const stores: MinimumProgress<WatchedStep> = {
 
 const sendsHeartbeat: MinimumProgress<WatchedStep> = {
   description: "sends a heartbeat",
-  isDone: ({ event, effects }) => event.type === "heartbeatTimeout" && sentOf(effects, "AppendEntries").length > 0,
+  isDone: ({ event, effects }) => event.type === "heartbeatTimeout" && sentOfType(effects, "AppendEntries").length > 0,
 }
 
 const learns: MinimumProgress<WatchedStep> = {

@@ -2,15 +2,15 @@
 import { returns, subject } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Project } from "../../projects/05-log-replication/contract.ts"
-import { change, feature, natural, stepped } from "../raft/shapes.ts"
+import { changeResult, feature, natural, stepResult } from "../raft/shapes.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
-import { rowsOn } from "../raft/rows.ts"
+import { rowTestsFor } from "../raft/rows.ts"
 
-const shapes = { maxEntries: natural, lead: returns(change), replication: feature, step: returns(stepped) }
+const shapes = { maxEntries: natural, lead: returns(changeResult), replication: feature, step: returns(stepResult) }
 
 export const project = subject<Project>(shapes)
 
-export const rows = rowsOn(project)
+export const rows = rowTestsFor(project)
 
 /** Like `project`, but faster, for random schedules: only some results are compared with their shapes. */
 export const sampledProject = subject<Project>(shapes, "sampled")

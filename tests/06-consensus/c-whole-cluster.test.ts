@@ -31,10 +31,10 @@ function replicateAmong(cluster: Cluster, leaderId: string, ids: readonly string
 }
 
 /** Checks that each server has committed and applied the entries up to `index`, and no others. */
-function requireAppliedUpTo(cluster: Cluster, index: number, what: string): void {
+function requireAppliedUpTo(cluster: Cluster, index: number, description: string): void {
   const got = cluster.nodes.map(({ commitIndex, lastApplied }) => [commitIndex, lastApplied])
   const expected = got.map(() => [index, index])
-  same(got, expected, `${what}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
+  same(got, expected, `${description}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
 }
 
 /**

@@ -28,9 +28,9 @@ function recordingMachine(seen: Json[]): StateMachine<number, number> {
 }
 
 /** Checks that `serve` throws if it is given `effect` but no proposal. */
-function needsProposal(effect: Effect, what: string): void {
+function needsProposal(effect: Effect, description: string): void {
   const serve = () => project.serve(machine, waitingFor("none"), [effect])
-  refuses(serve, "Error", ["proposal"], `serve receives an effect (${what}) but no proposal`)
+  refuses(serve, "Error", ["proposal"], `serve receives an effect (${description}) but no proposal`)
 }
 
 group("6e", "The service", () => {

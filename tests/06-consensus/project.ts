@@ -2,8 +2,8 @@
 import * as z from "zod"
 import { returns, subject } from "#suite"
 import type { Project } from "../../projects/06-consensus/contract.ts"
-import { feature, service, stepped } from "../raft/shapes.ts"
-import { rowOn, rowsOn } from "../raft/rows.ts"
+import { feature, service, stepResult } from "../raft/shapes.ts"
+import { rowCheckerFor, rowTestsFor } from "../raft/rows.ts"
 
 export const answer = z.discriminatedUnion("type", [
   z.object({ type: z.literal("applied"), proposal: z.unknown(), result: z.unknown() }),
@@ -13,15 +13,15 @@ export const answer = z.discriminatedUnion("type", [
 
 const shapes = {
   commitment: feature,
-  step: returns(stepped),
+  step: returns(stepResult),
   startService: returns(service),
   serve: returns(z.object({ service, answers: z.array(answer) })),
 }
 
 export const project = subject<Project>(shapes)
 
-export const rows = rowsOn(project)
-export const row = rowOn(project)
+export const rows = rowTestsFor(project)
+export const row = rowCheckerFor(project)
 
 /** Like `project`, but faster, for random schedules: only some results are compared with their shapes. */
 export const sampledProject = subject<Project>(shapes, "sampled")

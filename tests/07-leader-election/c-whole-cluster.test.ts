@@ -13,9 +13,9 @@ function newCluster(n: number): Cluster {
 }
 
 /** Checks that all servers follow `leader` and have committed the `expected` commands and nothing else. */
-function requireAllFollow(cluster: Cluster, leader: string, expected: readonly string[], what: string): void {
+function requireAllFollow(cluster: Cluster, leader: string, expected: readonly string[], description: string): void {
   for (const node of cluster.nodes) {
-    const scenario = `${what}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
+    const scenario = `${description}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
     same([node.leader, commands(node), node.commitIndex], [leader, expected, lastIndex(node.log)], scenario)
   }
 }
@@ -50,8 +50,8 @@ group("7g", "The whole cluster", () => {
 
     for (const node of cluster.nodes) {
       const got = [commands(node).length, lastIndex(node.log) - node.commitIndex]
-      const what = `the number of commands and of uncommitted entries on ${node.id}`
-      same(got, [240, 0], `60 leaders, 4 commands each\n${cluster.format()}\n${what}`)
+      const description = `the number of commands and of uncommitted entries on ${node.id}`
+      same(got, [240, 0], `60 leaders, 4 commands each\n${cluster.format()}\n${description}`)
     }
   })
 

@@ -9,11 +9,11 @@ import { formatAction, formatTransition } from "./format.ts"
 import { happens, sometimesNames, stateProperty } from "./toy-properties.ts"
 import { committed, transitionOf, otherCommandAt } from "./transitions.ts"
 import { alwaysProperty, project, violationOf, sometimesProperty } from "./project.ts"
-import { correct, withBugs, withVariants } from "./rafts.ts"
+import { referenceRaft, mutantsWithBugs, mutantsWithVariants } from "./rafts.ts"
 import { randomSteps } from "./schedules.ts"
 import { verdictsOf } from "./verdicts.ts"
 
-const variants = await withVariants([
+const variants = await mutantsWithVariants([
   "no-op",
   "pipelining",
   "at-the-heartbeat",
@@ -21,9 +21,9 @@ const variants = await withVariants([
   "own-structure",
   "apply-one-by-one",
 ])
-const correctRafts = [{ id: "reference", raft: correct }, ...variants]
+const correctRafts = [{ id: "reference", raft: referenceRaft }, ...variants]
 
-const buggyRafts = await withBugs([
+const buggyRafts = await mutantsWithBugs([
   "log-gap",
   "log-prev-term-ignored",
   "log-dup-append",
@@ -166,7 +166,7 @@ group("8a", "Properties", () => {
       .filter(({ name }) => sometimesNames.includes(name))
 
     forSeeds(827, 6, (seed) => {
-      for (const { transition } of randomSteps(correct, 3, seed, 250)) {
+      for (const { transition } of randomSteps(referenceRaft, 3, seed, 250)) {
         if (!transition) continue
         const wrong = required.find(
           ({ name, happens }) => sometimesProperty(name).happens(transition) !== happens(transition),

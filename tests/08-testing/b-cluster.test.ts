@@ -12,13 +12,13 @@ import { act, begin, replay } from "../raft/reference.ts"
 import { noServer } from "./toy-properties.ts"
 import { randomSteps } from "./schedules.ts"
 import { project } from "./project.ts"
-import { correct, withBug, withVariant } from "./rafts.ts"
+import { referenceRaft, raftWithBug, raftWithVariant } from "./rafts.ts"
 import { toyProtocol } from "../raft/toy-protocol.ts"
 import { throwsOnTimeout, heartbeatCounters, commandLoggers } from "./toy-protocols.ts"
 import { formatAction, formatSchedule, canonicalJson } from "./format.ts"
 
-const voteTwice = await withBug("vote-twice")
-const ownStructure = await withVariant("own-structure")
+const voteTwice = await raftWithBug("vote-twice")
+const ownStructure = await raftWithVariant("own-structure")
 
 // Three different messages. Only their receivers matter: m1 goes to n2, m2 to n3, and m3 to n1.
 const m1 = requestVote("n1", "n2", 1)
@@ -42,7 +42,7 @@ function withImpossibleActions(actions: readonly Action[]): readonly Action[] {
 
 /** Compares `act` and `replay` with the reference solution, on one random schedule. */
 function compareWithReference(seed: number): void {
-  const raft = seed % 2 === 0 ? correct : ownStructure
+  const raft = seed % 2 === 0 ? referenceRaft : ownStructure
   const servers = seed % 3 === 0 ? 5 : 3
 
   const actions: Action[] = []
@@ -79,7 +79,7 @@ group("8b", "The cluster", () => {
   test("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
     for (const n of [1, 2, 3, 5]) {
       const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
-      matches(project.begin(correct, n), worldOf([], nodes), `begin, ${n} servers`)
+      matches(project.begin(referenceRaft, n), worldOf([], nodes), `begin, ${n} servers`)
     }
 
     const late = toyProtocol(() => undefined, { currentTerm: 17 })
@@ -89,7 +89,7 @@ group("8b", "The cluster", () => {
 
   test("8b.2", [12], "`begin` rejects an invalid number of servers", () => {
     for (const n of [0, -3, 1.5, Number.NaN]) {
-      refuses(() => project.begin(correct, n), "RangeError", [String(n)], `begin, ${n} servers`)
+      refuses(() => project.begin(referenceRaft, n), "RangeError", [String(n)], `begin, ${n} servers`)
     }
   })
 
@@ -100,7 +100,7 @@ group("8b", "The cluster", () => {
 
     for (const node of [before, candidate("n1", persistent), server("n1", { ...persistent, leader: "n2" })]) {
       const scenario = `${formatNode(node)}\nrestart`
-      const after = project.restart(correct, node)
+      const after = project.restart(referenceRaft, node)
       matches(after, server("n1", persistent), scenario)
       same(
         canonicalJson(after.nextIndex) + canonicalJson(after.matchIndex),
@@ -110,7 +110,7 @@ group("8b", "The cluster", () => {
     }
 
     const voted = server("n1", { ...persistent, votedFor: "n4", leader: "n4" })
-    same(project.restart(correct, voted).votedFor, "n4", `${formatNode(voted)}\nrestart: votedFor`)
+    same(project.restart(referenceRaft, voted).votedFor, "n4", `${formatNode(voted)}\nrestart: votedFor`)
 
     const fresh = { commitIndex: 5, leader: "n9", votesGranted: ["n1"] }
     const other = toyProtocol(() => undefined, { ...fresh, currentTerm: 3 })
@@ -177,7 +177,7 @@ group("8b", "The cluster", () => {
   test("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
     const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
     const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
-    const { world: after, transition } = actOrFail(correct, world, { type: "crash", server: "n2" })
+    const { world: after, transition } = actOrFail(referenceRaft, world, { type: "crash", server: "n2" })
 
     const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
     const scenario = `${formatWorld(world)}\ncrash n2`
@@ -280,15 +280,15 @@ group("8b", "The cluster", () => {
     }
 
     const action = { type: "deliver", message: last } as const
-    const { world: after, transition } = actOrFail(correct, world, action)
+    const { world: after, transition } = actOrFail(referenceRaft, world, action)
 
     const scenario = `${formatWorld(world)}\n${formatAction(action)}`
-    const expected = act(correct, world, action)
+    const expected = act(referenceRaft, world, action)
     matches(transition, expected?.transition, `${scenario}: the transition`)
     matches(transition?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the transition's history`)
     matches(after, expected?.world, `${scenario}: the cluster state`)
 
-    const effects = actOrFail(correct, worldOf([]), { type: "timeout", server: "n2" }).transition?.effects ?? []
+    const effects = actOrFail(referenceRaft, worldOf([]), { type: "timeout", server: "n2" }).transition?.effects ?? []
     const label = "n2 times out in a new cluster: the transition's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
     holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
@@ -323,8 +323,8 @@ group("8b", "The cluster", () => {
       const world = deepFreeze(worldOf([m1, m2, m1, m3]))
       const text = canonicalJson(world)
       for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
-        const one = project.act(correct, world, action)
-        const two = project.act(correct, world, action)
+        const one = project.act(referenceRaft, world, action)
+        const two = project.act(referenceRaft, world, action)
         same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same cluster state`)
         same(canonicalJson(world), text, `${formatAction(action)}: the cluster state before the action`)
       }
@@ -437,7 +437,7 @@ group("8b", "The cluster", () => {
     const label = `${scenario}, Election Safety only: the violated property, the number of actions taken`
     same([second.violation?.property, second.schedule.actions.length], ["Election Safety", 6], label)
 
-    const right = project.replay(correct, scheduleOf(3, first))
+    const right = project.replay(referenceRaft, scheduleOf(3, first))
     same(right.violation, null, `a correct Raft\n${formatSchedule(schedule)}, up to the first leader: violation`)
   })
 

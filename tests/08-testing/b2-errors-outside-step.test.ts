@@ -2,13 +2,13 @@
 import { test, group, refuses } from "#suite"
 import { crash, heartbeat, scheduleOf } from "./actions.ts"
 import { project } from "./project.ts"
-import { correct } from "./rafts.ts"
+import { referenceRaft } from "./rafts.ts"
 import { failingRestart } from "./toy-protocols.ts"
 
 group("8b", "The cluster", () => {
   test("8b.22", [19], "an error in `act` that does not come from `step` is rethrown", () => {
     const schedule = scheduleOf(1, [heartbeat("n1"), crash("n1")])
     const scenario = "replay: n1 gets a heartbeat, and crashes; while it restarts, `initialNode` throws a RangeError"
-    refuses(() => project.replay(failingRestart(correct), schedule, []), "RangeError", ["no restart"], scenario)
+    refuses(() => project.replay(failingRestart(referenceRaft), schedule, []), "RangeError", ["no restart"], scenario)
   })
 })

@@ -12,11 +12,11 @@ import type {
 } from "../../projects/08-testing/contract.ts"
 import { servers } from "../raft/build.ts"
 import { figure3, lastIndex, replay } from "../raft/reference.ts"
-import { watched } from "../raft/toy-protocol.ts"
+import { withStepCallback } from "../raft/toy-protocol.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { happens, noServer, observer, sometimesNames, stateProperty } from "./toy-properties.ts"
 import { affectedServer, project } from "./project.ts"
-import { correct, withBugs } from "./rafts.ts"
+import { referenceRaft, mutantsWithBugs } from "./rafts.ts"
 import { watchedFigure8 } from "./figure-8.ts"
 import { timeoutCounters } from "./toy-protocols.ts"
 import { formatSchedule } from "./format.ts"
@@ -43,7 +43,7 @@ const bugsByServers: Readonly<Record<number, readonly string[]>> = {
 }
 
 async function loadBugs(servers: number, ids: readonly string[]) {
-  const bugs = await withBugs(ids)
+  const bugs = await mutantsWithBugs(ids)
   return bugs.map((bug) => ({ ...bug, what: `planted bug: ${bug.id}; ${servers} servers`, servers }))
 }
 
@@ -87,10 +87,13 @@ interface Finding {
  * possible, and the last one causes the violation. It uses the suite's properties, since the student's could report
  * anything as a violation.
  */
-function expectFinds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
+function expectFinds(
+  description: string,
+  options: SearchOptions & Pick<Required<SearchOptions>, "properties">,
+): Finding {
   const searched = project.search(options)
   const { found, schedules } = searched
-  const scenario = `${what}\n${formatOptions(options)}`
+  const scenario = `${description}\n${formatOptions(options)}`
   if (!found) return fail("wrong-result", "no violation found", { scenario, got: `none in ${schedules} schedules` })
 
   const { schedule, violation } = found
@@ -106,10 +109,10 @@ function expectFinds(what: string, options: SearchOptions & Pick<Required<Search
   return { found, searched, scenario }
 }
 
-function requireReplayable(raft: Raft, { schedule, violation }: Found, what: string): void {
+function requireReplayable(raft: Raft, { schedule, violation }: Found, description: string): void {
   const again = project.replay(raft, schedule, figure3)
   const got = { schedule: again.schedule, violation: again.violation }
-  matches(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
+  matches(got, { schedule, violation }, `${description}\n${formatSchedule(schedule)}\nreplayed`)
 }
 
 /**
@@ -120,10 +123,10 @@ function requireOnEveryServer(n: number, names: readonly string[], nameOf: (acti
   const missing = new Set(names.flatMap((name) => servers(n).map((id) => `${name} ${id}`)))
 
   for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
-    const { found } = project.search({ raft: correct, servers: n, seed, schedules: 1, properties: [noProgress] })
+    const { found } = project.search({ raft: referenceRaft, servers: n, seed, schedules: 1, properties: [noProgress] })
     if (!found) continue
 
-    const again = replay(correct, found.schedule, [noProgress])
+    const again = replay(referenceRaft, found.schedule, [noProgress])
     if (!again.violation) continue
     for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${affectedServer(action)}`)
   }
@@ -137,7 +140,10 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const all = quickBugs.flatMap(({ what, raft, servers }) =>
       [1, 77].map((seed) => ({ what, options: { raft, servers, seed, schedules: 300, properties: figure3 } })),
     )
-    const searches = [...all, { what: "a correct Raft", options: { raft: correct, servers: 3, seed: 9, schedules: 4 } }]
+    const searches = [
+      ...all,
+      { what: "a correct Raft", options: { raft: referenceRaft, servers: 3, seed: 9, schedules: 4 } },
+    ]
     const first = searches.map(({ what, options }) => ({ what, options, searched: project.search(options) }))
 
     await reloadProject() // so that the project cannot reuse its earlier results
@@ -153,7 +159,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
      */
     const secondHalves = (seed: number, schedules: number): readonly string[] => {
       const eventsBySchedule: string[][] = [[]]
-      const raft = watched(correct, ({ type }, { id }) => eventsBySchedule.at(-1)?.push(`${type} ${id}`))
+      const raft = withStepCallback(referenceRaft, ({ type }, { id }) => eventsBySchedule.at(-1)?.push(`${type} ${id}`))
       const onProgress = () => eventsBySchedule.push([])
       project.search({ raft, servers: 3, seed, schedules, actions: 60, onProgress })
       return eventsBySchedule.slice(0, schedules).map((events) => events.slice(events.length / 2).join())
@@ -214,12 +220,23 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   test("8c.8", [22, 24], "with a correct Raft, leaders are elected and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
-      expectFinds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
+      expectFinds("a correct Raft", {
+        raft: referenceRaft,
+        servers: n,
+        seed: 1,
+        schedules: 300,
+        properties: [oneCommitTerm],
+      })
 
       let missing: readonly string[] = sometimesNames
       for (const most of [40, 300]) {
         if (missing.length === 0) continue // for most projects, 40 schedules are enough
-        const { found, never, schedules } = project.search({ raft: correct, servers: n, seed: 1, schedules: most })
+        const { found, never, schedules } = project.search({
+          raft: referenceRaft,
+          servers: n,
+          seed: 1,
+          schedules: most,
+        })
         const scenario = `a search of ${most} schedules on ${n} servers with a correct Raft`
         matches({ found, schedules }, { found: null, schedules: most }, scenario)
         missing = sometimesNames.filter((name) => never.includes(name))
@@ -235,7 +252,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       { schedules: 9, actions: 40 },
     ]
     const protocols = [
-      { what: "a correct Raft", raft: correct },
+      { what: "a correct Raft", raft: referenceRaft },
       { what: "servers that count their timeouts and send nothing", raft: timeoutCounters },
     ]
 
@@ -253,15 +270,15 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
         // Dropping a message counts as an action, but no properties are checked afterwards.
         const { actions } = searched
-        const agree = raft === correct ? actions >= transitions : actions === transitions
-        const expected = raft === correct ? `${transitions}, or more if messages were lost` : String(transitions)
+        const agree = raft === referenceRaft ? actions >= transitions : actions === transitions
+        const expected = raft === referenceRaft ? `${transitions}, or more if messages were lost` : String(transitions)
         holds(agree, `${scenario}\nactions, and how many times a property was checked`, expected, String(actions))
       }
     }
   })
 
   test("8c.10", [23], "`onProgress` is called after every schedule, with the totals so far", () => {
-    const options = { raft: correct, servers: 3, seed: 7, schedules: 12, actions: 30 }
+    const options = { raft: referenceRaft, servers: 3, seed: 7, schedules: 12, actions: 30 }
     const searches = [{ what: "a correct Raft", ...options }, ...quickBugs.map(searchFor)]
 
     for (const { what, ...search } of searches) {
@@ -304,7 +321,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
     for (const { what, hasReached } of milestones) {
       let isReached = false
-      const raft = watched(correct, (_event, _before, after) => {
+      const raft = withStepCallback(referenceRaft, (_event, _before, after) => {
         isReached ||= hasReached(after)
       })
 
@@ -362,7 +379,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
         }
       })
 
-      const options = { raft: correct, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
+      const options = { raft: referenceRaft, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
       const { never } = project.search({ ...options, properties: [watch, ...rare] })
       same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: \`never\``)
     }
@@ -386,7 +403,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     ]
 
     for (const { what, shouldThrow } of throwConditions) {
-      const raft = watched(correct, (event, node) => {
+      const raft = withStepCallback(referenceRaft, (event, node) => {
         if (shouldThrow(node, event.type)) throw new RangeError(`unexpected event, ${node.id}`)
       })
 
@@ -407,8 +424,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
   // interrupted and restarted.
   test("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
-    const what = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
-    const { searched } = expectFinds(what, {
+    const description = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
+    const { searched } = expectFinds(description, {
       ...watchedFigure8(),
       servers: 3,
       seed: 1,

@@ -1,7 +1,7 @@
 /** Tests that `search` reports only errors thrown by `step` as violations. Any other error is not a bug in Raft. */
 import { test, group, refuses } from "#suite"
 import { project } from "./project.ts"
-import { correct } from "./rafts.ts"
+import { referenceRaft } from "./rafts.ts"
 import { failingRestart } from "./toy-protocols.ts"
 
 group("8c", "Search", () => {
@@ -9,7 +9,7 @@ group("8c", "Search", () => {
     // The first schedule may have no crash. The error then comes when the second one begins.
     for (let seed = 1; seed <= 10; seed++) {
       const search = () =>
-        project.search({ raft: failingRestart(correct), servers: 3, seed, schedules: 500, properties: [] })
+        project.search({ raft: failingRestart(referenceRaft), servers: 3, seed, schedules: 500, properties: [] })
       const scenario = `search with seed ${seed}; after the first step, \`initialNode\` throws a RangeError`
       refuses(search, "RangeError", ["no restart"], scenario)
     }

@@ -9,14 +9,14 @@ import { figure3, replay } from "../raft/reference.ts"
 import { noServer, stateProperty } from "./toy-properties.ts"
 import { findViolatingSchedule } from "./schedules.ts"
 import { project } from "./project.ts"
-import { correct, withBug, withBugs } from "./rafts.ts"
+import { referenceRaft, raftWithBug, mutantsWithBugs } from "./rafts.ts"
 import { toyProtocol } from "../raft/toy-protocol.ts"
 import { throwsOnTimeout, heartbeatCounters, commandLoggers } from "./toy-protocols.ts"
 import { formatAction, formatSchedule } from "./format.ts"
 
-const figure8 = await withBug("commit-old-term")
+const figure8 = await raftWithBug("commit-old-term")
 
-const planted = await withBugs([
+const planted = await mutantsWithBugs([
   "vote-twice",
   "log-gap",
   "rep-match-guess",
@@ -38,13 +38,13 @@ const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
  * Shrinks a schedule. The suite's own replay checks that the same property is broken, and that every action is needed.
  * @returns the shrunk schedule
  */
-function expectShrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): Schedule {
+function expectShrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], description: string): Schedule {
   const whole = replay(raft, schedule, properties)
-  if (!whole.violation) throw new Error(`${what}: the schedule breaks nothing`)
+  if (!whole.violation) throw new Error(`${description}: the schedule breaks nothing`)
   const { property } = whole.violation
 
   const small = project.shrink(raft, schedule, properties)
-  const scenario = `${what}\n${formatSchedule(schedule, 12)}\nwhich breaks "${property}", shrunk to\n${formatSchedule(small)}`
+  const scenario = `${description}\n${formatSchedule(schedule, 12)}\nwhich breaks "${property}", shrunk to\n${formatSchedule(small)}`
   const again = replay(raft, small, properties)
   same(small.servers, schedule.servers, `${scenario}\nthe number of servers`)
   same(again.violation?.property ?? null, property, `${scenario}\nthe property that it breaks`)
@@ -67,9 +67,9 @@ function expectShrinksTo(
   schedule: Schedule,
   properties: readonly Property[],
 ): void {
-  const what = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
-  const { actions } = expectShrinks(raft, schedule, properties, what)
-  matches(actions, left, `${what}\n${formatSchedule(schedule)}\nthe remaining actions`)
+  const description = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
+  const { actions } = expectShrinks(raft, schedule, properties, description)
+  matches(actions, left, `${description}\n${formatSchedule(schedule)}\nthe remaining actions`)
 }
 
 /**
@@ -156,9 +156,9 @@ group("8d", "Shrink", () => {
     const scattered = [12, 1, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6]
 
     for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
-      const what = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
-      const small = expectShrinks(commandLoggers, proposals(commands), [chain], what)
-      same(small.actions.length, 1, `${what}\nthe number of remaining actions`)
+      const description = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
+      const small = expectShrinks(commandLoggers, proposals(commands), [chain], description)
+      same(small.actions.length, 1, `${description}\nthe number of remaining actions`)
     }
   })
 
@@ -246,8 +246,8 @@ group("8d", "Shrink", () => {
 
   test("8d.9", [29], "a schedule that breaks no property is rejected", () => {
     const fine = scheduleOf(3, [heartbeat("n1"), timeout("n2")])
-    refuses(() => project.shrink(correct, fine), "Error", [], `a correct Raft\n${formatSchedule(fine)}\nshrink`)
-    refuses(() => project.shrink(correct, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
+    refuses(() => project.shrink(referenceRaft, fine), "Error", [], `a correct Raft\n${formatSchedule(fine)}\nshrink`)
+    refuses(() => project.shrink(referenceRaft, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
     const two = scheduleOf(2, [heartbeat("n1"), heartbeat("n1")])
     const scenario = `servers that count heartbeats; two are allowed\n${formatSchedule(two)}\nshrink`
     refuses(() => project.shrink(heartbeatCounters(9), two, [atMostTwo]), "Error", [], scenario)

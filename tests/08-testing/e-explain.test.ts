@@ -10,14 +10,14 @@ import { figure3, replay } from "../raft/reference.ts"
 import { noServer } from "./toy-properties.ts"
 import { findViolatingSchedule, randomSteps } from "./schedules.ts"
 import { affectedServer, occursAsWord, project } from "./project.ts"
-import { correct, withBug } from "./rafts.ts"
+import { referenceRaft, raftWithBug } from "./rafts.ts"
 import { toyProtocol } from "../raft/toy-protocol.ts"
 import { heartbeatCounters, commandLoggers } from "./toy-protocols.ts"
 import { formatSchedule } from "./format.ts"
 import { requestVote, vote } from "../raft/build.ts"
 
-const voteTwice = await withBug("vote-twice")
-const logGap = await withBug("log-gap")
+const voteTwice = await raftWithBug("vote-twice")
+const logGap = await raftWithBug("log-gap")
 
 const serversAndNumbers = /\bn?\d+/g
 
@@ -62,10 +62,10 @@ function isNumbered(line: string, number: number): boolean {
  * Explains a schedule and checks rules 30 to 32. Every action in `schedule` must be possible.
  * @returns the part of the explanation before the first action
  */
-function expectExplains(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): string {
+function expectExplains(raft: Raft, schedule: Schedule, properties: readonly Property[], description: string): string {
   const { world, violation, schedule: taken } = replay(raft, schedule, properties)
   const text = project.explain(raft, schedule, properties)
-  const scenario = `${what}\n${formatSchedule(schedule)}`
+  const scenario = `${description}\n${formatSchedule(schedule)}`
   const { before, actions, after } = sectionsOf(text, taken.actions.length, scenario)
   const label = `${scenario}\nexplain:\n${text}`
   const head = before.join("\n")
@@ -160,7 +160,7 @@ const twoLeaders = scheduleOf(3, [
 group("8e", "Explain", () => {
   test("8e.1", [30, 31, 32], "`explain` also works for a schedule that breaks nothing", () => {
     const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
-    expectExplains(correct, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
+    expectExplains(referenceRaft, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
   })
 
   test("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
@@ -206,8 +206,8 @@ group("8e", "Explain", () => {
       crash("n2"),
     ]
     const more = [propose("n3", "x"), timeout("n1"), timeout("n3"), heartbeat("n2"), drop(requestVote("n1", "n3", 2))]
-    expectExplains(correct, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
-    expectExplains(correct, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
+    expectExplains(referenceRaft, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
+    expectExplains(referenceRaft, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
   })
 
   test("8e.5", [32], "the tables show the terms in the final logs", () => {
@@ -239,8 +239,13 @@ group("8e", "Explain", () => {
         )
       }
 
-      const actions = Array.from(randomSteps(correct, 5, seed + 2, 120), ({ action }) => action)
-      expectExplains(correct, { servers: 5, actions }, figure3, "a random schedule on a correct Raft with five servers")
+      const actions = Array.from(randomSteps(referenceRaft, 5, seed + 2, 120), ({ action }) => action)
+      expectExplains(
+        referenceRaft,
+        { servers: 5, actions },
+        figure3,
+        "a random schedule on a correct Raft with five servers",
+      )
     })
   })
 })

@@ -90,7 +90,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       for (const symmetry of [true, false]) {
         expectViolation(
           protocols.heartbeatCounters(3),
-          { servers: 2, crashes: 1, symmetry, properties: [toyProperties.neverBack] },
+          { servers: 2, crashes: 1, symmetry, properties: [toyProperties.stateMachineNeverGoesBack] },
           { actions: 2 },
         )
       }

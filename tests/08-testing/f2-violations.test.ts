@@ -81,7 +81,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       for (const symmetry of [true, false]) {
         expectViolation(
           protocols.wrappingCounters(4),
-          { servers, symmetry, properties: [toyProperties.neverBack] },
+          { servers, symmetry, properties: [toyProperties.stateMachineNeverGoesBack] },
           { actions: 4 },
         )
       }
@@ -214,7 +214,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
     expectViolation(
       protocols.heartbeatCounters(3),
-      { servers: 2, messages: 2, crashes: 1, mode: "rounds", symmetry: false, properties: [toyProperties.neverBack] },
+      {
+        servers: 2,
+        messages: 2,
+        crashes: 1,
+        mode: "rounds",
+        symmetry: false,
+        properties: [toyProperties.stateMachineNeverGoesBack],
+      },
       { actions: 2 },
     )
 
@@ -223,7 +230,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       messages: 2,
       mode: "rounds",
       symmetry: false,
-      properties: [toyProperties.neverBack],
+      properties: [toyProperties.stateMachineNeverGoesBack],
     })
   })
 

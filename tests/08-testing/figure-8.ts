@@ -10,10 +10,10 @@ import { fail, remark } from "#suite"
 import type { SearchOptions } from "../../projects/08-testing/contract.ts"
 import { count } from "../../workshop/lib/text/style.ts"
 import { termAt } from "../raft/reference.ts"
-import { watched } from "../raft/toy-protocol.ts"
-import { withBug } from "./rafts.ts"
+import { withStepCallback } from "../raft/toy-protocol.ts"
+import { raftWithBug } from "./rafts.ts"
 
-const figure8 = await withBug("commit-old-term")
+const figure8 = await raftWithBug("commit-old-term")
 
 /** How many of the first schedules must reach the first half of Figure 8: see the fine print of rule 26. */
 const halfway = { atLeast: 5, ofFirst: 1000 }
@@ -23,7 +23,7 @@ export function watchedFigure8(): Required<Pick<SearchOptions, "raft" | "onProgr
   let isHalfway = false
   let halfwayCount = 0
 
-  const raft = watched(figure8, (_, before, { role, log, commitIndex, currentTerm }) => {
+  const raft = withStepCallback(figure8, (_, before, { role, log, commitIndex, currentTerm }) => {
     const commits = role === "leader" && commitIndex > before.commitIndex
     if (commits && termAt(log, commitIndex) !== currentTerm) isHalfway = true
   })

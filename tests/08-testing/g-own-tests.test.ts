@@ -16,9 +16,9 @@ import {
 } from "./scores.ts"
 
 /** Checks that none of the student's tests throws on a correct Raft. */
-function requireNoFailure(failure: FailedTest | null, what: string): void {
-  if (failure?.hung) fail("cpu-timeout", `your test "${failure.test}" did not finish on ${what}`)
-  if (failure) holds(false, what, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
+function requireNoFailure(failure: FailedTest | null, description: string): void {
+  if (failure?.hung) fail("cpu-timeout", `your test "${failure.test}" did not finish on ${description}`)
+  if (failure) holds(false, description, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The protocols that the tests of the model checker explore, each with a description for failure messages. */
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { toyProtocol } from "../raft/toy-protocol.ts"
-import { correct, withBugs } from "./rafts.ts"
+import { referenceRaft, mutantsWithBugs } from "./rafts.ts"
 import * as toyProtocols from "./toy-protocols.ts"
 
 export interface Protocol {
@@ -67,11 +67,11 @@ export const protocols = {
     toyProtocols.voteAnnouncers,
   ),
   random: withNumber("a random protocol (seed n)", toyProtocols.randomProtocol),
-  correct: protocol("the reference Raft", correct),
+  correct: protocol("the reference Raft", referenceRaft),
 }
 
 const bugs = ["commit-old-term", "vote-twice", "count-refusals", "commit-self-only", "vote-any-log"] as const
-const buggyRafts = await withBugs(bugs)
+const buggyRafts = await mutantsWithBugs(bugs)
 
 /** The reference Raft with a planted bug. */
 export function planted(id: (typeof bugs)[number]): Protocol {

@@ -8,21 +8,21 @@ import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { loadRaft, loadMutantRaft } from "../../workshop/raft/loader/loader.ts"
 import { raftMutants } from "../../workshop/run/load-mutants.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
-import { watched } from "../raft/toy-protocol.ts"
+import { withStepCallback } from "../raft/toy-protocol.ts"
 
 const mutants = raftMutants()
 
 /** The reference Raft. */
-export const correct: RaftUnderTest = watched(await loadRaft(referenceSource), keepAlive)
+export const referenceRaft: RaftUnderTest = withStepCallback(await loadRaft(referenceSource), keepAlive)
 
 /** Returns one version of the reference Raft for each of the given planted bugs from projects 4 to 7. */
-export const withBugs = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("bugs", id)))
+export const mutantsWithBugs = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("bugs", id)))
 
 /** Returns one version of the reference Raft for each of the given variants. */
-export const withVariants = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("variants", id)))
+export const mutantsWithVariants = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("variants", id)))
 
-export const withBug = async (id: string): Promise<RaftUnderTest> => (await loadMutant("bugs", id)).raft
-export const withVariant = async (id: string): Promise<RaftUnderTest> => (await loadMutant("variants", id)).raft
+export const raftWithBug = async (id: string): Promise<RaftUnderTest> => (await loadMutant("bugs", id)).raft
+export const raftWithVariant = async (id: string): Promise<RaftUnderTest> => (await loadMutant("variants", id)).raft
 
 async function loadMutant(kind: "bugs" | "variants", id: string) {
   for (const { stage, ...lists } of mutants) {
@@ -30,7 +30,7 @@ async function loadMutant(kind: "bugs" | "variants", id: string) {
     if (!mutant) continue
 
     const raft = await loadMutantRaft(stage, mutant)
-    return { id, what: mutant.description, raft: watched(raft, keepAlive) }
+    return { id, what: mutant.description, raft: withStepCallback(raft, keepAlive) }
   }
   throw new Error(`"${id}" is not among the ${kind} of projects 4 to 7`)
 }

@@ -12,7 +12,7 @@ import { root } from "../../workshop/lib/root.ts"
 import { runWithin } from "../../workshop/suite/time-limit.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { keepAlive, cpuTime } from "../../workshop/suite/watchdog.ts"
-import { watched } from "../raft/toy-protocol.ts"
+import { withStepCallback } from "../raft/toy-protocol.ts"
 import { revocable, project } from "./project.ts"
 
 /** A *mutant*: the reference Raft with one change, which is either a planted bug or a correct variant. */
@@ -157,7 +157,7 @@ function planted(stage: Stage, bug: Bug): MutantRaft {
 function loadOnce(load: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
   let loaded: Promise<RaftUnderTest> | undefined
   return () => {
-    loaded ??= load().then((raft) => deepFreeze(watched(raft, keepAlive)))
+    loaded ??= load().then((raft) => deepFreeze(withStepCallback(raft, keepAlive)))
     return loaded
   }
 }

@@ -12,7 +12,7 @@ export const toyProperties = {
   noLeaderWithVotesAt1: noServer("no-leader-with-votes-at-1", ({ commitIndex, role, votesGranted }) => {
     return commitIndex === 1 && role === "leader" && votesGranted.length > 0
   }),
-  neverBack: noStep("never-back", ({ before, after }) => after.commitIndex < before.commitIndex),
+  stateMachineNeverGoesBack: noStep("never-back", ({ before, after }) => after.commitIndex < before.commitIndex),
   noResetAt2: noStep("no-reset-at-2", ({ after, effects }) => effects.length > 0 && after.commitIndex === 2),
 
   stepsTo: (n: number) => happens(`steps-to-${n}`, "step", ({ after }) => after.commitIndex === n),

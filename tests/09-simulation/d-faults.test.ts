@@ -33,9 +33,9 @@ function requireServerLists(
   lists: readonly (readonly string[])[],
   servers: readonly string[],
   max: number,
-  what: string,
+  description: string,
 ): void {
-  const scenario = `many faults on servers ${servers.join(", ")}: ${what}`
+  const scenario = `many faults on servers ${servers.join(", ")}: ${description}`
   const isValid = (list: readonly string[]) =>
     list.length > 0 && list.every((server) => servers.includes(server)) && new Set(list).size <= max
   const invalid = lists.find((list) => !isValid(list))

@@ -6,7 +6,7 @@ import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { observer } from "../08-testing/toy-properties.ts"
 import { logOf, server } from "../raft/build.ts"
-import { watched } from "../raft/toy-protocol.ts"
+import { withStepCallback } from "../raft/toy-protocol.ts"
 import { requireVaried } from "./statistical-assertions.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
@@ -50,7 +50,7 @@ group("9e", "The run", () => {
     const seen: (readonly [chosenFor: string, id: string, leader: string | null])[] = []
     const node = (id: string): Raft => {
       const initialNode: Raft["initialNode"] = (self, voters) => server(self, { voters, leader: `L-${id}` })
-      return watched({ ...counter, initialNode }, (_, before) => seen.push([id, before.id, before.leader]))
+      return withStepCallback({ ...counter, initialNode }, (_, before) => seen.push([id, before.id, before.leader]))
     }
     run({ node, timers: { heartbeat: 600 } })
 
@@ -211,7 +211,7 @@ group("9e", "The run", () => {
     const sending = toyProtocol(({ id }, { type }) =>
       id === "n1" && type === heartbeatEvent ? { send: messages } : undefined,
     )
-    const node = watched(sending, (event, { id }) => {
+    const node = withStepCallback(sending, (event, { id }) => {
       if (event.type !== heartbeatEvent) got[id]?.push(event)
     })
 

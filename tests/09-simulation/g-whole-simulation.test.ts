@@ -3,12 +3,12 @@ import { test, fail, forSeeds, group, holds, same, show } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import type { FaultPlan, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"
 import { checkLinearizable } from "../../workshop/raft/linearizability/index.ts"
-import { correct as raft, withBugs, withVariants } from "../08-testing/rafts.ts"
+import { referenceRaft as raft, mutantsWithBugs, mutantsWithVariants } from "../08-testing/rafts.ts"
 import { project } from "./project.ts"
 import { between, linesOf, run } from "./runs.ts"
 
-const variants = await withVariants(["at-the-heartbeat", "no-op"])
-const bugs = await withBugs([
+const variants = await mutantsWithVariants(["at-the-heartbeat", "no-op"])
+const bugs = await mutantsWithBugs([
   "propose-old-term",
   "follower-takes-commands",
   "sends-from-prev",
@@ -43,15 +43,15 @@ function describeOptions({ seed, servers }: SimulateOptions): string {
   return `seed ${seed}, ${servers} servers, many faults in the first half`
 }
 
-function expectPasses(what: string, options: SimulateOptions): Simulated {
+function expectPasses(description: string, options: SimulateOptions): Simulated {
   const simulated = project.simulate(options)
-  same(simulated.violation, null, `${what}; ${describeOptions(options)}: violation`)
+  same(simulated.violation, null, `${description}; ${describeOptions(options)}: violation`)
 
   const verdict = checkLinearizable(simulated.history)
   if (!verdict.linearizable) {
     const { key, explanation } = verdict
     return fail("wrong-result", `the client history of ${key} is not linearizable`, {
-      scenario: `${what}; ${describeOptions(options)}`,
+      scenario: `${description}; ${describeOptions(options)}`,
       expected: `a linearizable history for ${key}`,
       got: explanation,
     })

@@ -96,5 +96,5 @@ export function messagesIn(steps: readonly RecordedStep[]): readonly Message[] {
 
 /** Wraps `raft` to record each of its steps in `seen`. */
 export function recording(raft: Raft, seen: RecordedStep[]): Raft {
-  return base.watched(raft, (event, before, after) => seen.push({ before, event, after }))
+  return base.withStepCallback(raft, (event, before, after) => seen.push({ before, event, after }))
 }

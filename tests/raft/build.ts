@@ -171,7 +171,7 @@ export function sent<M>(effects: Effects<M>): readonly M[] {
  * The messages of one type in `effects`.
  * @param to  if given, only messages to that server
  */
-export function sentOf<M extends Envelope, T extends M["type"]>(
+export function sentOfType<M extends Envelope, T extends M["type"]>(
   effects: Effects<M>,
   type: T,
   to?: ServerId,

@@ -5,7 +5,7 @@
  */
 import { exactly, show } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { sent, sentOf } from "./build.ts"
+import { sent, sentOfType } from "./build.ts"
 import { findInconsistency, lastIndex } from "./reference.ts"
 import { differing, formatMessage } from "./format.ts"
 import { fieldOf, successOf, type Phrase } from "./notation.ts"
@@ -148,7 +148,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
 
   /** `entry 4 to n2 n3`: each of these servers is sent an AppendEntries that starts with entry 4. */
   entry: ({ effects }, [first = "", _to, ...ids]) => {
-    const withEntries = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length > 0)
+    const withEntries = sentOfType(effects, "AppendEntries").filter(({ entries }) => entries.length > 0)
     const firsts = withEntries.map(({ to, prevLogIndex }) => `entry ${prevLogIndex + 1} to ${to}`)
     const expected = ids.map((id) => `entry ${first} to ${id}`)
 
@@ -161,7 +161,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
    * prevLogIndex below 3.
    */
   retries: ({ effects }, [_before, refused]) => {
-    const earliest = Math.min(...sentOf(effects, "AppendEntries").map(({ prevLogIndex }) => prevLogIndex))
+    const earliest = Math.min(...sentOfType(effects, "AppendEntries").map(({ prevLogIndex }) => prevLogIndex))
     const expected = `below ${refused}, which was refused`
     const isRight = earliest === Infinity || earliest < Number(refused)
     return { label: "the prevLogIndex of the retry", got: isRight ? expected : earliest, expected }

@@ -3,7 +3,7 @@
  * their arguments, so a wrong index returns the wrong entries, none, or `null`. A hint names the call that is the
  * likely cause of a failed assertion. It never decides whether a test passes.
  */
-import { sentOf } from "./build.ts"
+import { sentOfType } from "./build.ts"
 import type { RowOutcome } from "./claims.ts"
 import { entryAt, sameEntry } from "./reference.ts"
 
@@ -22,7 +22,7 @@ const needlessSnapshot: Hint = ({ state, effects }) => {
 
 /** The entries in an AppendEntries do not begin right after its prevLogIndex. */
 const shiftedEntries: Hint = ({ state: { log }, effects }) => {
-  for (const { to, prevLogIndex, entries } of sentOf(effects, "AppendEntries")) {
+  for (const { to, prevLogIndex, entries } of sentOfType(effects, "AppendEntries")) {
     const [first] = entries
     if (!first || sameEntry(first, entryAt(log, prevLogIndex + 1))) continue
 
@@ -37,7 +37,7 @@ const shiftedEntries: Hint = ({ state: { log }, effects }) => {
 
 /** The leader sends only AppendEntries without entries. */
 const noEntries: Hint = ({ effects }) => {
-  const messages = sentOf(effects, "AppendEntries")
+  const messages = sentOfType(effects, "AppendEntries")
   if (messages.length === 0 || messages.some(({ entries }) => entries.length > 0)) return undefined
   return `none of its messages has entries. ${checkEntriesFrom}`
 }

@@ -55,8 +55,8 @@ export class SafetyMonitor {
     const different = lastDifference(leader.log, log, matchIndex)
     if (different === null) return
 
-    const what = `${id} replies that it has everything up to entry ${matchIndex}, but its entry ${different} differs from the leader's`
-    failProperty("A follower confirms only entries that its leader has", what)
+    const description = `${id} replies that it has everything up to entry ${matchIndex}, but its entry ${different} differs from the leader's`
+    failProperty("A follower confirms only entries that its leader has", description)
   }
 }
 
@@ -70,6 +70,6 @@ function requireNone(violation: Violation | null): void {
 }
 
 /** Fails the test, reporting that `what` breaks `property`. */
-export function failProperty(property: string, what: string): never {
-  return fail("wrong-result", what, { expected: property, got: what })
+export function failProperty(property: string, description: string): never {
+  return fail("wrong-result", description, { expected: property, got: description })
 }

@@ -73,13 +73,13 @@ export const node = z.object({
  * The result of `step`. It does not require `because`, the list of parts that acted: project 3's `compose` adds that
  * field, and a solution need not use `compose`.
  */
-export const stepped = z.object({ state: node, effects: z.array(effect) })
+export const stepResult = z.object({ state: node, effects: z.array(effect) })
 
 /** A feature, as `compose` takes it. */
 export const feature = z.object({ name: z.string(), handlers: z.record(z.string(), z.function()) })
 
 /** The result of `lead` and `campaign`. */
-export const change = z
+export const changeResult = z
   .looseObject({ set: node.partial().optional(), effects: z.array(effect).optional() })
   .refine((result) => "set" in result || "effects" in result)
 

@@ -37,7 +37,7 @@ export function toyProtocol(
  * Wraps a Raft so that `onStep` is called after every step, with the event and the server's state before and after the
  * step.
  */
-export function watched<R extends Raft>(
+export function withStepCallback<R extends Raft>(
   raft: R,
   onStep: (event: RaftEvent, before: RaftNode, after: RaftNode) => void,
 ): R {

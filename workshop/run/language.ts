@@ -100,7 +100,7 @@ function exportsIn(contract: string): readonly string[] {
 }
 
 /** Adds a language's shared files, unless they already exist. */
-export function addShared(language: string, sourceRoot = root): void {
+export function addLanguageSupport(language: string, sourceRoot = root): void {
   const to = join(sourceRoot, "projects", language)
   cpSync(join(root, templates, language), to, { recursive: true, force: false })
   cpSync(join(root, templates, "bridge.ts"), join(to, "bridge.ts"))

@@ -77,14 +77,14 @@ export function privateBugs(privateFolder = process.env.WORKSHOP_PRIVATE ?? ""):
 }
 
 /** The reference solutions, with a mutant's edits. */
-export function codeSourceOf(stage: Stage, mutant: Pick<Variant, "edit">): CodeSource {
+export function codeSourceOf(stage: Stage, mutant: Pick<Variant, "edits">): CodeSource {
   const folderOf = (file: string): string => folder(file.startsWith("given/") ? "projects" : "solutions", stage)
-  return { ...referenceSource, edits: editsIn(folderOf, mutant.edit) }
+  return { ...referenceSource, edits: editsIn(folderOf, mutant.edits) }
 }
 
 /** Whether a mutant changes only an exercise, and so leaves Raft as it is. */
-export const isInExercise = (stage: Stage, { edit }: Pick<Variant, "edit">): boolean =>
-  edit.every(({ file = "index.ts" }) => isExerciseFile(stage, file))
+export const isInExercise = (stage: Stage, { edits }: Pick<Variant, "edits">): boolean =>
+  edits.every(({ file = "index.ts" }) => isExerciseFile(stage, file))
 
 /** The mutants that change what a project exports. */
 export function mutantsOfExports(stage: Stage): Mutants {

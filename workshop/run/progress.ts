@@ -72,7 +72,7 @@ export class NothingWritten extends UsageError {
 function isInProgress(stage: Stage): boolean {
   if (!isStarted(stage)) return false
   const result = savedResult(stage)
-  return !isDone(stage) || result?.next !== undefined || result?.isEdited === true
+  return !isDone(stage) || result?.shownFailure !== undefined || result?.isEdited === true
 }
 
 /** When the student last saved a file of this project. An update writes only files that they have not changed. */

@@ -22,7 +22,7 @@ export interface Variant {
   readonly description: string
   /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
-  readonly edit: readonly Edit[]
+  readonly edits: readonly Edit[]
   /** The number of the line in the `.diff` file that has the mutant's heading. */
   readonly line?: number
 }
@@ -77,7 +77,7 @@ export type ReplaceWholeFile = (file: string, beside: string) => Pick<Edit, "fin
 interface Draft extends Variant {
   why: string
   readonly breaks: readonly number[]
-  readonly edit: { readonly file: string; find: string; replace: string; readonly origin: string }[]
+  readonly edits: { readonly file: string; find: string; replace: string; readonly origin: string }[]
   unsafe?: number
   scoreCapReason?: NonNullable<Bug["scoreCapReason"]>
 }
@@ -96,13 +96,13 @@ export function parseMutants(text: string, where: string, replaceWholeFile?: Rep
     const [, id, rules = "", file = "index.ts", description] = heading.exec(line) ?? []
     if (id !== undefined && description !== undefined) {
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
-      mutants.push({ id, description, why: "", breaks, edit: [emptyEdit(file, location, id)], line: i + 1 })
+      mutants.push({ id, description, why: "", breaks, edits: [emptyEdit(file, location, id)], line: i + 1 })
     } else {
       addBodyLine(mutants.at(-1), line, location, replaceWholeFile)
     }
   }
 
-  const unanchored = mutants.flatMap(({ edit }) => edit).find(({ find, replace }) => find === "" && replace !== "")
+  const unanchored = mutants.flatMap(({ edits }) => edits).find(({ find, replace }) => find === "" && replace !== "")
   if (unanchored) {
     throw new UsageError(
       `${unanchored.origin} only adds lines. To say where they go, add a line of the file, with a space in front`,
@@ -126,13 +126,13 @@ function addBodyLine(
   location: string,
   replaceWholeFile: ReplaceWholeFile | undefined,
 ): void {
-  const edit = mutant?.edit.at(-1)
+  const edit = mutant?.edits.at(-1)
   if (!mutant || !edit) throw new UsageError(`${location}: expected "name [rules] what it does"`)
 
   if (line.startsWith("# ")) {
     addComment(mutant, line.slice("# ".length))
   } else if (line.startsWith("@@ ")) {
-    mutant.edit.push(emptyEdit(line.slice("@@ ".length), location, mutant.id))
+    mutant.edits.push(emptyEdit(line.slice("@@ ".length), location, mutant.id))
   } else if (replaceWholeFile && line.startsWith("<< ")) {
     Object.assign(edit, replaceWholeFile(edit.file, line.slice("<< ".length)))
   } else if (/^[-+ ]/.test(line)) {

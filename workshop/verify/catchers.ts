@@ -18,7 +18,7 @@ export interface PlantedBug extends Bug {
 }
 
 /** Adds to a bug which tests count as catching it. Such a test always cites a rule that the bug breaks. */
-export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">): PlantedBug {
+export function withCatchingTests(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">): PlantedBug {
   const optional = optionalRules(spec)
   const brokenRequiredRules = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !optional.has(number))
 

@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { join, posix } from "node:path"
 import { skeletonOf } from "../course/skeletons.ts"
 import { folder } from "../course/stages.ts"
-import { sourcesIn } from "../lib/files.ts"
+import { typeScriptFilesIn } from "../lib/files.ts"
 import { root } from "../lib/root.ts"
 import { applyEdits, countMatches, type Edit } from "../suite/mutants.ts"
 import { describeBrokenCode } from "./broken-code.ts"
@@ -99,8 +99,8 @@ function filesOfProject(change: DiffChange): readonly string[] {
   const ownFolder = posix.dirname(pathOf(change, "index.ts"))
   const projectFolder = folder("projects", change.stage)
 
-  const own = sourcesIn(ownFolder).map((path) => posix.relative(ownFolder, path))
-  const given = sourcesIn(`${projectFolder}/given`).map((path) => posix.relative(projectFolder, path))
+  const own = typeScriptFilesIn(ownFolder).map((path) => posix.relative(ownFolder, path))
+  const given = typeScriptFilesIn(`${projectFolder}/given`).map((path) => posix.relative(projectFolder, path))
   return [...new Set([...own, ...given])]
 }
 

@@ -58,11 +58,11 @@ export function changesInDiff(sourceRoot: string, diff: string): readonly DiffCh
   // The path is `tests/04-…/`, or an instructor's `bugs/04-….diff`. Otherwise each id begins with a project's number.
   const projectInPath = /^tests\/(\d+)/.exec(diff) ?? /bugs[/\\](\d+)[\w-]*\.diff$/.exec(diff)
 
-  return inOrder.map(({ id, edit, line = 0 }) => {
+  return inOrder.map(({ id, edits, line = 0 }) => {
     const stage = parseStage(projectInPath?.[1] ?? String(parseInt(id, 10)))
-    const [first] = edit
+    const [first] = edits
     const firstFile = first && hasLinesToFind(first) ? first.file : undefined
-    return { id, stage, diff, line, ...editsByPath(diff, stage, edit), firstFile, isCumulative }
+    return { id, stage, diff, line, ...editsByPath(diff, stage, edits), firstFile, isCumulative }
   })
 }
 

@@ -16,7 +16,7 @@ export function earlierVariants(stage: Stage): readonly Variant[] {
     variants.map((variant) => ({
       ...variant,
       id: mutantName(earlier, variant),
-      edit: variant.edit.map((edit) => fromOtherProject(earlier, edit)),
+      edits: variant.edits.map((edit) => fromOtherProject(earlier, edit)),
     })),
   )
 }

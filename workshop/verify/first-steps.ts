@@ -47,7 +47,7 @@ export function firstStepsOf(stage: Stage): readonly FirstStep[] {
 
     // A change in the diff is named after the tests that it turns green, with commas between them.
     const step = steps.find(({ id }) => id.split(",")[0] === mustPass[0])
-    const edits = step && editsIn(() => folder("projects", stage), step.edit)
+    const edits = step && editsIn(() => folder("projects", stage), step.edits)
     return { page: page.path, mustPass, next, group, edits }
   })
 }

@@ -11,9 +11,9 @@ import { root } from "../lib/root.ts"
 import { applyEdits, type Variant } from "../suite/mutants.ts"
 import { writeFiles } from "../lib/files.ts"
 import { makeTempFolder } from "../lib/temp-folders.ts"
-import { withCatchers, type PlantedBug } from "./catchers.ts"
+import { withCatchingTests, type PlantedBug } from "./catchers.ts"
 import { readCaughtBy } from "./caught-by.ts"
-import { requiredAmongBrokenWork, requiredWorkOf, type RequiredWork } from "./required-work.ts"
+import { codeWithOnlyRequiredWorkCorrect, requiredWorkOf, type RequiredWork } from "./required-work.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 import { codeBefore, lessonStepsOf, type LessonStepStart } from "./lesson-steps.ts"
@@ -45,18 +45,19 @@ export function jobName(job: Job): string {
 }
 
 /** The jobs for a stage, longest first. If `apart` is set, each variant runs separately. */
-export function jobsOf(stage: Stage, apart = false): readonly Job[] {
+export function jobsOf(stage: Stage, runsVariantsSeparately = false): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
   const caughtBy = readCaughtBy(stage)
   const requiredWork = requiredWorkOf(stage)
-  const groupsOf = (all: readonly Variant[]) => (apart ? all.map((variant) => [variant]) : combine(stage, all))
+  const batchesOf = (all: readonly Variant[]) =>
+    runsVariantsSeparately ? all.map((variant) => [variant]) : combine(stage, all)
 
   const jobs: Job[] = [{ stage, kind: "reference" }]
-  for (const group of groupsOf(variants)) {
-    jobs.push({ stage, kind: "variants", variants: group })
+  for (const batch of batchesOf(variants)) {
+    jobs.push({ stage, kind: "variants", variants: batch })
   }
-  for (const group of groupsOf(earlierVariants(stage))) {
-    jobs.push({ stage, kind: "variants", variants: group, isEarlier: true })
+  for (const batch of batchesOf(earlierVariants(stage))) {
+    jobs.push({ stage, kind: "variants", variants: batch, isEarlier: true })
   }
 
   for (const required of requiredWork) {
@@ -68,7 +69,7 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   for (const step of firstStepsOf(stage)) jobs.push({ ...step, stage, kind: "first step" })
 
   for (const bug of bugs) {
-    jobs.push({ stage, kind: "bug", bug: withCatchers(bug, readSpec(stage)), caughtBy: caughtBy.get(bug.id) })
+    jobs.push({ stage, kind: "bug", bug: withCatchingTests(bug, readSpec(stage)), caughtBy: caughtBy.get(bug.id) })
   }
   return jobs
 }
@@ -87,17 +88,17 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
     case "first step": {
       // A student begins an exercise after finishing the rest of its project, so the reference solution stands for that
       // rest.
-      const isOfExercise = job.group !== undefined && job.group === exerciseIn(job.stage)?.group
-      return { ...student, fallbackScope: isOfExercise ? "all" : job.stage.n, edits: job.edits ?? {} }
+      const isExerciseStep = job.group !== undefined && job.group === exerciseIn(job.stage)?.group
+      return { ...student, fallbackScope: isExerciseStep ? "all" : job.stage.n, edits: job.edits ?? {} }
     }
     case "required":
-      return await requiredAmongBrokenWork(job)
+      return await codeWithOnlyRequiredWorkCorrect(job)
     case "step":
       return await codeBefore(job)
     case "bug":
       return codeSourceOf(job.stage, job.bug)
     case "variants":
-      return codeSourceOf(job.stage, { edit: job.variants.flatMap(({ edit }) => edit) })
+      return codeSourceOf(job.stage, { edits: job.variants.flatMap(({ edits }) => edits) })
   }
 }
 
@@ -106,18 +107,18 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
  * as twenty runs on planted bugs. If a group fails, its variants are rerun singly.
  */
 function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
-  const groups: Variant[][] = []
+  const batches: Variant[][] = []
   for (const variant of variants) {
-    const group = groups.find((members) => canCombine(stage, [...members, variant]))
-    if (group) group.push(variant)
-    else groups.push([variant])
+    const batch = batches.find((members) => canCombine(stage, [...members, variant]))
+    if (batch) batch.push(variant)
+    else batches.push([variant])
   }
-  return groups
+  return batches
 }
 
 /** Whether the edits of the given variants can be applied in sequence. */
 function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
-  const { edits = {} } = codeSourceOf(stage, { edit: variants.flatMap(({ edit }) => edit) })
+  const { edits = {} } = codeSourceOf(stage, { edits: variants.flatMap(({ edits }) => edits) })
   try {
     for (const [path, fileEdits] of Object.entries(edits)) {
       applyEdits(readFileSync(join(root, path), "utf8"), fileEdits, path)

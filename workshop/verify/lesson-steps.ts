@@ -56,7 +56,7 @@ export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
   let edits: readonly Edit[] = []
   for (const first of firstRules.toReversed()) {
     const removal = written.find(({ id }) => id === nameOf({ ...work, first }))
-    if (removal) edits = [...edits, ...removal.edit.filter(hasDiffLines)]
+    if (removal) edits = [...edits, ...removal.edits.filter(hasDiffLines)]
 
     if (removal?.description.startsWith(noCodeMarker) === true) continue
     steps.unshift({ ...work, first, edits: removal ? edits : undefined })

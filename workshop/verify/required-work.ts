@@ -4,7 +4,7 @@
  */
 import { join } from "node:path"
 import { groupOf, splitRequired } from "../course/required.ts"
-import { sourcesIn, writeFiles } from "../lib/files.ts"
+import { typeScriptFilesIn, writeFiles } from "../lib/files.ts"
 import { stagesOnRoute, type Route } from "../course/routes.ts"
 import { solutionFile } from "../course/sealed/solutions.ts"
 import { readSkeletons } from "../course/skeletons.ts"
@@ -65,7 +65,9 @@ export function testsOnRoute(
  * everything that they may go on to: the other chapters, every optional part, and the projects that come later on the
  * route. So one run covers every combination of the required work with other work.
  */
-export async function requiredAmongBrokenWork(work: RequiredWork & { readonly route: Route }): Promise<CodeSource> {
+export async function codeWithOnlyRequiredWorkCorrect(
+  work: RequiredWork & { readonly route: Route },
+): Promise<CodeSource> {
   const route = stagesOnRoute(work.route)
   const later = route.slice(route.indexOf(work.stage) + 1)
   const numbers = rulesOfRequiredWork(work).map(({ number }) => number)
@@ -111,7 +113,7 @@ export async function makeStudentRoot(
     const projectFolder = join(sourceRoot, folder("projects", stage))
     if (origins.some(({ origin }) => origin === "reference")) {
       // Copy all files of the reference solution, since some are helpers that the skeleton lacks.
-      const referenceFiles = sourcesIn(".", join(root, folder("solutions", stage)))
+      const referenceFiles = typeScriptFilesIn(".", join(root, folder("solutions", stage)))
       const texts = new Map(referenceFiles.map((file) => [file, solutionFile(stage, file) ?? ""]))
       writeFiles(projectFolder, texts)
     }

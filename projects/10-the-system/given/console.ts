@@ -1,10 +1,10 @@
 import { describe, others } from "#03-planning"
 import type { ConsoleCommands, RaftNode } from "../../03-planning/contract.ts"
 import { formatLog } from "../../03-planning/given/format-log.ts"
-import type { Operated } from "../contract.ts"
+import type { ConsoleTarget } from "../contract.ts"
 
 /** Provided. Returns the operator commands. They are also available through `redis-cli`, as in `RAFT state`. */
-export function consoleCommands(engine: Operated): ConsoleCommands {
+export function consoleCommands(engine: ConsoleTarget): ConsoleCommands {
   return {
     state: {
       usage: "state",
@@ -47,7 +47,7 @@ export function consoleCommands(engine: Operated): ConsoleCommands {
 }
 
 /** Sends the leader a message with a newer term, so that it becomes a follower (section 5.1). */
-function stepDown(engine: Operated): string {
+function stepDown(engine: ConsoleTarget): string {
   const { id, role, currentTerm } = engine.node
   const [other] = others(engine.node)
   if (role !== "leader") return `${id} is not the leader`

@@ -8,7 +8,7 @@ import { test, forSeeds, group, same } from "#suite"
 import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { sent, sentOf, server, servers } from "../../raft/build.ts"
+import { sent, sentOfType, server, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { formatNode } from "../../raft/format.ts"
 import { serverOf } from "../../raft/notation.ts"
@@ -249,7 +249,7 @@ function requireSameResults(
   }
 
   const { currentTerm, log } = together.replica.node
-  for (const { term, to, prevLogIndex, entries } of sentOf(together.outputs, "AppendEntries")) {
+  for (const { term, to, prevLogIndex, entries } of sentOfType(together.outputs, "AppendEntries")) {
     const inLog = log.entries.slice(prevLogIndex, prevLogIndex + entries.length)
     if (term === currentTerm) {
       same(entries, inLog, `${scenario}\nthe entries after index ${prevLogIndex} that ${to} gets`)
@@ -257,7 +257,7 @@ function requireSameResults(
   }
 
   if (inputs.some(({ type }) => type === "AppendEntriesResponse")) return
-  const receivers = ({ outputs }: Handled<string>) => sentOf(outputs, "AppendEntries").map(({ to }) => to)
+  const receivers = ({ outputs }: Handled<string>) => sentOfType(outputs, "AppendEntries").map(({ to }) => to)
   const forgotten = receivers(oneByOne).filter((to) => !receivers(together).includes(to))
   same(forgotten, [], `${scenario}\nservers that get an AppendEntries from handle, but none from handleAll`)
 }

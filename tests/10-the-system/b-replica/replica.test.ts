@@ -7,7 +7,7 @@
 import { test, exactly, group, matches, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
-import { successReply, appendEntries, leader, logOf, requestVote, sent, sentOf, server } from "../../raft/build.ts"
+import { successReply, appendEntries, leader, logOf, requestVote, sent, sentOfType, server } from "../../raft/build.ts"
 import { serverOf } from "../../raft/notation.ts"
 import { serviceOf } from "./model.ts"
 import { parseInput, jsonOf, replicaRows } from "./rows.ts"
@@ -15,7 +15,7 @@ import { addresses, type Machine, integer, plain, project } from "../project.ts"
 
 /** The servers that are sent at least one entry. */
 function receiversOfEntries(outputs: readonly Output<unknown>[]): readonly string[] {
-  const withEntries = sentOf(outputs, "AppendEntries").filter(({ entries }) => entries.length > 0)
+  const withEntries = sentOfType(outputs, "AppendEntries").filter(({ entries }) => entries.length > 0)
   const receivers = new Set(withEntries.map(({ to }) => to))
   return [...receivers].toSorted()
 }
@@ -312,7 +312,7 @@ group("10b", "The replica", () => {
 
   test("10b.18", [50], "a follower that comes back with less than it acknowledged gets the entries again", () => {
     const n1 = new Server(serverOf("leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3"))
-    const retries = sentOf(n1.handleText(["success false"]), "AppendEntries", "n2")
+    const retries = sentOfType(n1.handleText(["success false"]), "AppendEntries", "n2")
     const goesBack = retries.some(({ prevLogIndex }) => prevLogIndex < 3)
     const isBack = goesBack || (n1.node.nextIndex.n2 ?? 0) <= 3
     same(

@@ -3,7 +3,7 @@
  * that includes the chapter calls `checkBacktracking` after each step.
  */
 import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
-import { sentOf } from "../../raft/build.ts"
+import { sentOfType } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { failProperty } from "../../raft/safety-monitor.ts"
 import type { ObservedStep } from "../rows/configurations.ts"
@@ -24,7 +24,7 @@ export function checkBacktracking(step: ObservedStep): void {
 
 /** Checks the `conflict` in a follower's reply to an AppendEntries (rules 7 and 8). */
 function checkConflict({ before: { id, log }, effects }: ObservedStep, { prevLogIndex }: AppendEntries): void {
-  for (const { success, conflict } of sentOf(effects, "AppendEntriesResponse")) {
+  for (const { success, conflict } of sentOfType(effects, "AppendEntriesResponse")) {
     const got = `${id}'s reply has ${conflict ? formatConflict(conflict) : "no conflict"}`
     if (success && conflict) failProperty("A success has no conflict (rule 8)", got)
     if (success || prevLogIndex <= log.base.index) continue
@@ -57,7 +57,7 @@ function checkAttempt({ before, effects }: ObservedStep, peer: ServerId, { term,
   const needsSnapshot = start <= log.base.index
   if (isLateRefusal || needsSnapshot) return
 
-  const [attempt] = sentOf(effects, "AppendEntries", peer)
+  const [attempt] = sentOfType(effects, "AppendEntries", peer)
   if (attempt?.prevLogIndex !== start - 1) {
     failProperty(
       `After ${formatConflict({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,

@@ -5,7 +5,7 @@
 import { isEqual, same } from "#suite"
 import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { FullNode, InstallSnapshot } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { sentOf } from "../../raft/build.ts"
+import { sentOfType } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { failProperty } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
@@ -80,7 +80,7 @@ function checkReceiver(
   const { from, term, lastIncludedIndex } = chunk
   if (before.role === "leader" && term === before.currentTerm) return previous // a term has only one leader
 
-  const reply = sentOf(effects, "InstallSnapshotResponse", from).at(-1)
+  const reply = sentOfType(effects, "InstallSnapshotResponse", from).at(-1)
   if (reply?.term !== after.currentTerm || reply.lastIncludedIndex !== lastIncludedIndex) {
     return failProperty(
       "Every chunk gets a reply, with the server's term and the chunk's lastIncludedIndex (rules 16 and 17)",
@@ -212,7 +212,7 @@ const needsSnapshot = ({ role, nextIndex, log }: FullNode, peer: ServerId): bool
  */
 function checkSender(step: ObservedStep, previous: Progress["sendOffsets"]): Progress["sendOffsets"] {
   const { before, after, effects } = step
-  const chunks = sentOf(effects, "InstallSnapshot")
+  const chunks = sentOfType(effects, "InstallSnapshot")
   if (after.role !== "leader" || after.log.base.index === 0) {
     if (chunks.length > 0 && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
       failProperty("Only a leader sends its snapshot (rule 12)", `${after.id} sends a chunk`)

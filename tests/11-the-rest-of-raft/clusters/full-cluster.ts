@@ -143,8 +143,13 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     }
     if (this.node(id).role === "leader") return
 
-    const what = "times out three times but never wins, although all messages arrive and no server hears from a leader"
-    fail("wrong-result", `${id} ${what}`, { scenario: this.trace(), expected: `${id} leads`, got: this.format() })
+    const description =
+      "times out three times but never wins, although all messages arrive and no server hears from a leader"
+    fail("wrong-result", `${id} ${description}`, {
+      scenario: this.trace(),
+      expected: `${id} leads`,
+      got: this.format(),
+    })
   }
 }
 

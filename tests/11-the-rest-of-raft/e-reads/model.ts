@@ -2,7 +2,7 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Confirm, FullNode, Read } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
-import { sentOf } from "../../raft/build.ts"
+import { sentOfType } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { isMajority, makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"
 import type { ObservedStep } from "../rows/configurations.ts"
@@ -153,12 +153,12 @@ export class ReadsModel {
     if (after.role === "leader") {
       this.#followRounds(step)
     } else if (before.role !== "leader") {
-      this.#walk.require(sentOf(effects, "Confirm").length === 0, "no Confirm: only a leader sends them (rule 31)")
+      this.#walk.require(sentOfType(effects, "Confirm").length === 0, "no Confirm: only a leader sends them (rule 31)")
     }
 
     if (before.voters !== after.voters || before.oldVoters !== after.oldVoters) this.#leaseMayHaveEnded = true
     if (event.type === "transferLeadership" && this.#transfer === "none") this.#transfer = "requested"
-    if (sentOf(effects, "TimeoutNow").length > 0) this.#transfer = "TimeoutNow sent"
+    if (sentOfType(effects, "TimeoutNow").length > 0) this.#transfer = "TimeoutNow sent"
 
     this.#requireResults(step)
     if (after.role !== "leader") this.#forgetLeadership()
@@ -174,7 +174,7 @@ export class ReadsModel {
   /** Checks the Confirms that the leader sends in this step, and records the rounds that start or end. */
   #followRounds({ event, after, effects }: ObservedStep): void {
     const walk = this.#walk
-    const confirms = sentOf(effects, "Confirm")
+    const confirms = sentOfType(effects, "Confirm")
     const next = confirms.find(({ round }) => !this.#rounds.includes(round))
     if (next) {
       walk.require(this.#round === null, `no new round while round ${this.#round?.number} lacks a majority (rule 32)`)
@@ -257,7 +257,7 @@ export class ReadsModel {
       return walk.require(isSame, "a Confirm with a stale term changes nothing (rule 31)")
     }
 
-    const replies = sentOf(effects, "ConfirmResponse")
+    const replies = sentOfType(effects, "ConfirmResponse")
     const isRight = replies.every((reply) => reply.to === from && reply.round === round && reply.term === term)
     walk.require(replies.length > 0 && isRight, `ConfirmResponse to ${from}, in term ${term}, round ${round} (rule 31)`)
 

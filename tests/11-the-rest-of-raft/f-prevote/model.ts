@@ -4,7 +4,7 @@
  */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullNode, PreVote } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { sent, sentOf } from "../../raft/build.ts"
+import { sent, sentOfType } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { isMajority, mayStartElection, peersOf, type RandomWalk } from "../random-walks/walk.ts"
 import type { ObservedStep } from "../rows/configurations.ts"
@@ -25,7 +25,7 @@ function requireElection(walk: RandomWalk, step: ObservedStep, term: number, cau
     `an election in term ${term + 1}, and resetElectionTimer (rule ${rule})`,
   )
 
-  const requests = sentOf(effects, "RequestVote").filter(
+  const requests = sentOfType(effects, "RequestVote").filter(
     (request) => (request.leadershipTransfer === true) === isTransfer,
   )
   walk.require(
@@ -108,7 +108,7 @@ export class PreVoteModel {
     } else if (event.type === "PreVote") {
       this.#requireReply(step, event)
     } else if (event.type === "RequestVote" && event.term >= before.currentTerm) {
-      walk.require(sentOf(effects, "RequestVoteResponse").length > 0, "a reply (rules 36 and 37)")
+      walk.require(sentOfType(effects, "RequestVoteResponse").length > 0, "a reply (rules 36 and 37)")
     }
   }
 
@@ -119,7 +119,7 @@ export class PreVoteModel {
     const isUpToDate = lastLogTerm === lastTerm ? lastLogIndex >= lastIndex(before.log) : lastLogTerm > lastTerm
     const mustGrant = proposedTerm > replyTerm && isUpToDate
 
-    const replies = sentOf(effects, "PreVoteResponse", from)
+    const replies = sentOfType(effects, "PreVoteResponse", from)
     const isRight = replies.every(
       (reply) => reply.voteGranted === mustGrant && reply.term === replyTerm && reply.proposedTerm === proposedTerm,
     )
@@ -143,7 +143,7 @@ export class PreVoteModel {
     this.#grants.possible.add("n1")
     if (after.currentTerm !== currentTerm) return
 
-    const matching = sentOf(effects, "PreVote").filter(
+    const matching = sentOfType(effects, "PreVote").filter(
       ({ term, proposedTerm, lastLogIndex, lastLogTerm }) =>
         term === currentTerm &&
         proposedTerm === term + 1 &&
@@ -220,7 +220,7 @@ export class PreVoteModel {
 
     this.#replies = tallyOf("n1")
     this.#isFirstPeriod = false
-    if (sentOf(effects, "PreVote").length > 0) this.#grants.possible.add("n1")
+    if (sentOfType(effects, "PreVote").length > 0) this.#grants.possible.add("n1")
   }
 }
 
@@ -249,7 +249,7 @@ export class TransferModel {
     } else if (event.type === "TimeoutNow") {
       walk.require(effects.length === 0, "no reaction (rule 45)")
     } else {
-      const isFlagged = sentOf(effects, "RequestVote").some((request) => request.leadershipTransfer === true)
+      const isFlagged = sentOfType(effects, "RequestVote").some((request) => request.leadershipTransfer === true)
       walk.require(!isFlagged, "no leadershipTransfer without a TimeoutNow (rule 45)")
     }
 
@@ -288,7 +288,7 @@ export class TransferModel {
   #checkTimeoutNow(step: ObservedStep): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
-    const timeoutNows = sentOf(effects, "TimeoutNow")
+    const timeoutNows = sentOfType(effects, "TimeoutNow")
     const transfer = this.#transfer
     if (!transfer) {
       return walk.require(timeoutNows.length === 0, "no TimeoutNow: no transfer is in progress (rules 43 and 46)")
@@ -311,7 +311,7 @@ export class TransferModel {
     if (after.role !== "leader" || event.type === "transferLeadership" || timeoutNows.length > 0) return
     walk.require(!resetsTimer(step), "the election timer keeps running during a transfer (rule 46)")
     if (event.type === "heartbeatTimeout") {
-      const getsHeartbeat = (id: ServerId) => sentOf(effects, "AppendEntries", id).length > 0
+      const getsHeartbeat = (id: ServerId) => sentOfType(effects, "AppendEntries", id).length > 0
       const needsSnapshot = (id: ServerId) => (after.nextIndex[id] ?? 0) <= after.log.base.index
       walk.require(
         peersOf(after).every((id) => getsHeartbeat(id) || needsSnapshot(id)),
@@ -329,7 +329,7 @@ export class TransferModel {
     )
     const isRight =
       matching.length === count && lastIndex(after.log) === lastIndex(before.log) + (isRefused ? 0 : count)
-    const what = isRefused ? `refused, with the leader ${leader}` : "accepted"
-    this.#walk.require(isRight, `each command is ${what} (rules 44 and 46)`)
+    const description = isRefused ? `refused, with the leader ${leader}` : "accepted"
+    this.#walk.require(isRight, `each command is ${description} (rules 44 and 46)`)
   }
 }

@@ -6,7 +6,7 @@
  */
 import { test, group, holds, same } from "#suite"
 import type { AppendEntries, Index } from "../../../projects/03-planning/contract.ts"
-import { successReply, sentOf } from "../../raft/build.ts"
+import { successReply, sentOfType } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { commandOfLength, handleText } from "../rows/notation.ts"
 import { rowsWith } from "../rows/rows.ts"
@@ -26,7 +26,7 @@ group("11g", "Backpressure and message sizes", () => {
     const commands = copies(500, commandOfLength(130))
     const effects = Array.from({ length: 19 }, () => cluster.handle("n1", { type: "proposeAll", commands }))
 
-    const messages = sentOf(effects.flat(), "AppendEntries", "n2")
+    const messages = sentOfType(effects.flat(), "AppendEntries", "n2")
     const lastSent = Math.max(initialEnd, ...messages.map(lastIndexIn))
     const size = 130 * (lastSent - initialEnd)
     const scenario = "one entry is in flight to n2; 19 times, a proposeAll appends 500 entries of 130 characters"
@@ -46,7 +46,7 @@ group("11g", "Backpressure and message sizes", () => {
       for (const id of ["n2", "n3"]) {
         let matchIndex = initialEnd
         for (let replies = 0; replies < commands.length && matchIndex < end; replies++) {
-          for (const message of sentOf(effects, "AppendEntries", id)) {
+          for (const message of sentOfType(effects, "AppendEntries", id)) {
             if (message.prevLogIndex <= matchIndex) matchIndex = Math.max(matchIndex, lastIndexIn(message))
           }
           effects.push(...cluster.handle("n1", successReply(id, "n1", leadersTerm, matchIndex)))
@@ -54,7 +54,7 @@ group("11g", "Backpressure and message sizes", () => {
         same(matchIndex, end, `${scenario}\n${id} keeps acknowledging what it has been sent: the end of its log`)
       }
 
-      const isWhole = sentOf(effects, "AppendEntries").some(({ entries }) => entries.length >= commands.length)
+      const isWhole = sentOfType(effects, "AppendEntries").some(({ entries }) => entries.length >= commands.length)
       holds(!isWhole, scenario, "at most 4,194,304 characters in a message", "all of them in one message")
     }
   })
@@ -69,7 +69,7 @@ group("11g", "Backpressure and message sizes", () => {
       const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
       const later = cluster.handle("n1", successReply("n2", "n1", leadersTerm, initialEnd))
 
-      const toN3 = sentOf([...effects, ...later], "AppendEntries", "n3")
+      const toN3 = sentOfType([...effects, ...later], "AppendEntries", "n3")
       const indexes = toN3.flatMap(({ prevLogIndex, entries }) => entries.map((_, i) => prevLogIndex + 1 + i))
       const scenario = `one entry is in flight to n3, none to n2; a proposeAll appends five entries of 839,000 characters`
       same(indexes, [...new Set(indexes)], `${scenario}\nn2 repeats its last success: the entries sent to n3`)

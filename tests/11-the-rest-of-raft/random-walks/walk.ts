@@ -15,7 +15,7 @@ import type {
   FullStep,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { compacted, logOf, sentOf, servers } from "../../raft/build.ts"
+import { compacted, logOf, sentOfType, servers } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { checkInvariants } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
@@ -82,7 +82,7 @@ export class RandomWalk {
     const step = { before, event, after, effects }
     this.node = after
     this.#history.push(step)
-    for (const { round } of sentOf(effects, "Confirm")) this.#context.rounds.add(round)
+    for (const { round } of sentOfType(effects, "Confirm")) this.#context.rounds.add(round)
 
     checkInvariants({ before, after, effects: effects.flatMap(toMonitorEffects) })
     for (const model of this.models) model.observe(step)

@@ -11,7 +11,7 @@ import type {
   FullNode,
   InstallSnapshot,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { successReply, refusalReply, sentOf, vote } from "../../raft/build.ts"
+import { successReply, refusalReply, sentOfType, vote } from "../../raft/build.ts"
 import { natural } from "../../raft/notation.ts"
 import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
@@ -100,7 +100,7 @@ const actions: Readonly<Record<string, Action>> = {
    */
   answered: (cluster, id) => {
     const effects = cluster.heartbeat(id)
-    const empty = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
+    const empty = sentOfType(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
     const replies = empty.map(({ to, term, prevLogIndex }) => successReply(to, id, term, prevLogIndex))
     return [...effects, ...replies.flatMap((reply) => cluster.handle(id, reply))]
   },
@@ -199,13 +199,13 @@ function replyOnBehalfOf(cluster: FullCluster, id: ServerId, end: number): reado
  * that n1 sends next.
  */
 function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
-  const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
+  const [message] = sentOfType(cluster.heartbeat("n1"), "InstallSnapshot", id)
   if (message?.probe === undefined) return message
 
   const { term, lastIncludedIndex, offset, probe } = message
   const missing = { term, lastIncludedIndex, received: offset, installed: false, probe }
   const effects = cluster.handle("n1", { type: "InstallSnapshotResponse", from: id, to: "n1", ...missing })
-  return sentOf(effects, "InstallSnapshot", id)[0]
+  return sentOfType(effects, "InstallSnapshot", id)[0]
 }
 
 /**

@@ -5,7 +5,7 @@
 import { isEqual } from "#suite"
 import type { AppendEntries, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { sentOf } from "../../raft/build.ts"
+import { sentOfType } from "../../raft/build.ts"
 import type { RowClaim } from "../../raft/claims.ts"
 import { natural } from "../../raft/notation.ts"
 import type { RowState } from "./actions.ts"
@@ -61,7 +61,7 @@ export const answersPreVote =
 
     const { from = "", proposedTerm = 0 } = lastEvent?.type === "PreVote" ? lastEvent : {}
     const reply = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
-    return { label: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [reply] }
+    return { label: "the reply", got: sentOfType(effects, "PreVoteResponse").slice(-1), expected: [reply] }
   }
 
 /**
@@ -120,7 +120,7 @@ export const readsHaveResult =
 export const compareAppends =
   (label: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
   ({ effects }, [id = "", sign = "", limit]) => {
-    const got = numbersIn(sentOf(effects, "AppendEntries", id))
+    const got = numbersIn(sentOfType(effects, "AppendEntries", id))
     const isTrue = got.every((value) => {
       if (sign === "<=") return value <= natural(limit)
       if (sign === ">=") return value >= natural(limit)
@@ -143,5 +143,9 @@ export function chunkReplyClaim(
 ): RowClaim {
   const to = lastEvent && "from" in lastEvent ? lastEvent.from : ""
   const reply = { to, lastIncludedIndex: natural(index), ...fields }
-  return { label: "the reply to the chunk", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: reply }
+  return {
+    label: "the reply to the chunk",
+    got: sentOfType(effects, "InstallSnapshotResponse").at(-1),
+    expected: reply,
+  }
 }

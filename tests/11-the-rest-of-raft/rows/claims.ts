@@ -5,7 +5,7 @@
 import { exactly, matches, rethrow } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { requestVote, sent, sentOf } from "../../raft/build.ts"
+import { requestVote, sent, sentOfType } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { natural, type Phrase } from "../../raft/notation.ts"
 import { claimOf, type RowClaim } from "../../raft/claims.ts"
@@ -143,7 +143,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   /** `prevLogIndex n2 >= 5` must hold for every AppendEntries to n2. After a heartbeatTimeout, there must be one. */
   prevLogIndex: (subject, values) => {
     const [id] = values
-    if (subject.lastEvent?.type === "heartbeatTimeout" && sentOf(subject.effects, "AppendEntries", id).length === 0) {
+    if (
+      subject.lastEvent?.type === "heartbeatTimeout" &&
+      sentOfType(subject.effects, "AppendEntries", id).length === 0
+    ) {
       return { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" }
     }
 
@@ -209,14 +212,14 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   /** `offset n2 1000`: all chunks sent to n2 start at 1000; `offset n2 none`: no chunk is sent to n2. */
   offset: ({ effects }, [id, ...offsets]) => {
-    const chunks = sentOf(effects, "InstallSnapshot", id)
+    const chunks = sentOfType(effects, "InstallSnapshot", id)
     const got = [...new Set(chunks.map(({ offset }) => offset))]
     return { label: `where the chunks for ${id} start`, got, expected: offsets.map(natural) }
   },
 
   /** `chunks n2 1`: n2 is sent at most one chunk. */
   chunks: ({ effects }, [id, most]) => {
-    const { length } = sentOf(effects, "InstallSnapshot", id)
+    const { length } = sentOfType(effects, "InstallSnapshot", id)
     return claimInWords(`the number of chunks sent to ${id}`, length <= natural(most), `at most ${most}`, length)
   },
 
@@ -304,7 +307,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
     return {
       label: "its vote",
-      got: sentOf(effects, "RequestVoteResponse"),
+      got: sentOfType(effects, "RequestVoteResponse"),
       expected: [{ to: "n3", voteGranted: true }],
     }
   },

@@ -5,7 +5,7 @@
  */
 import { show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
-import { sentOf } from "../build.ts"
+import { sentOfType } from "../build.ts"
 import { entryAt, lastIndex, sameEntry, termAt } from "../reference.ts"
 import { formatLog, formatMessage } from "../format.ts"
 import { changedInPlace } from "./mutated-arguments.ts"
@@ -57,7 +57,7 @@ export const wrongAppend: ViolationFinder<WatchedStep> = (step) => {
  * would refuse is harmless, and is skipped.
  */
 export const wrongMessage: ViolationFinder<WatchedStep> = ({ after, effects }) => {
-  for (const message of sentOf(effects, "AppendEntries")) {
+  for (const message of sentOfType(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
     const isPrevLogRight = termAt(after.log, prevLogIndex) === prevLogTerm
     // A wrong prevLogTerm is dangerous only if some follower's log could match it. That is impossible if prevLogTerm is
@@ -93,7 +93,7 @@ export const wrongLog: ViolationFinder<WatchedStep> = (step) => {
  * sender. A reply that does not go to the leader of its term is harmless, and is skipped.
  */
 export const wrongConfirmation: ViolationFinder<WatchedStep> = ({ after, effects, server }) => {
-  for (const { success, matchIndex, term, from, to } of sentOf(effects, "AppendEntriesResponse")) {
+  for (const { success, matchIndex, term, from, to } of sentOfType(effects, "AppendEntriesResponse")) {
     const { leader } = server.receivedIn(term)
     if (!success || leader?.id !== to || from === to) continue
     if (from !== server.id) return `it confirms index ${matchIndex} in the name of ${from}`

@@ -21,7 +21,7 @@ import type { Stepper } from "../any-step.ts"
 import { leader, restarted } from "../build.ts"
 import { lastIndex } from "../reference.ts"
 import { formatEventAt, formatLog, formatNode } from "../format.ts"
-import { change, stepped } from "../shapes.ts"
+import { changeResult, stepResult } from "../shapes.ts"
 import { inTerm } from "../stepped-cluster.ts"
 import { lenientSubject, returnsAnything } from "./mutated-arguments.ts"
 import type { Observation, Trace } from "./safety-test.ts"
@@ -129,7 +129,7 @@ export class WatchedServer {
       after: result.state,
       effects: result.effects,
       result,
-      shape: stepped,
+      shape: stepResult,
       server: this,
     })
   }
@@ -159,7 +159,7 @@ export class WatchedServer {
     const result = project.lead(before)
     const after = { ...before, ...result.set }
     const effects = result.effects ?? []
-    yield* this.#submit({ before, event: { type: "lead" }, after, effects, result, shape: change, server: this })
+    yield* this.#submit({ before, event: { type: "lead" }, after, effects, result, shape: changeResult, server: this })
   }
 
   enterTerm(term: Term): void {

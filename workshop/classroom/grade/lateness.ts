@@ -46,16 +46,19 @@ export function checkExtensions(
 ): readonly string[] {
   return scheme.extensions.flatMap(({ student }) => {
     const found = findPeople(submissions, student)
-    const what = `grading.json: the extension for "${student}"`
+    const description = `grading.json: the extension for "${student}"`
     if (new Set(found.map(({ folder }) => folder)).size > 1) {
-      throw new UsageError(`${what} could be for ${formatSome(found.map(formatPerson))}; use the id or the email`)
+      throw new UsageError(
+        `${description} could be for ${formatSome(found.map(formatPerson))}; use the id or the email`,
+      )
     }
 
-    if (!isPartOfClass) return found.length === 0 ? [`${what} has no effect: nobody has this id, email or name`] : []
+    if (!isPartOfClass)
+      return found.length === 0 ? [`${description} has no effect: nobody has this id, email or name`] : []
 
     // An autograder sees one submission at a time, so it cannot tell whether a name is unique in the class.
     const isByName = found.some((person) => person.student.toLowerCase() === student.toLowerCase())
-    return isByName ? [`${what} also applies to anyone else with this name; use the id or the email`] : []
+    return isByName ? [`${description} also applies to anyone else with this name; use the id or the email`] : []
   })
 }
 

@@ -67,9 +67,9 @@ function readFolder(folder: string): PrivateFolder {
 
   const isEmpty = entryFiles.length === 0 && !all.includes(questionsFile)
   if (unused !== undefined || isEmpty) {
-    const what = unused === undefined ? "no usable files" : `${unused} would not be used, and no test imports it`
+    const problem = unused === undefined ? "no usable files" : `${unused} would not be used, and no test imports it`
     throw new Error(
-      `${what}; expected grading.json, tests/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
+      `${problem}; expected grading.json, tests/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
     )
   }
 

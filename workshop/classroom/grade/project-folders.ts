@@ -170,8 +170,8 @@ function mapLoneIndex(
     return [{ from: index.slice(0, -"index.ts".length), to: `projects/${only.name}/` }]
   }
 
-  const what = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
+  const problem = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
   const hint = index === undefined ? "" : `; \`--projects N\` accepts a standalone index.ts if N is a single project`
-  remarks.push(`no project folder such as \`04-the-log/\`: the submission ${what}${hint}`)
+  remarks.push(`no project folder such as \`04-the-log/\`: the submission ${problem}${hint}`)
   return []
 }

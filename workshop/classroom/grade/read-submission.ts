@@ -9,7 +9,7 @@ import { root } from "../../lib/root.ts"
 import { messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"
-import { isSource, isWanted, limits, whyIgnored } from "../../run/sandbox/graded-files.ts"
+import { isSource, isWanted, limits, whyPathOrSizeIsRejected } from "../../run/sandbox/graded-files.ts"
 import {
   describeIgnored,
   mapProjectFolders,
@@ -123,14 +123,14 @@ function readSources(all: readonly SubmittedFile[], mappings: readonly PathMappi
     if (mapping === undefined || mapping.to === null) continue
 
     const to = mapping.to + path.slice(mapping.from.length)
-    const why = whyIgnored(to, read === null ? null : size)
+    const why = whyPathOrSizeIsRejected(to, read === null ? null : size)
     if (why !== undefined) {
       remarks.push(describeIgnored(to, why))
       continue
     }
 
     if (read === null || !isSource(to)) continue
-    if (files.size >= limits.files || totalBytes + size > limits.bytes) {
+    if (files.size >= limits.files || totalBytes + size > limits.totalBytes) {
       remarks.push(describeIgnored(to, "the submission is too large"))
       continue
     }

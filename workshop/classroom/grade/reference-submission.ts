@@ -11,7 +11,7 @@ import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import type { Whose } from "../../course/whose.ts"
-import { addShared, fileIn, skeletonIn } from "../../run/language.ts"
+import { addLanguageSupport, fileIn, skeletonIn } from "../../run/language.ts"
 import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 
 /**
@@ -28,7 +28,7 @@ export const referenceSubmission = memoize((language: string | undefined): Proje
   }
 
   if (language !== undefined) {
-    addShared(language, sourceRoot)
+    addLanguageSupport(language, sourceRoot)
     copy(`solutions/${language}`, `projects/${language}`)
   }
 

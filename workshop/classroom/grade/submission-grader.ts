@@ -120,8 +120,8 @@ export class SubmissionGrader {
       return tests.filter((test) => exerciseTestedBy(test)?.isRequired !== false)
     } catch (error) {
       if (folder === "" || !(error instanceof BrokenSuite)) throw error
-      const what = error.message.replace(/\n\s+at .*/g, "") // without the stack trace
-      throw new UsageError(`--private ${folder}: project ${stage.n}: ${what}`)
+      const problem = error.message.replace(/\n\s+at .*/g, "") // without the stack trace
+      throw new UsageError(`--private ${folder}: project ${stage.n}: ${problem}`)
     }
   }
 

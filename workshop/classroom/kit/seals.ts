@@ -13,7 +13,7 @@ import { allEntries, entryFor, bundleEntryText, type EntryName } from "../../raf
 import { mixtures, codeSourceOf, loadMutants, mutantName, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
-import { sourcesIn, type Files } from "../../lib/files.ts"
+import { typeScriptFilesIn, type Files } from "../../lib/files.ts"
 import { folder, stages, fullStage, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 
@@ -37,7 +37,7 @@ export async function sealReferences(): Promise<Files> {
 /** Minifies each file separately, since any of its exports can be the fallback for a student's unwritten one. */
 async function referenceTexts(stage: Stage): Promise<Texts> {
   const texts: Record<string, string> = {}
-  for (const file of sourcesIn(".", join(root, folder("solutions", stage)))) {
+  for (const file of typeScriptFilesIn(".", join(root, folder("solutions", stage)))) {
     const options = { ...minified, loader: "ts", format: "esm", target: bundleDefaults.target } as const
     texts[file] = (await transform(solutionFile(stage, file) ?? "", options)).code
   }
@@ -63,7 +63,7 @@ async function raftTexts(): Promise<Texts> {
       texts[mutantName(stage, mutant)] = await bundleMinified(codeSourceOf(stage, mutant), entryFor(stage))
     }
     // The edits are already applied in the bundled Rafts.
-    texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))
+    texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edits" ? [] : value))
   }
 
   for (const { name, source } of mixtures()) texts[name] = await bundleMinified(source, "raft")

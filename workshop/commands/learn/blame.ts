@@ -19,8 +19,8 @@ import { fullEffort } from "../../run/effort.ts"
  * `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with the reference
  * solutions. True if the suite passes.
  */
-export async function blame(stageText: string): Promise<boolean> {
-  const stage = namedStage(stageText)
+export async function blame(projectArgument: string): Promise<boolean> {
+  const stage = namedStage(projectArgument)
   const language = languageOf(stage)
   requireSuites()
   requireReference(importedStages(stage))
@@ -60,7 +60,7 @@ export async function blame(stageText: string): Promise<boolean> {
   return false
 }
 
-async function runSuite(stage: Stage, on: Whose, what: string): Promise<SuiteOutcome> {
+async function runSuite(stage: Stage, on: Whose, heading: string): Promise<SuiteOutcome> {
   const progress = progressLine()
   let done = 0
   const onTest = (): void => {
@@ -74,19 +74,19 @@ async function runSuite(stage: Stage, on: Whose, what: string): Promise<SuiteOut
   progress.clear()
 
   const statusIcon = failuresOf(outcome).length === 0 ? icon.pass : icon.fail
-  const label = `project ${stage.n} ${what}`.padEnd(42)
+  const label = `project ${stage.n} ${heading}`.padEnd(42)
   print(`  ${statusIcon} ${label} ${formatSummary(outcome)}`)
   return outcome
 }
 
 function describeOwnMistake(stage: Stage, outcome: SuiteOutcome): string {
-  const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first failing test:"
+  const heading = doesNotLoad(outcome) ? "Its files do not load:" : "The first failing test:"
   const { n } = stage
   const whose = failuresOf(outcome).some(isWrong)
     ? `The bug is in project ${n} itself.`
     : `Project ${n} is not finished.`
 
-  const verdict = bold(`\n${whose} ${what}`)
+  const verdict = bold(`\n${whose} ${heading}`)
   return [verdict, formatFirstFailure(outcome), formatNextStep(stage)].join("\n\n")
 }
 

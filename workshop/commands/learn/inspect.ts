@@ -17,7 +17,7 @@ export async function testToInspect(session: TestSession, only: readonly string[
   }
 
   const selected = await session.testsIn(only)
-  const nextId = savedResult(stage)?.next?.id
+  const nextId = savedResult(stage)?.shownFailure?.id
   const nextToFix = selected.find(({ id }) => id === nextId)
   const test = nextToFix ?? selected.find(({ id }) => !session.passed?.has(id)) ?? selected[0]
   if (!test) throw new UsageError(`project ${stage.n} has no tests`)

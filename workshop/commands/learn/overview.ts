@@ -114,9 +114,9 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const result = savedResult(stage)
   // After a run of only some tests (an empty fingerprint), their failure is still the next thing to fix.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
-  if (!isCurrent || !result.next) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
+  if (!isCurrent || !result.shownFailure) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
 
-  const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.next
+  const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.shownFailure
   const test = bold(clip(`${id} ${title}`, 90))
   const task = doesNotLoad ? "make your files load" : `make this test pass: ${test}`
   const exercise = exerciseTestedBy({ id })

@@ -19,8 +19,8 @@ import { deepFreeze } from "../../suite/freeze.ts"
 const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own tests detect a planted bug. True if one does. */
-export async function tryTests(stageText: string | undefined, id: string, on: Whose): Promise<boolean> {
-  if (stageText === undefined || parseStage(stageText) !== testingStage) {
+export async function tryTests(projectArgument: string | undefined, id: string, on: Whose): Promise<boolean> {
+  if (projectArgument === undefined || parseStage(projectArgument) !== testingStage) {
     throw new UsageError("--bug is for project 8's tests: npx workshop test 8 --bug ID")
   }
 

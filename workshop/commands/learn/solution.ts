@@ -3,7 +3,7 @@
  * confirmation.
  */
 import { spawnSync } from "node:child_process"
-import { sourcesIn } from "../../lib/files.ts"
+import { typeScriptFilesIn } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf, languageOf } from "../../course/project-files.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { folder, type Stage } from "../../course/stages.ts"
@@ -22,7 +22,8 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   if (!isConfirmed) return false
 
   const nonTypeScriptSource = nonTypeScriptSolution(stage)
-  const files = nonTypeScriptSource === undefined ? sourcesIn(folder("solutions", stage)) : [nonTypeScriptSource]
+  const files =
+    nonTypeScriptSource === undefined ? typeScriptFilesIn(folder("solutions", stage)) : [nonTypeScriptSource]
   process.stdout.write(
     [
       bold(`The reference solution for project ${n}`),

@@ -11,7 +11,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { count, cyan, formatList, icon, yellow } from "../../lib/text/style.ts"
-import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/update/update.ts"
+import { CannotUpdate, requireReadyToCommit, applyUpdate } from "../../course/update/update.ts"
 
 /** The key in git's configuration that stores the course's URL, once the student has typed it. */
 const addressSetting = "workshop.course"
@@ -26,7 +26,7 @@ export function update(typedAddress: string | undefined): void {
   const course = fetchMain(address)
   if (typedAddress !== undefined) git(root, ["config", "--", addressSetting, absolute(typedAddress)])
 
-  const { changes, kept, keptWork, modifiedOnMain } = takeUpdate(root, course)
+  const { changes, kept, keptWork, modifiedOnMain } = applyUpdate(root, course)
   if (changes.size > 0) {
     print(`${icon.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
   }

@@ -37,8 +37,8 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
       const fallback = group.some(exerciseTestedBy)
         ? "for when the required tests pass"
         : describeFallback(session.stage)
-      const what = isOptional ? `optional: ${fallback}` : "not written yet"
-      return `${heading}\n  ${icon.todo} ${count(group.length, "test")}: ${what}`
+      const status = isOptional ? `optional: ${fallback}` : "not written yet"
+      return `${heading}\n  ${icon.todo} ${count(group.length, "test")}: ${status}`
     }
 
     const given = group.filter(

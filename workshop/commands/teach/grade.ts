@@ -269,8 +269,8 @@ function printResult(
   count: string,
   { person, result, isUnchanged }: GradeProgress,
 ): void {
-  const what = isGraded(result) ? formatProgress(requiredAndOptionalOf(result)) : "not graded"
-  const text = `${count} ${formatPerson(person)}, project ${result.stage}: ${what}${isUnchanged ? " (unchanged)" : ""}`
+  const progress = isGraded(result) ? formatProgress(requiredAndOptionalOf(result)) : "not graded"
+  const text = `${count} ${formatPerson(person)}, project ${result.stage}: ${progress}${isUnchanged ? " (unchanged)" : ""}`
   if (process.stdout.isTTY) line.show(() => text)
   else print(text)
 }

@@ -34,11 +34,11 @@ export function gradescope(file: string, options: { readonly private?: string })
   for (const [path, content] of privateFiles) zip.addFile(`private/${path}`, content)
   zip.writeZip(file)
 
-  const what =
+  const description =
     privateFiles.size === 0
       ? "no private folder, so no deadlines"
       : `private/ with ${formatList([...privateFiles.keys()])}`
-  print(`${icon.pass} ${bold(file)}: your last commit, the two scripts, and ${what}`)
+  print(`${icon.pass} ${bold(file)}: your last commit, the two scripts, and ${description}`)
 
   const changed = git(root, ["diff", "--name-only", "HEAD", "--", ".", `:!${scripts}`, ":!private"])
   if (changed !== "") warn(`these changes are not committed, so they are left out: ${formatSome(changed.split("\n"))}`)

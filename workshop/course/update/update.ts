@@ -33,20 +33,20 @@ export function requireReadyToCommit(repository: string): void {
 /**
  * Replaces the files that have not been changed here, and commits only those. Other changes stay as they are, committed
  * or not.
- * @param course  the course's latest commit. It becomes a parent of the new commit, so that every clone has the
+ * @param courseCommit  the course's latest commit. It becomes a parent of the new commit, so that every clone has the
  *   original skeletons
  * @param isGenerated  selects the files that are replaced even if they were changed
  */
-export function takeUpdate(
+export function applyUpdate(
   repository: string,
-  course: string,
+  courseCommit: string,
   isGenerated: (path: string) => boolean = () => false,
 ): UpdatePlan {
-  const plan = planUpdate(repository, course, isGenerated)
+  const plan = planUpdate(repository, courseCommit, isGenerated)
   if (plan.changes.size === 0) return plan
 
   // For `git update-index`, mode 0 removes a path. The dummy hash must be as long as a real one.
-  const removal = { mode: "0", hash: "0".repeat(course.length) }
+  const removal = { mode: "0", hash: "0".repeat(courseCommit.length) }
   const input = [...plan.changes].map(([path, { mode, hash } = removal]) => `${mode} ${hash}\t${path}\0`).join("")
   const stageChanges = (options: { readonly index?: string }): void => {
     git(repository, ["update-index", "-z", "--index-info"], { ...options, input })
@@ -57,7 +57,7 @@ export function takeUpdate(
     git(repository, ["read-tree", "HEAD"], { index })
     stageChanges({ index })
   })
-  const commit = commitFor(repository, tree, course)
+  const commit = commitFor(repository, tree, courseCommit)
 
   // If this is interrupted, every file is still a version from the course, so the next update finishes the job.
   stageChanges({}) // now in the real index
@@ -88,11 +88,12 @@ export function treeFrom(repository: string, fill: (index: string) => void): str
  * Returns the commit that `HEAD` moves to. For a student without commits of their own, that is the course's commit
  * itself, as in a fast-forward. Otherwise, it is a new commit with this tree.
  */
-function commitFor(repository: string, tree: string, course: string): string {
+function commitFor(repository: string, tree: string, courseCommit: string): string {
   const isAncestor = (a: string, b: string) => tryGit(repository, ["merge-base", "--is-ancestor", a, b]) !== undefined
-  if (isAncestor("HEAD", course) && tree === git(repository, ["rev-parse", `${course}^{tree}`])) return course
+  if (isAncestor("HEAD", courseCommit) && tree === git(repository, ["rev-parse", `${courseCommit}^{tree}`]))
+    return courseCommit
 
-  const parents = isAncestor(course, "HEAD") ? ["HEAD"] : ["HEAD", course]
+  const parents = isAncestor(courseCommit, "HEAD") ? ["HEAD"] : ["HEAD", courseCommit]
   return commitTree(repository, tree, parents, "Update from the course")
 }
 

@@ -167,8 +167,8 @@ function createInjector(after: After, cluster: LocalCluster, printLine: (line: s
     const victims = leaderFirst.filter((id, rank) => on.includes(rank) && !busy.has(id))
     if (victims.length === 0) return
 
-    const log = (what: string): void => {
-      printLine(`${String(Math.round(process.uptime())).padStart(6)} s  ${kind} ${what}: ${victims.join(", ")}`)
+    const log = (event: string): void => {
+      printLine(`${String(Math.round(process.uptime())).padStart(6)} s  ${kind} ${event}: ${victims.join(", ")}`)
     }
 
     log("starts")

@@ -58,20 +58,20 @@ export interface ChosenRaft {
    * Throws if a failure would not be the Raft's fault: a function is not written yet, or the adapter of `--program` has
    * broken the protocol. Call this before reporting any result.
    */
-  readonly verify: () => void
+  readonly confirmResult: () => void
 }
 
 export async function chooseRaft(choice: RaftOptions): Promise<ChosenRaft> {
   const chosen = await load(choice)
   const { raft, unwritten } = watchForUnwritten(chosen.raft)
 
-  const verify = (): void => {
-    chosen.program?.verify()
+  const confirmResult = (): void => {
+    chosen.program?.confirmDeterministic()
     if (unwritten()) throw unwritten()
   }
 
   const allowsEdgeCases = !chosen.program && !("restart" in raft) && parseRaftOptions(choice).kind !== "mixed"
-  return { ...chosen, raft, unwritten, verify, allowsEdgeCases }
+  return { ...chosen, raft, unwritten, confirmResult, allowsEdgeCases }
 }
 
 /** The same Raft, wrapped to start in an edge-case state if the seed is one of those reserved for that. */
@@ -83,7 +83,7 @@ export function withClusterForSeed<
   return { ...chosen, raft: { ...chosen.raft, ...raft }, edgeCase: description }
 }
 
-type Loaded = Omit<ChosenRaft, "unwritten" | "verify" | "allowsEdgeCases">
+type Loaded = Omit<ChosenRaft, "unwritten" | "confirmResult" | "allowsEdgeCases">
 
 async function load(choice: RaftOptions): Promise<Loaded> {
   const { subject, on, servers } = choice

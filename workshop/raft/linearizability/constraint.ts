@@ -11,7 +11,7 @@ export interface Constraint {
   /** `null` if it never returned. */
   readonly returned: number | null
   /** Whether it must have taken effect between `invoked` and `returned`. If not, it may never have taken effect. */
-  readonly required: boolean
+  readonly mustTakeEffect: boolean
   /** The value that the key must have beforehand; `undefined` if no particular value is needed. */
   readonly requiredValue: Value | undefined
   /** The value that the key must not have beforehand; `undefined` if no value is ruled out. */
@@ -26,12 +26,12 @@ export interface Constraint {
  */
 export function toConstraint(operation: Operation): Constraint {
   const { invoked, returned } = operation
-  const required = returned !== null
+  const mustTakeEffect = returned !== null
   const constraint = {
     operation,
     invoked,
     returned,
-    required,
+    mustTakeEffect,
     requiredValue: undefined,
     forbiddenValue: undefined,
     newValue: undefined,
@@ -39,7 +39,7 @@ export function toConstraint(operation: Operation): Constraint {
 
   switch (operation.type) {
     case "read":
-      return { ...constraint, requiredValue: required ? operation.result : undefined }
+      return { ...constraint, requiredValue: mustTakeEffect ? operation.result : undefined }
     case "write":
       return { ...constraint, newValue: operation.value }
     case "cas": {
@@ -54,10 +54,10 @@ export function allows(value: Value, { requiredValue, forbiddenValue }: Constrai
   return (requiredValue === undefined || value === requiredValue) && value !== forbiddenValue
 }
 
-/** A search problem: do `constraints` have a valid order, given that the key's initial value is one of `starts`? */
+/** A search problem: do `constraints` have a valid order, given that the key's initial value is one of `initialValues`? */
 export interface Problem {
   readonly constraints: readonly Constraint[]
-  readonly starts: readonly Value[]
+  readonly initialValues: readonly Value[]
 }
 
 /**
@@ -67,7 +67,7 @@ export interface Problem {
  * Of the other operations, read-only ones are omitted and writes become optional. If a write returned before the first
  * operation in `kept` was invoked, only the value it may have left behind matters. This keeps problems small.
  */
-export function weaken({ constraints, starts }: Problem, kept: ReadonlySet<Constraint>): Problem {
+export function weaken({ constraints, initialValues }: Problem, kept: ReadonlySet<Constraint>): Problem {
   let begin = Infinity
   let end = -Infinity
   for (const { invoked, returned } of kept) {
@@ -77,16 +77,16 @@ export function weaken({ constraints, starts }: Problem, kept: ReadonlySet<Const
 
   const others: Constraint[] = []
   /** The possible values at `begin`, each with the last time at which it may have been written. */
-  const lastWritten = new Map(starts.map((value) => [value, -1]))
+  const lastWritten = new Map(initialValues.map((value) => [value, -1]))
   for (const constraint of constraints) {
     const { invoked, returned, newValue } = constraint
     if (newValue === undefined || kept.has(constraint) || invoked > end) continue
-    if (returned === null || returned >= begin) others.push({ ...constraint, required: false })
+    if (returned === null || returned >= begin) others.push({ ...constraint, mustTakeEffect: false })
     else lastWritten.set(newValue, Math.max(returned, lastWritten.get(newValue) ?? -1))
   }
 
   const latestFirst = [...lastWritten].sort(([, a], [, b]) => b - a)
-  return { constraints: [...others, ...kept], starts: latestFirst.map(([value]) => value) }
+  return { constraints: [...others, ...kept], initialValues: latestFirst.map(([value]) => value) }
 }
 
 /**
@@ -98,22 +98,22 @@ export function weaken({ constraints, starts }: Problem, kept: ReadonlySet<Const
  * kept), a change from exactly that value (which is kept), or some other change, in which case the earlier value was
  * already allowed.
  */
-export function usefulConstraints({ constraints, starts }: Problem): readonly Constraint[] {
-  const useful = new Set(constraints.filter(({ required }) => required))
-  const optional = constraints.filter(({ required, newValue }) => !required && newValue !== undefined)
-  const byValueLeft = groupBy<Constraint, Value | undefined>(optional, ({ newValue }) => newValue)
-  const byValueNeeded = groupBy(optional, ({ requiredValue }) => requiredValue)
-  const possible = new Set<Value | undefined>([...starts, ...constraints.map(({ newValue }) => newValue)])
+export function usefulConstraints({ constraints, initialValues }: Problem): readonly Constraint[] {
+  const useful = new Set(constraints.filter(({ mustTakeEffect }) => mustTakeEffect))
+  const optional = constraints.filter(({ mustTakeEffect, newValue }) => !mustTakeEffect && newValue !== undefined)
+  const byNewValue = groupBy<Constraint, Value | undefined>(optional, ({ newValue }) => newValue)
+  const byRequiredValue = groupBy(optional, ({ requiredValue }) => requiredValue)
+  const possible = new Set<Value | undefined>([...initialValues, ...constraints.map(({ newValue }) => newValue)])
 
   const add = (more: readonly Constraint[] = []) => {
     for (const constraint of more) useful.add(constraint)
   }
   // The set grows during this loop, since anything a useful operation needs is also useful.
   for (const { requiredValue, forbiddenValue } of useful) {
-    if (requiredValue !== undefined) add(byValueLeft.get(requiredValue))
+    if (requiredValue !== undefined) add(byNewValue.get(requiredValue))
     if (forbiddenValue !== undefined && possible.has(forbiddenValue)) {
-      add(byValueNeeded.get(forbiddenValue))
-      add(byValueNeeded.get(undefined)) // overwrites
+      add(byRequiredValue.get(forbiddenValue))
+      add(byRequiredValue.get(undefined)) // overwrites
     }
   }
   return constraints.filter((constraint) => useful.has(constraint))

@@ -45,7 +45,7 @@ interface Result {
 export function findOrder(problem: Problem, maxSteps: number): Result {
   const events = eventsOf(usefulConstraints(problem))
   /** The states to continue from; the most promising one is last. */
-  const stack: SearchState[] = problem.starts
+  const stack: SearchState[] = problem.initialValues
     .toReversed()
     .map((value) => ({ at: 0, value, mayApply: [], mustApply: [] }))
   const seen = new Map<string, SearchState[]>()
@@ -90,7 +90,7 @@ function recordIfNew(state: SearchState, all: Map<string, SearchState[]>): boole
 /** The state after an operation is invoked. */
 function afterCall(constraint: Constraint, { at, value, mayApply, mustApply }: SearchState): SearchState {
   const isReadOnly = constraint.newValue === undefined
-  const isDone = !constraint.required || (isReadOnly && allows(value, constraint))
+  const isDone = !constraint.mustTakeEffect || (isReadOnly && allows(value, constraint))
   return {
     at: at + 1,
     value,

@@ -31,7 +31,7 @@ export function checkLinearizable(history: readonly Operation[], steps = default
   let verdict: LinearizabilityResult = { linearizable: true }
 
   for (const [key, operations] of groupBy(history, (operation) => operation.key)) {
-    const problem = { constraints: operations.map(toConstraint), starts: [null] }
+    const problem = { constraints: operations.map(toConstraint), initialValues: [null] }
     const result = linearize(problem, steps)
     if (result === "linearizable") continue
 

@@ -56,7 +56,7 @@ function findSuspects(problem: Problem, stuck: Constraint, maxSteps: number): re
 function requiredUpTo(last: Constraint, { constraints }: Problem): readonly Constraint[] {
   const returnTime = ({ returned }: Constraint): number => returned ?? Infinity
   const others = constraints.filter(
-    (constraint) => constraint.required && constraint !== last && constraint.returned !== null,
+    (constraint) => constraint.mustTakeEffect && constraint !== last && constraint.returned !== null,
   )
   const earlier = others.filter((constraint) => returnTime(constraint) <= returnTime(last))
   return [...earlier.toSorted((a, b) => returnTime(a) - returnTime(b)), last]

@@ -123,14 +123,14 @@ export function findBug(id: string, allowedStages = raftStages): Planted {
 function runsInLab({ planted, unsafe }: RaftChange): boolean {
   if (!planted || raftStages.includes(planted.stage)) return true
   if (planted.stage !== fullStage) return false
-  return unsafe !== undefined || planted.bug.edit.some(({ file = "" }) => chapterFiles.includes(file))
+  return unsafe !== undefined || planted.bug.edits.some(({ file = "" }) => chapterFiles.includes(file))
 }
 
 /** A command that can run a change. */
 function commandFor(change: RaftChange): string {
   const stage = change.planted?.stage
   if (runsInLab(change)) return "lab"
-  if (change.planted?.bug.edit.some(({ file }) => file === "crossing.ts")) return "lab traffic-light"
+  if (change.planted?.bug.edits.some(({ file }) => file === "crossing.ts")) return "lab traffic-light"
   return stage?.kind === "store" ? `lab --cluster --project ${stage.n}` : `verify ${stage?.n ?? 0}`
 }
 

@@ -30,7 +30,7 @@ type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => E
 export function edgeCaseCluster(raft: Raft, servers: number, seed: number): EdgeCaseCluster {
   const random = new Random(seed)
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
-  const create = random.pick([lateTerm, longLogs, longConflict, changingMembers, otherNames, afterSnapshot])
+  const create = random.pick([highTerm, longLogs, longConflict, changingMembers, otherNames, afterSnapshot])
   return create(raft, ids, random)
 }
 
@@ -41,14 +41,14 @@ const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: Server
 })
 
 /** Returns a number 2 to 4 below a power of ten or of two, so that a short run makes it gain a digit or a bit. */
-function nearlyRound(random: Random): number {
+function justBelowRoundNumber(random: Random): number {
   const round = random.pick([10, 100, 256, 1000, 2 ** 16, 1e6, 2 ** 31, 2 ** 32])
   const distance = 2 + random.below(3)
   return round - distance
 }
 
-const lateTerm: CreateCluster = (raft, ids, random) => {
-  const currentTerm = nearlyRound(random)
+const highTerm: CreateCluster = (raft, ids, random) => {
+  const currentTerm = justBelowRoundNumber(random)
   return {
     raft: beginningWith(raft, ids, () => ({ currentTerm })),
     description: `The servers begin in term ${currentTerm}.`,
@@ -73,13 +73,13 @@ const longLogs: CreateCluster = (raft, ids, random) => {
     return entries.length - missing
   })
 
-  const shares = ids.map((id, i) => `${id} has ${lengths[i]}`)
+  const logLengthTexts = ids.map((id, i) => `${id} has ${lengths[i]}`)
   return {
     raft: beginningWith(raft, ids, (id) => ({
       currentTerm: 1,
       log: logOf(entries.slice(0, lengths[ids.indexOf(id)])),
     })),
-    description: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(shares)}.`,
+    description: `n1 led term 1, and then all servers restarted. Of its entries, ${formatList(logLengthTexts)}.`,
   }
 }
 
@@ -131,20 +131,20 @@ export const edgeCaseNames: readonly ((n: number) => ServerId)[] = [
 const otherNames: CreateCluster = (raft, ids, random) => {
   const nameOf = random.pick(edgeCaseNames)
   const names = ids.map((_, i) => nameOf(i + 1))
-  const view = (from: readonly ServerId[], to: readonly ServerId[]): Translation => ({
+  const translation = (from: readonly ServerId[], to: readonly ServerId[]): Translation => ({
     name: (id) => to[from.indexOf(id)] ?? id,
     shift: 0,
   })
 
   const renamings = ids.map((id, i) => `${id} is "${names[i]}"`)
   return {
-    raft: translated(raft, view(ids, names), view(names, ids)),
+    raft: translated(raft, translation(ids, names), translation(names, ids)),
     description: `The Raft knows the servers by other names: ${formatList(renamings)}.`,
   }
 }
 
 const afterSnapshot: CreateCluster = (raft, ids, random) => {
-  const index = nearlyRound(random)
+  const index = justBelowRoundNumber(random)
   const start = {
     currentTerm: 1,
     log: { base: { index, term: 1 }, entries: [] },
@@ -153,9 +153,9 @@ const afterSnapshot: CreateCluster = (raft, ids, random) => {
   }
 
   const compacted = beginningWith(raft, ids, () => start)
-  const view = (shift: Index): Translation => ({ name: (id) => id, shift })
+  const translation = (shift: Index): Translation => ({ name: (id) => id, shift })
   return {
-    raft: translated(compacted, view(index), view(-index)),
+    raft: translated(compacted, translation(index), translation(-index)),
     description: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
   }
 }
@@ -219,8 +219,8 @@ function translateMessage({ name, shift }: Translation, original: Message): Mess
   return message.type === "RequestVote" ? { ...message, lastLogIndex: message.lastLogIndex + shift } : message
 }
 
-function translateEffect(view: Translation, effect: Effect): Effect {
-  if (effect.type === "send") return { ...effect, message: translateMessage(view, effect.message) }
-  if (effect.type === "refused") return { ...effect, leader: effect.leader && view.name(effect.leader) }
-  return "index" in effect ? { ...effect, index: effect.index + view.shift } : effect
+function translateEffect(translation: Translation, effect: Effect): Effect {
+  if (effect.type === "send") return { ...effect, message: translateMessage(translation, effect.message) }
+  if (effect.type === "refused") return { ...effect, leader: effect.leader && translation.name(effect.leader) }
+  return "index" in effect ? { ...effect, index: effect.index + translation.shift } : effect
 }

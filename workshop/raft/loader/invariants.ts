@@ -16,6 +16,6 @@ export interface Invariants {
    * How many steps, from the start of a search, are checked against the invariants. It is limited because checking is
    * slow.
    */
-  readonly watchedSteps: number
+  readonly maxCheckedSteps: number
   readonly moreProperties?: readonly Property[]
 }

@@ -39,7 +39,7 @@ export interface TestingWithInvariants extends Testing, Pick<ReferenceTesting, "
    */
   searchSafetyThenInvariants<Result extends { readonly found: unknown }>(
     raft: Raft,
-    search: (raft: Raft, wanted: { readonly properties?: readonly Property[] }) => Result,
+    search: (raft: Raft, overrides: { readonly properties?: readonly Property[] }) => Result,
     onBrokenInvariant?: (violation: Violation) => void,
   ): Result
 }
@@ -48,7 +48,7 @@ export interface TestingWithInvariants extends Testing, Pick<ReferenceTesting, "
  * By default, only this many steps are checked against the invariants. Checking is slow, and an invariant tends to
  * break early if it breaks at all.
  */
-const defaultWatchedSteps = 50_000
+const defaultMaxCheckedSteps = 50_000
 
 /**
  * Wraps `tools`, which may be a student's, so that they also look for broken invariants, unless a caller names the
@@ -60,7 +60,7 @@ export function withInvariants(
   tools: Testing = reference,
   chosen?: Invariants,
 ): TestingWithInvariants {
-  const { invariants = reference.invariants, watchedSteps = defaultWatchedSteps, moreProperties } = chosen ?? {}
+  const { invariants = reference.invariants, maxCheckedSteps = defaultMaxCheckedSteps, moreProperties } = chosen ?? {}
   const safety = moreProperties ? [...tools.properties, ...moreProperties] : tools.properties
 
   const searchSafetyThenInvariants: TestingWithInvariants["searchSafetyThenInvariants"] = (
@@ -71,8 +71,8 @@ export function withInvariants(
     const broken = new Set<string>()
     let steps = 0
 
-    const watched = observeSteps(raft, (step) => {
-      if (steps >= watchedSteps) return
+    const observedRaft = observeSteps(raft, (step) => {
+      if (steps >= maxCheckedSteps) return
       steps++
 
       for (const invariant of invariants) {
@@ -84,7 +84,7 @@ export function withInvariants(
       }
     })
 
-    const result = search(watched, moreProperties ? { properties: safety } : {})
+    const result = search(observedRaft, moreProperties ? { properties: safety } : {})
     if (result.found !== null || broken.size === 0) return result
     return search(raft, { properties: invariants })
   }
@@ -102,12 +102,16 @@ export function withInvariants(
 
     search: (options) => {
       if (options.properties) return tools.search(options)
-      return searchSafetyThenInvariants(options.raft, (raft, wanted) => tools.search({ ...options, raft, ...wanted }))
+      return searchSafetyThenInvariants(options.raft, (raft, overrides) =>
+        tools.search({ ...options, raft, ...overrides }),
+      )
     },
 
     exhaust: (options) => {
       if (options.properties) return tools.exhaust(options)
-      return searchSafetyThenInvariants(options.raft, (raft, wanted) => tools.exhaust({ ...options, raft, ...wanted }))
+      return searchSafetyThenInvariants(options.raft, (raft, overrides) =>
+        tools.exhaust({ ...options, raft, ...overrides }),
+      )
     },
 
     replay: (raft, schedule, properties = propertiesFor(raft, schedule)) => tools.replay(raft, schedule, properties),

@@ -68,7 +68,7 @@ export class Adapter {
    */
   readonly #answers = new Map<CallHistory | null, Map<string, Answer>>()
   #cacheSize = 0
-  /** The latest call that failed, until `verify` has tried it a second time. */
+  /** The latest call that failed, until `confirmDeterministic` has tried it a second time. */
   #unconfirmed: { readonly failure: ServerFailure; readonly history: CallHistory } | undefined
   #incarnations = 0
   #fault: AdapterError | undefined
@@ -101,7 +101,7 @@ export class Adapter {
    * Repeats each server's latest incarnation, and the latest call that failed.
    * @throws AdapterError if that goes differently, or if there has been a fault before
    */
-  verify(): void {
+  confirmDeterministic(): void {
     this.#guarded(() => {
       const incarnations = [...this.#current.values()]
       const failed = this.#unconfirmed

@@ -6,11 +6,11 @@ import type { Invariant, Invariants } from "../loader/invariants.ts"
 import { isProgramNode, type ProgramNode } from "./program-node.ts"
 import type { ServerFailure } from "./protocol.ts"
 
-export const votesStay = "A vote is never forgotten (section 5.2)"
-export const majorityFirst = "A committed entry is on a majority (section 5.3)"
+export const voteNeverForgotten = "A vote is never forgotten (section 5.2)"
+export const committedOnMajority = "A committed entry is on a majority (section 5.3)"
 export const appliedInOrder = "Committed commands are applied in order, each once (Figure 2)"
 export const snapshotsAreCommitted = "A snapshot stands for the committed entries (section 7)"
-export const neverBack = "A state machine never goes back (section 7)"
+export const stateMachineNeverGoesBack = "A state machine never goes back (section 7)"
 
 export const failureInvariants: Readonly<Record<ServerFailure["kind"], string>> = {
   exception: "A server never throws an exception",
@@ -35,7 +35,7 @@ const reportedInvariant = (name: string): Invariant =>
     return broken?.property === name ? broken.what : null
   })
 
-const majority: Always = { kind: "always", of: "state", name: majorityFirst, broken: earlyCommit }
+const majority: Always = { kind: "always", of: "state", name: committedOnMajority, broken: earlyCommit }
 
 /**
  * The invariants and additional safety properties for a Raft behind `--program`. A search stops at the first violated
@@ -44,16 +44,18 @@ const majority: Always = { kind: "always", of: "state", name: majorityFirst, bro
 export const programInvariants: Invariants = {
   // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely violates safety.
   invariants: [
-    reportedInvariant(votesStay),
+    reportedInvariant(voteNeverForgotten),
     invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
     invariant("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
       wrongEntriesAfterSnapshot(before, after),
     ),
   ],
-  watchedSteps: Infinity,
+  maxCheckedSteps: Infinity,
   moreProperties: [
     majority,
-    ...[...Object.values(failureInvariants), appliedInOrder, snapshotsAreCommitted, neverBack].map(reportedInvariant),
+    ...[...Object.values(failureInvariants), appliedInOrder, snapshotsAreCommitted, stateMachineNeverGoesBack].map(
+      reportedInvariant,
+    ),
   ],
 }
 

@@ -6,7 +6,7 @@ import { clip } from "../../lib/text/style.ts"
 import type { ClusterHistory } from "./cluster.ts"
 import type { ProgramNode } from "./program-node.ts"
 import type { Reply, Restore } from "./protocol.ts"
-import { appliedInOrder, neverBack, snapshotsAreCommitted } from "./invariants.ts"
+import { appliedInOrder, stateMachineNeverGoesBack, snapshotsAreCommitted } from "./invariants.ts"
 
 export interface StateMachine {
   /** The index of the last command that was applied, or of the last snapshot that it was restored from. */
@@ -125,7 +125,7 @@ function restore(
   const undoneCommands = textsOf(committed.slice(index, machine.index))
   if (undoneCommands.length > 0) {
     return {
-      property: neverBack,
+      property: stateMachineNeverGoesBack,
       what: `${restored}, but had already applied entry ${machine.index}, which is not in it`,
     }
   }

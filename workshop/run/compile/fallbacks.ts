@@ -124,8 +124,8 @@ function describeByProject(unwritten: readonly Fallback[]): string {
   const parts = projects.map((project) => {
     const inProject = unwritten.filter((item) => item.project === project)
     const names = [...new Set(inProject.map(({ name }) => name))]
-    const what = names.length > maxNamed ? `${names.length} functions` : formatList(names)
-    return `${what} in project ${project}`
+    const functions = names.length > maxNamed ? `${names.length} functions` : formatList(names)
+    return `${functions} in project ${project}`
   })
   return parts.join(", ")
 }

@@ -5,9 +5,9 @@ import { join, posix } from "node:path"
 export const limits = {
   files: 2_000,
   /** The size of one source file, in bytes. */
-  source: 250_000,
+  bytesPerFile: 250_000,
   /** The size of all source files together. */
-  bytes: 20 * 2 ** 20,
+  totalBytes: 20 * 2 ** 20,
   /** The number of segments in a path. */
   depth: 17,
 }
@@ -28,21 +28,23 @@ export const isSource = (path: string): boolean => /\.([cm]?[jt]s|[jt]sx|json|tx
  * @param path  starts with `projects/`
  * @param size  `null` for a link or a special file
  */
-export function whyIgnored(path: string, size: number | null): string | undefined {
+export function whyPathOrSizeIsRejected(path: string, size: number | null): string | undefined {
   if (posix.normalize(path) !== path || forbiddenCharacter.test(path)) {
     return "its path may contain only letters, digits, spaces and _./@()+,~-"
   }
   if (size === null) return "it is a link or a special file; use a copy"
-  return isSource(path) && size > limits.source ? `it is too large; the limit is ${limits.source / 1000} kB` : undefined
+  return isSource(path) && size > limits.bytesPerFile
+    ? `it is too large; the limit is ${limits.bytesPerFile / 1000} kB`
+    : undefined
 }
 
 /** Why `grade` would not read a file that exists in `sourceRoot`, if it would not. */
-export function whyNotRead(sourceRoot: string, path: string): string | undefined {
+export function whyFileIsNotGraded(sourceRoot: string, path: string): string | undefined {
   if (!isWanted(path)) return "its path is too deep, or has a name that tools use, such as node_modules; move it"
   if (!isSource(path)) return "its name must end in .ts, .js, .json or .txt"
 
   const size = passesThroughLink(sourceRoot, path) ? null : lstatSync(join(sourceRoot, path)).size
-  return whyIgnored(path, size)
+  return whyPathOrSizeIsRejected(path, size)
 }
 
 /** Whether a file, or one of its folders below `projects/`, is a symbolic link. */
@@ -65,7 +67,7 @@ export function sourcesBelow(sourceRoot: string, folder: string): readonly strin
 export function isTooLarge(sourceRoot: string): boolean {
   const sizes = sourcesBelow(sourceRoot, "projects")
     .map((path) => lstatSync(join(sourceRoot, path), { throwIfNoEntry: false })?.size ?? 0)
-    .filter((size) => size <= limits.source)
+    .filter((size) => size <= limits.bytesPerFile)
   const totalSize = sizes.reduce((sum, size) => sum + size, 0)
-  return sizes.length > limits.files || totalSize > limits.bytes
+  return sizes.length > limits.files || totalSize > limits.totalBytes
 }

@@ -11,7 +11,7 @@ import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import { StudentFiles } from "../compile/student-files.ts"
 import { isAvailable, isZod, refuse } from "./sandboxed-imports.ts"
-import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
+import { isTooLarge, limits, sourcesBelow, whyFileIsNotGraded } from "./graded-files.ts"
 
 /**
  * The student's projects that a build of `stage` contains, and for which `matches` is true. `matches` is tested first,
@@ -75,7 +75,7 @@ function whyFileIsRefused(sourceRoot: string, files: StudentFiles, importer: str
   }
 
   const found = files.find(importer, path)
-  const why = found && whyNotRead(sourceRoot, relative(sourceRoot, found).replaceAll(sep, "/"))
+  const why = found && whyFileIsNotGraded(sourceRoot, relative(sourceRoot, found).replaceAll(sep, "/"))
   return why && `the grader does not read this file: ${why}`
 }
 
@@ -102,7 +102,7 @@ export function filePolicy(source: CodeSource, stage: Stage): Plugin {
 function fileErrors(source: CodeSource, stage: Stage): PartialMessage[] {
   const { sourceRoot } = source
   if (isTooLarge(sourceRoot)) {
-    const limit = `${limits.files} source files and ${limits.bytes / 2 ** 20} MiB`
+    const limit = `${limits.files} source files and ${limits.totalBytes / 2 ** 20} MiB`
     return [{ text: `the grader reads at most ${limit}; move the rest out of projects/` }]
   }
 
@@ -122,6 +122,6 @@ function fileErrors(source: CodeSource, stage: Stage): PartialMessage[] {
 function errorsIn(sourceRoot: string, file: string): PartialMessage[] {
   if (!existsSync(join(sourceRoot, file))) return []
 
-  const why = whyNotRead(sourceRoot, file)
+  const why = whyFileIsNotGraded(sourceRoot, file)
   return why ? [{ text: `the grader does not read this file: ${why}`, location: { file, line: 1 } }] : []
 }

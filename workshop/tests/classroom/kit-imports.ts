@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, join } from "node:path"
 import { expect } from "vitest"
-import { sourcesIn } from "../../lib/files.ts"
+import { typeScriptFilesIn } from "../../lib/files.ts"
 
 const read = (folder: string, path: string): string => readFileSync(join(folder, path), "utf8")
 
@@ -20,7 +20,7 @@ export function expectImportsToExist(kitFolder: string): void {
     return packages.some((installed) => name === installed || name.startsWith(`${installed}/`))
   }
 
-  for (const path of sourcesIn("workshop", kitFolder)) {
+  for (const path of typeScriptFilesIn("workshop", kitFolder)) {
     for (const [, name = ""] of read(kitFolder, path).matchAll(importedName)) {
       if (onlyInGeneratedCode.test(name)) continue
       expect(canImport(name, path), `${path} imports ${name}`).toBe(true)

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { kit } from "../../commands/teach/kit.ts"
-import { filesIn, sourcesIn } from "../../lib/files.ts"
+import { filesIn, typeScriptFilesIn } from "../../lib/files.ts"
 import { freePort } from "../../lib/ports.ts"
 import { unseal } from "../../course/sealed/seal.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
@@ -128,7 +128,7 @@ describe("a kit", () => {
     const unsealed = unsealedTexts()
     expect(unsealed.size).toBe(2 * stages.length + 1)
 
-    const testFiles = sourcesIn("tests").filter((path) => path.endsWith(".test.ts"))
+    const testFiles = typeScriptFilesIn("tests").filter((path) => path.endsWith(".test.ts"))
     const tracesOfSource = [...testFiles.map((path) => basename(path)), "/**", root, instructor.path]
     for (const [path, text] of unsealed) {
       const found = tracesOfSource.filter((trace) => text.includes(trace))

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { readSkeletons, skeletonOf } from "../../course/skeletons.ts"
-import { filesIn, sourcesIn } from "../../lib/files.ts"
+import { filesIn, typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import type { Repository } from "../helpers/clone.ts"
 
@@ -135,7 +135,7 @@ const longLine = 30
  * It finds nothing in `workshop/` or `projects/`, because a line that occurs there does not count as secret.
  */
 export function secretLines(): ReadonlySet<string> {
-  const linesIn = (folder: string) => sourcesIn(folder).flatMap((path) => linesOf(read(path)))
+  const linesIn = (folder: string) => typeScriptFilesIn(folder).flatMap((path) => linesOf(read(path)))
   const common = new Set([...Object.values(readSkeletons()).flatMap(linesOf), ...linesIn("workshop")])
 
   const lines = [...linesIn("solutions"), ...linesIn("tests")]

@@ -46,8 +46,8 @@ function submissionWithBugs(...ids: readonly string[]) {
 
   for (const id of ids) {
     const { stage, bug } = findBug(id)
-    const path = `projects/${stage.name}/${bug.edit[0]?.file ?? ""}`
-    const source = applyEdits(String(files.get(path)), bug.edit, path)
+    const path = `projects/${stage.name}/${bug.edits[0]?.file ?? ""}`
+    const source = applyEdits(String(files.get(path)), bug.edits, path)
     files.set(path, Buffer.from(source))
   }
 

@@ -8,7 +8,7 @@ import { brotliCompressSync } from "node:zlib"
 import { expect, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { recordPath } from "../../course/skeletons.ts"
-import { takeUpdate } from "../../course/update/update.ts"
+import { applyUpdate } from "../../course/update/update.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { makeFolder } from "../helpers/folder.ts"
@@ -66,7 +66,7 @@ function startClass() {
 
 function update(student: string) {
   git(student, ["fetch", "--quiet"])
-  return takeUpdate(student, git(student, ["rev-parse", "origin/main"]))
+  return applyUpdate(student, git(student, ["rev-parse", "origin/main"]))
 }
 
 function read(repository: string, path: string): string | undefined {

@@ -13,7 +13,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { recordSkeletons } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
-import { addShared } from "../../run/language.ts"
+import { addLanguageSupport } from "../../run/language.ts"
 import { SharedClone, Repository } from "../helpers/clone.ts"
 import { wordsOf } from "../docs/shell.ts"
 
@@ -104,7 +104,7 @@ function enrolStudents(): Students {
   rmSync(join(fromTemplate.path, ".git"), { recursive: true })
   git(fromTemplate.path, ["init", "--quiet", "--initial-branch", "main"])
   git(fromTemplate.path, ["remote", "add", "origin", join(tempFolder, "own.git")])
-  addShared("python", fromTemplate.path)
+  addLanguageSupport("python", fromTemplate.path)
   fromTemplate.write(log, "// from the start\n")
   commitAll(fromTemplate.path)
   fromTemplate.write("projects/python/the_log.py", "# staged\n")

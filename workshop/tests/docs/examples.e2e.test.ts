@@ -16,7 +16,7 @@ function cloneWithBug(id: string): SharedClone {
   const { stage, bug } = findBug(id)
   for (const { name } of parseStages("3-7")) student.solve(name)
 
-  for (const edit of bug.edit) {
+  for (const edit of bug.edits) {
     const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`
     student.write(path, applyEdits(student.read(path), [edit], path))
   }

@@ -156,12 +156,12 @@ const failures: readonly SentenceCheck[] = [
 const summaries: readonly SentenceCheck[] = [
   {
     pattern: /^You hold back (n\d)'s (reply|request) to (n\d)$/,
-    isTrue: (facts, from, what, to) => {
+    isTrue: (facts, from, description, to) => {
       const { held } = facts.after
       if (facts.before.held !== null || held === null) return false
 
       const kind = held.type.endsWith("Response") ? "reply" : "request"
-      return held.from === from && held.to === to && kind === what
+      return held.from === from && held.to === to && kind === description
     },
   },
   {

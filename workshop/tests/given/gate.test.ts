@@ -9,8 +9,8 @@ import { Directory } from "../../../projects/11-the-rest-of-raft/given/internal/
 import { describeWait, tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
 import { Gate, type Stamped } from "../../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
 import type { ClusterId } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
-import { withNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
-import { fullCommands } from "../../../projects/11-the-rest-of-raft/given/internal/server/console.ts"
+import { replaceIdsWithNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
+import { extendedConsoleCommands } from "../../../projects/11-the-rest-of-raft/given/internal/server/console.ts"
 import { parseStage } from "../../course/stages.ts"
 import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { bundleProject } from "../../run/bundle.ts"
@@ -142,7 +142,7 @@ test("a server of another cluster is reported once", () => {
 test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused", async (words) => {
   const { directory, node, hear } = createServer("n1", ownCluster, ["n1@a", "n2@a"])
   hear("n2", null)
-  const { members } = fullCommands({ node, request: () => expect.unreachable() }, directory)
+  const { members } = extendedConsoleCommands({ node, request: () => expect.unreachable() }, directory)
 
   expect(await members?.run(["n1", ...words.split(" ")])).toContain("refused: n2 is listed twice")
 })
@@ -150,7 +150,10 @@ test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused
 test("the console does not report an admin command as refused if it may still take effect", async () => {
   const { directory, node } = createServer("n1", ownCluster, ["n1@a"])
   const replyTo = async (value: string) => {
-    const { members } = fullCommands({ node, request: (_, answer) => answer({ type: "error", value }) }, directory)
+    const { members } = extendedConsoleCommands(
+      { node, request: (_, answer) => answer({ type: "error", value }) },
+      directory,
+    )
     return await members?.run(["n1"])
   }
 
@@ -167,7 +170,7 @@ test("a voter that is missing from the cluster file is reported once", () => {
 })
 
 test("a message shows names, except where two ids share one", () => {
-  expect(withNames("n3@000000ff is not one of the voters (n1@00000001, n3@00000003), says n1@00000001")).toBe(
+  expect(replaceIdsWithNames("n3@000000ff is not one of the voters (n1@00000001, n3@00000003), says n1@00000001")).toBe(
     "n3@000000ff is not one of the voters (n1, n3@00000003), says n1",
   )
 })

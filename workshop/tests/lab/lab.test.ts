@@ -158,9 +158,9 @@ test.each(changedRafts().filter(({ isFull }) => isFull))(
       return stepRecords.map(({ broken }) => broken?.property)
     }
 
-    const withBug = await violationsOn(id)
-    expect(withBug.filter(Boolean)).toHaveLength(1)
-    expect(withBug.at(-1)).toBe(property)
+    const raftWithBug = await violationsOn(id)
+    expect(raftWithBug.filter(Boolean)).toHaveLength(1)
+    expect(raftWithBug.at(-1)).toBe(property)
 
     const withoutBug = await violationsOn("reference-11")
     expect(withoutBug.filter(Boolean)).toEqual([])

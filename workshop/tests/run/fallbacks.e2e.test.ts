@@ -4,7 +4,7 @@
  */
 import { afterAll, describe, expect, test } from "vitest"
 import { SubmissionGrader } from "../../classroom/grade/submission-grader.ts"
-import { sourcesIn } from "../../lib/files.ts"
+import { typeScriptFilesIn } from "../../lib/files.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
@@ -35,7 +35,7 @@ const skeleton = (n: number): Texts => readSkeletons(folder("projects", stageOf(
 /** A project's skeleton, in which these files are replaced by the reference solutions. By default, all are. */
 function solved(n: number, ...files: readonly string[]): Texts {
   const stage = stageOf(String(n))
-  const solvedFiles = files.length > 0 ? files : sourcesIn(".", folder("solutions", stage))
+  const solvedFiles = files.length > 0 ? files : typeScriptFilesIn(".", folder("solutions", stage))
 
   const texts = { ...skeleton(n) }
   for (const file of solvedFiles) {

@@ -51,12 +51,12 @@ test("after an endless loop, only the function that looped gets less time, and i
     for (const start = used(); !globalThis.hasSpun && used() - start < 400_000; );
     globalThis.hasSpun = true\n`
 
-  const edit = [
+  const edits = [
     { find: "export function entriesFrom(", replace: "export function entriesFrom() { for (;;); }\nfunction unused(" },
     { find: "command: Json): Log {\n", replace: `command: Json): Log {\n${slow}` },
   ]
 
-  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
+  const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
     select: onlyTests("4a.7", "4a.8", "4b.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
@@ -76,7 +76,7 @@ test("slow code whose calls keep returning passes", async () => {
     globalThis.slowCalls = (globalThis.slowCalls ?? 0) + 1
     if (globalThis.slowCalls <= 150) for (const start = used(); used() - start < 10_000; );\n${find}`
 
-  const [test] = await runner.test(stage, codeSourceOf(stage, { edit: [{ find, replace }] }), {
+  const [test] = await runner.test(stage, codeSourceOf(stage, { edits: [{ find, replace }] }), {
     select: onlyTests("4g.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })

@@ -32,11 +32,11 @@ afterAll(() => runner.close())
 
 async function runTests(
   ids: readonly string[],
-  edit: readonly Edit[],
+  edits: readonly Edit[],
   suiteRunner = runner,
 ): Promise<readonly TestOutcome[]> {
   const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
-  return await suiteRunner.test(stage, codeSourceOf(stage, { edit }), {
+  return await suiteRunner.test(stage, codeSourceOf(stage, { edits }), {
     sourceMaps: true,
     retries: "all",
     select: onlyTests(...ids),
@@ -44,8 +44,8 @@ async function runTests(
   })
 }
 
-test.concurrent.each(mistakes)("$id: $description", async ({ id, description, edit }) => {
-  const [test] = await runTests([id], edit)
+test.concurrent.each(mistakes)("$id: $description", async ({ id, description, edits }) => {
+  const [test] = await runTests([id], edits)
   const { summary, scenario, at } = test?.failure ?? {}
   const report = [summary, scenario, at].join("\n")
 
@@ -112,7 +112,7 @@ const config = { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20
 /** The edits that turn a project's skeleton into the shortest solution of its required work. */
 function smallestSolutionOf(stage: Stage) {
   const changes = changesIn(`${folder("tests", stage)}/smallest-solution.diff`)
-  const edits = changes.flatMap(({ edit }) => edit)
+  const edits = changes.flatMap(({ edits }) => edits)
   return editsIn(() => folder("projects", stage), edits)
 }
 
@@ -124,9 +124,9 @@ test.each([
 ])("project %s passes the required tests %s without their optional rules", async (n, groups, bugs) => {
   const stage = parseStage(n)
   const optional = optionalRules(readSpec(stage))
-  const edit = bugs.flatMap((id) => findBug(id, [stage]).bug.edit)
+  const edits = bugs.flatMap((id) => findBug(id, [stage]).bug.edits)
 
-  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
+  const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
     retries: "all",
     select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => optional.has(rule))),
     config,

@@ -15,9 +15,9 @@ afterAll(() => runner.close())
 
 test("after a trigger that never stops firing, the other tests are left undecided, and the loop is what is shown", async () => {
   const stage = parseStage("5")
-  const edit = [{ find: "if (ready.length === 0) return undefined", replace: "if (ready.length === 0) return {}" }]
+  const edits = [{ find: "if (ready.length === 0) return undefined", replace: "if (ready.length === 0) return {}" }]
 
-  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
+  const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
     select: onlyTests("5b.1", "5b.2", "5c.1"),
     maxWastedMs: 0,
   })
@@ -31,9 +31,9 @@ test("after a trigger that never stops firing, the other tests are left undecide
 test("an infinite loop in optional work leaves no required test undecided, even if it comes first", async () => {
   const stage = parseStage("1")
   const find = "export function encode(value: RespValue): Uint8Array {\n"
-  const edit = [{ file: "resp.ts", find, replace: `${find}for (;;);\n` }]
+  const edits = [{ file: "resp.ts", find, replace: `${find}for (;;);\n` }]
 
-  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
+  const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
     select: onlyTests("1a.1", "1a.2", "1b.1"),
     maxWastedMs: 0,
     config: { timeLimits: { computing: 400, waiting: 4000 } },

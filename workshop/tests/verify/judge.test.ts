@@ -1,7 +1,7 @@
 /** Tests how `verify` judges a suite, on made-up test results. */
 import { describe, expect, test } from "vitest"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
-import { withCatchers } from "../../verify/catchers.ts"
+import { withCatchingTests } from "../../verify/catchers.ts"
 import { harnessProblems, ruleProblems, skeletonProblems, whySurvived } from "../../verify/judge.ts"
 import type { Bug } from "../../suite/mutants.ts"
 import { type Failure } from "../../suite/protocol.ts"
@@ -11,11 +11,11 @@ const wrongResult: Failure = { kind: "wrong-result", summary: "expected 1, got 2
 const harness: Failure = { kind: "harness", summary: "oops" }
 const notWritten: Failure = { kind: "not-written", summary: "`f` is not written yet" }
 
-const bug: Bug = { id: "b", description: "", why: "", breaks: [3], edit: [] }
+const bug: Bug = { id: "b", description: "", why: "", breaks: [3], edits: [] }
 
 describe("verify", () => {
   test("a planted bug counts as caught only if a failing test covers a rule that the bug breaks", () => {
-    const planted = withCatchers(bug, { rules: [makeRule(2), makeRule(3)], hasChapters: false })
+    const planted = withCatchingTests(bug, { rules: [makeRule(2), makeRule(3)], hasChapters: false })
     const why = (test: { rules: readonly number[]; failure?: Failure }) =>
       whySurvived(makeResults({ id: "4a.1", ...test }), planted)
 
@@ -30,7 +30,7 @@ describe("verify", () => {
 
     function why({ breaks, cited }: { breaks: readonly number[]; cited: readonly number[] }) {
       const tests = makeResults({ id: "4a.1", rules: cited, failure: wrongResult })
-      return whySurvived(tests, withCatchers({ ...bug, breaks }, spec))
+      return whySurvived(tests, withCatchingTests({ ...bug, breaks }, spec))
     }
 
     expect(why({ breaks: [3, 4], cited: [2, 3] })).toBeUndefined()
@@ -41,7 +41,7 @@ describe("verify", () => {
   })
 
   test("if students choose one chapter, a bug must fail a test in the chapter of its rule", () => {
-    const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
+    const planted = withCatchingTests(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
 
     expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: wrongResult }), planted)).toBeUndefined()
     expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: wrongResult }), planted)).toMatch(

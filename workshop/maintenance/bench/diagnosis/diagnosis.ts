@@ -57,7 +57,7 @@ export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
 
 /** The bugs that a student could make in a project's required code, shuffled. */
 export function bugCasesOf(stage: Stage): readonly BugCase[] {
-  const isInGivenCode = ({ edit }: Bug): boolean => edit.some(({ file }) => file?.startsWith("given/"))
+  const isInGivenCode = ({ edits }: Bug): boolean => edits.some(({ file }) => file?.startsWith("given/"))
   return loadMutants(stage)
     .bugs.filter((bug) => requiredRulesOf(stage, bug).length > 0 && !isInGivenCode(bug))
     .toSorted((a, b) => hashOf(a) - hashOf(b))

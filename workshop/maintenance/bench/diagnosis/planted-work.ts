@@ -1,7 +1,7 @@
 /** Makes a planted bug look like a student's work: the reference solution with the bug, in `projects/`. */
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
-import { readFiles, sourcesIn } from "../../../lib/files.ts"
+import { readFiles, typeScriptFilesIn } from "../../../lib/files.ts"
 import { subjectFromFiles, type Subject } from "../../../run/code-source.ts"
 import { applyEdits, type Bug, type Edit } from "../../../suite/mutants.ts"
 import type { Line, Sources } from "./functions.ts"
@@ -19,9 +19,9 @@ export function plant(stage: Stage, bug: Bug): PlantedWork {
   const sources = new Map<string, string>()
   const edited: Line[] = []
 
-  for (const [path, contents] of readFiles(sourcesIn(referenceFolder))) {
+  for (const [path, contents] of readFiles(typeScriptFilesIn(referenceFolder))) {
     const file = path.replace(referenceFolder, folder("projects", stage))
-    const edits = bug.edit.filter((edit) => path === `${referenceFolder}/${edit.file ?? "index.ts"}`)
+    const edits = bug.edits.filter((edit) => path === `${referenceFolder}/${edit.file ?? "index.ts"}`)
     const text = applyEdits(String(contents), edits, path)
 
     sources.set(file, text.replaceAll("../projects/", ""))

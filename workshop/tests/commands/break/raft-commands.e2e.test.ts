@@ -47,13 +47,13 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
 test.each([
   ["search --schedules 100 --bug lone-ignores-old-voters", "The members are changing"],
   ["simulate --until-failure --seed 9000001 --faults nemesis --bug vote-packed-number", "n1 has 1030"],
-])("%s finds a bug that needs an edge-case cluster, and describes that cluster", async (command, what) => {
+])("%s finds a bug that needs an edge-case cluster, and describes that cluster", async (command, description) => {
   const first = await runInProcess(...command.split(" "))
   const second = await runInProcess(...reproducingCommand(first.out))
 
   for (const { code, out } of [first, second]) {
     expect(code).toBe(1)
-    expect(unwrap(out)).toContain(what)
+    expect(unwrap(out)).toContain(description)
     expect(out).not.toContain("To see it")
     expect(out).not.toMatch(/\|.{150}/)
   }

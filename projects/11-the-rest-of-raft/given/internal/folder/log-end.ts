@@ -9,7 +9,7 @@ import { join } from "node:path"
 import { fsyncFolder } from "../../../../10-the-system/given/internal/fsync-folder.ts"
 import type { Saved } from "../../../contract.ts"
 import { readText, replaceText } from "./files.ts"
-import { withNames } from "../members/names.ts"
+import { replaceIdsWithNames } from "../members/names.ts"
 
 export const logEndName = ".log-end"
 
@@ -35,7 +35,7 @@ export function requireEnd(where: string, saved: Saved): void {
   const noted = readText(file)
   const found = describeEnd(saved)
   if (found !== noted) {
-    const difference = withNames(`When the server stopped, it had ${noted}. Now it has ${found}`)
+    const difference = replaceIdsWithNames(`When the server stopped, it had ${noted}. Now it has ${found}`)
     throw new Error(`${where} has lost the end of its log. ${difference}`)
   }
 

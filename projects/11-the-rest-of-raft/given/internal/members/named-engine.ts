@@ -1,9 +1,9 @@
 import type { Entry, RaftNode, ServerId } from "../../../../03-planning/contract.ts"
-import type { Operated } from "../../../../10-the-system/contract.ts"
+import type { ConsoleTarget } from "../../../../10-the-system/contract.ts"
 import { isConfiguration } from "../../configuration.ts"
 import { formatMember, nameOf } from "./names.ts"
 
-export type Closable = Operated & { close(): void }
+export type Closable = ConsoleTarget & { close(): void }
 
 /**
  * Provided. Wraps an engine so that it shows server names (`n3`) in place of member ids (`n3@5f0c2a91`, see

@@ -25,7 +25,7 @@ export function formatMember(member: ServerId, among: readonly ServerId[]): stri
 const anyMember = /[^\s"(]+@[0-9a-f]{8}\b/g
 
 /** Applies `formatMember` to the ids in a message. The replica writes its messages with the ids that it knows. */
-export function withNames(text: string): string {
+export function replaceIdsWithNames(text: string): string {
   const among = text.match(anyMember) ?? []
   return text.replace(anyMember, (member) => formatMember(member, among))
 }

@@ -5,10 +5,10 @@ import type { ConsoleCommands, ServerId } from "../../../../03-planning/contract
 import type { Request, RespValue } from "../../../../10-the-system/contract.ts"
 import type { FullNode } from "../../../contract.ts"
 import type { Directory } from "../members/directory.ts"
-import { formatMember, nameOf, repeatedIn, withNames } from "../members/names.ts"
+import { formatMember, nameOf, repeatedIn, replaceIdsWithNames } from "../members/names.ts"
 
 /** The part of an engine used by the console. */
-export interface Operated {
+export interface FullConsoleTarget {
   readonly node: FullNode
   request(request: Request, answer: (reply: RespValue) => void): void
 }
@@ -17,7 +17,7 @@ export interface Operated {
  * Provided. Returns the operator commands that this project adds to project 10's. The replica decides on those that
  * change something.
  */
-export function fullCommands(engine: Operated, directory: Directory): ConsoleCommands {
+export function extendedConsoleCommands(engine: FullConsoleTarget, directory: Directory): ConsoleCommands {
   const sendAdminCommand = (subcommand: string, ...servers: readonly string[]): Promise<string> | string => {
     const unknown = servers.find((server) => directory.find(server) === undefined)
     if (unknown !== undefined) return `refused: ${describeUnknown(unknown, engine.node, directory)}`
@@ -61,7 +61,7 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
 }
 
 function formatReply(reply: RespValue): string {
-  const text = withNames("value" in reply ? reply.value : "")
+  const text = replaceIdsWithNames("value" in reply ? reply.value : "")
   // After UNKNOWN, the change may still happen.
   const isRefused = reply.type === "error" && !text.startsWith("UNKNOWN")
   return isRefused ? `refused: ${text.replace(/^ERR /, "")}` : text

@@ -24,23 +24,23 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`
   return withRaft(heading, testingStage, options, loadTool, (chosen, testing) => {
     const started = performance.now()
-    const result = tryAll(options, chosen, testing)
+    const result = runModelChecker(options, chosen, testing)
 
     const seconds = (performance.now() - started) / 1000
-    const what = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
+    const explored = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
     if (!result.found) {
       const all = result.complete
         ? "These are all the states within the bounds: no violation"
         : "There are more states, but no violation so far"
-      const isTested = printNoViolation(`${what}. ${all}.`, result.never)
+      const hasTestedAnything = printNoViolation(`${explored}. ${all}.`, result.never)
       if (chosen.advice !== undefined) printWarning(chosen.advice)
-      return isTested
+      return hasTestedAnything
     }
 
-    chosen.verify()
+    chosen.confirmResult()
     print(
       wrapForTerminal(
-        `${bold(red("Found"))} after ${what}: no shorter schedule within the bounds leads to a violation.`,
+        `${bold(red("Found"))} after ${explored}: no shorter schedule within the bounds leads to a violation.`,
       ),
     )
     printFound(chosen, testing, result.found, options)
@@ -48,7 +48,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   })
 }
 
-function tryAll(options: ExhaustOptions, { raft }: ChosenRaft, testing: TestingWithInvariants): Exhausted {
+function runModelChecker(options: ExhaustOptions, { raft }: ChosenRaft, testing: TestingWithInvariants): Exhausted {
   const line = progressLine()
   const mode = options.rounds ? "rounds" : "messages"
 
@@ -63,9 +63,9 @@ function tryAll(options: ExhaustOptions, { raft }: ChosenRaft, testing: TestingW
 
   const result = testing.searchSafetyThenInvariants(
     raft,
-    (watched, wanted) => {
-      const { properties = testing.properties } = wanted
-      return testing.exhaust({ raft: watched, bounds: options, mode, properties, onProgress })
+    (observedRaft, overrides) => {
+      const { properties = testing.properties } = overrides
+      return testing.exhaust({ raft: observedRaft, bounds: options, mode, properties, onProgress })
     },
     onBrokenInvariant,
   )

@@ -86,7 +86,7 @@ function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools
   const effort = effortFor(options, options.seeds, defaultSeeds)
   const started = performance.now()
   const tried = runSeeds(options, chosen, tools, effort)
-  chosen.verify()
+  chosen.confirmResult()
 
   const { found, last, slow } = tried
   if (found) requireWrittenTools(found)
@@ -190,7 +190,7 @@ function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, ef
 }
 
 /**
- * Throws if the violation only says that project 8's `restart` is not written, which `Chosen.verify` cannot see. The
+ * Throws if the violation only says that project 8's `restart` is not written, which `confirmResult` cannot see. The
  * violation keeps just the error's name and message, so the error is rebuilt from those.
  */
 function requireWrittenTools({ result }: SimulationVerdict): void {

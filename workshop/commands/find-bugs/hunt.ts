@@ -153,9 +153,9 @@ async function attackTicketRaft(name: TicketName, setup: HuntSetup, options: Hun
     return false
   }
 
-  // Load the tools with the ticket's invariant, so that the trace can name the step that violates it. `watchedSteps` is
+  // Load the tools with the ticket's invariant, so that the trace can name the step that violates it. `maxCheckedSteps` is
   // 0 because it matters only in a search.
-  const testing = await loadTesting(referenceSource, { invariants: [ticket.invariant], watchedSteps: 0 })
+  const testing = await loadTesting(referenceSource, { invariants: [ticket.invariant], maxCheckedSteps: 0 })
   printHuntTrace(testing, { raft }, result.earliestViolation, {
     subject: undefined,
     on: undefined,
@@ -214,7 +214,7 @@ async function attackOtherRaft(
   const run = runnerFor(setup, chosen)
   const result = options.seed === undefined ? runSeeds(setup.ticket, run) : undefined
   const best = result?.earliestViolation ?? result?.nearMiss ?? run(options.seed ?? 1)
-  chosen.verify()
+  chosen.confirmResult()
 
   if (result) printResult(result, best, `npx workshop hunt ${name}${repeatOptions}`)
   else printRun(best, Infinity)

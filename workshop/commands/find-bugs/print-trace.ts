@@ -31,7 +31,7 @@ export function printTrace(
 ): Violation | null {
   const started = performance.now()
   const smallest = shrinkWithProgress(testing, raft, schedule)
-  program?.verify()
+  program?.confirmDeterministic()
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
 

@@ -144,7 +144,7 @@ function reportFirst(
   const { servers } = options
   const found = findFirst(searcher, options, chosen, testing)
   const summary = searcher.formatProgress()
-  chosen.verify()
+  chosen.confirmResult()
   if (!found) return false
 
   const isInvariant = testing.invariants.some(({ name }) => name === found.violation.property)
@@ -180,11 +180,11 @@ function reportAll(
 
   const findings: Found[] = []
   for (const found of searcher.findings(testing, { raft, servers, seed, properties }, chosen.allowsEdgeCases)) {
-    chosen.verify() // only the latest failure can be confirmed
+    chosen.confirmResult() // only the latest failure can be confirmed
     findings.push(found)
   }
   const summary = searcher.formatProgress()
-  chosen.verify()
+  chosen.confirmResult()
 
   const worstFirst = findings.toSorted((a, b) => rankOf(a.violation, testing) - rankOf(b.violation, testing))
   const reported: Violation[] = []

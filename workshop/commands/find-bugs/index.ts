@@ -37,7 +37,7 @@ function withToolOptions(command: Command, servers: Option): Command {
   return withRaftOptions(command.addOption(servers)).addOption(tools)
 }
 
-export function addBreakCommands(program: Command): void {
+export function addBugFindingCommands(program: Command): void {
   withPageOptions(program.command("play"))
     .summary("play the game Break Raft in the browser")
     .description("play Break Raft in the browser: each level's Raft lacks one rule, and you show what that costs")
