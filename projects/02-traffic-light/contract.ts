@@ -17,6 +17,7 @@ export interface SetLight {
   readonly colour: Colour
 }
 
+/** The result of one step. */
 export interface Stepped<State, Effect> {
   readonly state: State
   /** The effects to execute, one at a time, in this order. */
@@ -46,9 +47,12 @@ export interface Controller {
   close(): Promise<void>
 }
 
-// ---- You can stop reading here: the rest is for `explore`, the model checker (2c). ----
+// ---- You can stop reading here: the rest is for `explore`, the model checker (2c), and lists the exports. ----
 
-/** The state machine to explore. Its `step` must be pure. In project 8, the state machine is a whole Raft cluster. */
+/**
+ * The argument of `explore`: a state machine, and what to check in it. Its `step` must be pure. In project 8, the state
+ * machine is a whole Raft cluster.
+ */
 export interface Exploration<State, Event> {
   readonly initial: State
   /** Returns the events that can occur in `state`. */
@@ -85,6 +89,7 @@ export interface Violation<State, Event> extends Path<State, Event> {
   readonly invariant: string
 }
 
+/** The result of `explore`. */
 export interface Explored<State, Event> {
   /** The number of distinct states found, including the initial one. */
   readonly states: number

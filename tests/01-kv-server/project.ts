@@ -1,4 +1,7 @@
-/** Project 1 as its tests call it, with a check of every result's type, and short ways to write RESP values. */
+/**
+ * The tests call project 1 through the wrapper below, which checks the type of every result.
+ * This file also has short ways to write RESP values.
+ */
 import * as z from "zod"
 import { anything, classWith, objectWith, promiseOf, returns, show, subject } from "#suite"
 import type { Command, Decoded, Project, RespValue } from "../../projects/01-kv-server/contract.ts"

@@ -1,4 +1,7 @@
-/** Project 2 as its tests call it, with a check of every result's type, and helpers for events and lights. */
+/**
+ * The tests call project 2 through the wrapper below, which checks the type of every result.
+ * This file also has helpers for events and lights.
+ */
 import * as z from "zod"
 import { anything, holds, objectWith, promiseOf, returns, same, show, subject } from "#suite"
 import type { Colour, CrossingEvent, Direction, Project, SetLight } from "../../projects/02-traffic-light/contract.ts"

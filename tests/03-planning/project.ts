@@ -1,4 +1,7 @@
-/** Project 3 as its tests call it, with a check of every result's type, and sample packets. */
+/**
+ * The tests call project 3 through the wrapper below, which checks the type of every result.
+ * This file also has sample packets.
+ */
 import * as z from "zod"
 import { anything, objectWith, promiseOf, refuses as refusesWith, returns, subject } from "#suite"
 import type { AppendEntries, Packet, Project, RaftNode } from "../../projects/03-planning/contract.ts"

@@ -1,5 +1,6 @@
 /**
- * Project 4 as its tests call it, and their shorthand for logs and messages. An entry is written as its term:
+ * The wrapper through which the tests call project 4, and their shorthand for logs and messages. An entry is written as
+ * its term:
  *
  *     logOf(1, 1, 2)          entries 1 to 3, with the terms 1, 1 and 2
  *     compacted(3, 2, 4, 4)   a base at index 3 with term 2, then entries 4 and 5, both with term 4

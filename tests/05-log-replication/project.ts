@@ -1,4 +1,6 @@
-/** Project 5 as its tests call it, with a check of every result's type. */
+/**
+ * The tests call project 5 through the wrapper below, which checks the type of every result.
+ */
 import { returns, subject } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Project } from "../../projects/05-log-replication/contract.ts"

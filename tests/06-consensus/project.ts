@@ -1,4 +1,6 @@
-/** Project 6 as its tests call it, with a check of every result's type. */
+/**
+ * The tests call project 6 through the wrapper below, which checks the type of every result.
+ */
 import * as z from "zod"
 import { returns, subject } from "#suite"
 import type { Project } from "../../projects/06-consensus/contract.ts"

@@ -1,4 +1,7 @@
-/** Project 8 as its tests call it, with a check of every result's type, and helpers for the student's properties. */
+/**
+ * The tests call project 8 through the wrapper below, which checks the type of every result.
+ * This file also has helpers for the student's properties.
+ */
 import * as z from "zod"
 import { fail, recordCall, returns, subject, deepFreeze, settings, show } from "#suite"
 import type { Action, Always, Transition, Project, Sometimes } from "../../projects/08-testing/contract.ts"

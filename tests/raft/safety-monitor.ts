@@ -69,7 +69,7 @@ function requireNone(violation: Violation | null): void {
   if (violation) failProperty(figure3Descriptions.get(violation.property) ?? violation.property, violation.what)
 }
 
-/** Fails the test, reporting that `what` breaks `property`. */
+/** Fails the test, reporting that `description` breaks `property`. */
 export function failProperty(property: string, description: string): never {
   return fail("wrong-result", description, { expected: property, got: description })
 }

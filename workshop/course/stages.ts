@@ -126,7 +126,7 @@ export const systemStage: Stage = {
 }
 
 /**
- * The stage that extends Raft. Only the lab can run its planted bugs: the fuzzer and the model checker do not know its
+ * The project that extends Raft. Only the lab can run its planted bugs: the fuzzer and the model checker do not know its
  * messages.
  */
 export const fullStage: Stage = {
@@ -138,7 +138,7 @@ export const fullStage: Stage = {
   isIoBound: true,
 }
 
-/** All stages, in the order of their numbers. */
+/** All projects, in the order of their numbers. */
 export const stages: readonly Stage[] = [
   kvServerStage,
   trafficLightStage,
@@ -153,11 +153,11 @@ export const stages: readonly Stage[] = [
   fullStage,
 ]
 
-/** The stages that make up Raft. Their planted bugs and variants are bundled into complete Raft implementations. */
+/** The projects that make up Raft. Their planted bugs and variants are bundled into complete Raft implementations. */
 export const raftStages: readonly Stage[] = stages.filter(({ kind }) => kind === "raft")
 
 /**
- * The stages whose code a running Raft needs. These are `raftStages`, and project 3, which has `compose` and a node's
+ * The projects whose code a running Raft needs. These are `raftStages`, and project 3, which has `compose` and a node's
  * state.
  */
 export const stagesOfWholeRaft: readonly Stage[] = [planningStage, ...raftStages]

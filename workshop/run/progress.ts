@@ -51,7 +51,7 @@ export function isStarted(stage: Stage, sourceRoot?: string): boolean {
 export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
 
 /**
- * Thrown if the student has not started the given stages, so only the reference solution would run. Exits with 1, since
+ * Thrown if the student has not started the given projects, so only the reference solution would run. Exits with 1, since
  * the usage was correct.
  */
 export class NothingWritten extends UsageError {
@@ -82,7 +82,7 @@ function editedAt(stage: Stage): number {
   return Math.max(...edited.map((path) => modifiedAt(path)))
 }
 
-/** The stage to work on: the one that was edited last, until it is done. */
+/** The project to work on: the one that was edited last, until it is done. */
 export function currentStage(): Stage | undefined {
   const started = stagesOnRoute().filter((stage) => isStarted(stage))
   const latest = started.toSorted((a, b) => editedAt(a) - editedAt(b)).at(-1)
@@ -121,7 +121,7 @@ function stageMeantBy(text: string): Stage | undefined {
   return owners[0]
 }
 
-/** The stage specified by a command's argument. Defaults to the current one. */
+/** The project specified by a command's argument. Defaults to the current one. */
 export function namedStage(text: string | undefined): Stage {
   if (text !== undefined) return stageMeantBy(text) ?? parseStage(text)
   const stage = currentStage() ?? stages.at(-1)

@@ -17,7 +17,7 @@ export interface Edit {
 
 /** A correct alternative where the spec leaves a choice: the suite must pass. */
 export interface Variant {
-  /** Unique within its stage, e.g. `truncate-always`. */
+  /** Unique within its project, e.g. `truncate-always`. */
   readonly id: string
   readonly description: string
   /** Why a variant is correct, or where a bug comes from. May be empty. */

@@ -44,7 +44,7 @@ export function jobName(job: Job): string {
   return `${n} ${job.kind}`
 }
 
-/** The jobs for a stage, longest first. If `apart` is set, each variant runs separately. */
+/** The jobs for a project, longest first. By default, variants that can be combined share a run. */
 export function jobsOf(stage: Stage, runsVariantsSeparately = false): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
   const caughtBy = readCaughtBy(stage)
@@ -86,8 +86,8 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
     case "skeleton":
       return student
     case "first step": {
-      // A student begins an exercise after finishing the rest of its project, so the reference solution stands for that
-      // rest.
+      // A student begins an exercise after finishing the rest of its project, so the rest falls back to the
+      // reference solution.
       const isExerciseStep = job.group !== undefined && job.group === exerciseIn(job.stage)?.group
       return { ...student, fallbackScope: isExerciseStep ? "all" : job.stage.n, edits: job.edits ?? {} }
     }
@@ -131,7 +131,7 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
 
 /**
  * Creates a temporary folder with the skeletons. A comment is appended to each file, so that it counts as edited.
- * Otherwise, the tests of its optional parts would be reported as not written without running.
+ * Otherwise, the runner would skip the tests of its optional parts, and report them as not written.
  */
 export function makeSkeletonRoot(): string {
   const sourceRoot = makeTempFolder("skeletons")

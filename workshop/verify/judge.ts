@@ -41,7 +41,7 @@ type Tests = readonly TestOutcome[]
 
 type Problems = readonly string[]
 
-/** What one stage's jobs have shown, by the kind of job. */
+/** What one project's jobs have shown, by the kind of job. */
 class Findings {
   reference: Tests = []
   skeleton: Tests = []
@@ -85,7 +85,7 @@ class Findings {
   }
 }
 
-/** Judges a stage by the results of its jobs. */
+/** Judges a project by the results of its jobs. */
 export function judge(stage: Stage, results: ReadonlyMap<Job, Tests>): StageVerdict {
   const findings = new Findings()
   for (const [job, tests] of results) {
@@ -149,7 +149,7 @@ function requiredWorkProblems(
 const conclusiveFailures = (tests: Tests): Tests =>
   tests.filter(({ failure }) => failure && conclusiveKinds.has(failure.kind))
 
-/** Which test caught each of a stage's planted bugs. A bug that survived is left out. */
+/** Which test caught each of a project's planted bugs. A bug that survived is left out. */
 export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Tests>): CaughtBy {
   const caughtBy = new Map<string, string>()
 

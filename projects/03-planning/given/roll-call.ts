@@ -1,4 +1,4 @@
-/** Provided: the types of the roll call, and its question. */
+/** Provided: the types for the roll call, and the helper `ask`. */
 import type { Feature, RaftNode, ServerId } from "../contract.ts"
 
 export interface CallNode extends RaftNode {
@@ -6,6 +6,7 @@ export interface CallNode extends RaftNode {
   readonly round: number
   /** Who has answered in this round. */
   readonly present: readonly ServerId[]
+  /** Whether a quorum is present, so that the meeting has opened. */
   readonly isOpen: boolean
 }
 
@@ -27,7 +28,7 @@ export function ask(node: CallNode, to: ServerId): CallEffect {
 
 // ---- You can stop reading here. ----
 
-/** What `roll-call.ts` exports. */
+/** What your `../roll-call.ts` exports. */
 export interface Exercise {
   readonly rollCall: Feature<CallNode, CallEvent, CallEffect>
 }

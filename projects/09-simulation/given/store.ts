@@ -2,8 +2,8 @@ import type { Json } from "../../01-kv-server/contract.ts"
 import type { StateMachine } from "../../06-consensus/contract.ts"
 
 /**
- * A client's request, as a command in the log. The id distinguishes writes in a trace. All reads have the same id, so
- * that the log has identical commands, as it does under a real workload.
+ * A client's request, as a command in the log. The id distinguishes writes in a trace. All reads have the same id. A
+ * real log has identical commands too, and a Raft that confuses them should fail here.
  */
 export type Command = { readonly id: string; readonly key: string } & (
   | { readonly type: "read" }
@@ -20,7 +20,7 @@ export type Result = string | boolean | null
 export const store: StateMachine<Values, Result> = {
   initial: {},
   apply: (values, command) => {
-    // The log may also contain other commands.
+    // The log may also contain entries that no client has proposed, such as no-ops.
     if (!isCommand(command)) return { state: values, result: null }
     const { key } = command
     const value = Object.hasOwn(values, key) ? (values[key] ?? null) : null

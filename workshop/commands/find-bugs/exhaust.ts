@@ -12,13 +12,15 @@ import { printWarning } from "./effort.ts"
 import { printFound, printNoViolation } from "./verdict.ts"
 
 export interface ExhaustOptions extends ToolChoice, Bounds {
+  /** Whether to search in project 8's `rounds` mode, rather than one message at a time. */
   readonly rounds?: boolean
 }
 
 const loadTool = (source: CodeSource) => loadTesting(source)
 
 /**
- * `workshop exhaust`: the model checker. It tries every schedule within the bounds. True if no property is violated.
+ * `workshop exhaust`: the model checker. It tries every schedule within the bounds.
+ * @returns false if a property is violated, or if no leader was ever elected, so that nothing was tested
  */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`

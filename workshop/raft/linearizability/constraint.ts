@@ -10,7 +10,10 @@ export interface Constraint {
   readonly invoked: number
   /** `null` if it never returned. */
   readonly returned: number | null
-  /** Whether it must have taken effect between `invoked` and `returned`. If not, it may never have taken effect. */
+  /**
+   * Whether it must have taken effect between `invoked` and `returned`. Such an operation is called *required*. An
+   * *optional* one may never have taken effect.
+   */
   readonly mustTakeEffect: boolean
   /** The value that the key must have beforehand; `undefined` if no particular value is needed. */
   readonly requiredValue: Value | undefined
@@ -21,7 +24,7 @@ export interface Constraint {
 }
 
 /**
- * Converts an operation to a constraint. An operation that got no reply is not required, since it may never have taken
+ * Converts an operation to a constraint. An operation that got no reply is optional, since it may never have taken
  * effect.
  */
 export function toConstraint(operation: Operation): Constraint {
@@ -94,9 +97,12 @@ export function weaken({ constraints, initialValues }: Problem, kept: ReadonlySe
  * those optional operations are the unanswered requests whose value was observed.
  *
  * A valid order stays valid when the other operations are removed. If an operation needs a certain value, the operation
- * that wrote that value is kept. If it needs any value except one, it follows either an overwrite (all of which are
- * kept), a change from exactly that value (which is kept), or some other change, in which case the earlier value was
- * already allowed.
+ * that wrote that value is kept. A failed cas needs any value except its `forbiddenValue`, so there are three cases for
+ * the change that comes before it:
+ *
+ * - A write, which overwrites any value. All writes are kept.
+ * - A cas from the forbidden value to another. That cas is kept.
+ * - A cas from some other value. It can go, because the failed cas allows that other value too.
  */
 export function usefulConstraints({ constraints, initialValues }: Problem): readonly Constraint[] {
   const useful = new Set(constraints.filter(({ mustTakeEffect }) => mustTakeEffect))

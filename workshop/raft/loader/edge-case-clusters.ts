@@ -2,8 +2,10 @@
  * Builds "edge-case clusters", which start in an unusual state: with a large term or index, a long log, unusual server
  * names, or a membership change in progress. Some bugs need such a state, and a new cluster never reaches it in a short
  * run. So `search` and `simulate` end with runs in these clusters.
- * ¶ Each differs from a new cluster in a single way, which one sentence describes. Only the Raft is wrapped, so
- * anyone's tools can run it, and a trace still has n1 to n3 and small indexes.
+ *
+ * Each differs from a new cluster in a single way, which one sentence describes. The cluster is made by wrapping the
+ * Raft's `initialNode` and `step`, so a student's own fuzzer or simulator can run it unchanged. The wrapper hides
+ * unusual names and a large base index from the tools, which keeps traces readable.
  */
 import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
@@ -156,13 +158,13 @@ const afterSnapshot: CreateCluster = (raft, ids, random) => {
   const translation = (shift: Index): Translation => ({ name: (id) => id, shift })
   return {
     raft: translated(compacted, translation(index), translation(-index)),
-    description: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
+    description: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there, so what is shown as entry 1 is the Raft's entry ${index + 1}.`,
   }
 }
 
 /**
  * A translation between what the tools see and what the Raft sees: `name` maps a server's id, and `shift` is added to
- * every log index. Fields that the Raft has added are not translated.
+ * the log indexes of Figure 2. Other fields, such as those that a student has added, are not translated.
  */
 interface Translation {
   readonly name: (id: ServerId) => ServerId

@@ -50,7 +50,7 @@ const simulatedProject = "#06-consensus"
 
 interface EntryPoint {
   readonly text: string
-  /** The stages included in the entry point. */
+  /** The projects included in the entry point. */
   readonly stages: readonly Stage[]
   /** Modules that are passed in when the code is evaluated. */
   readonly external?: string[]
@@ -191,7 +191,7 @@ export const loadTickets = () => loadEntry(referenceSource, "tickets")
 /** Evaluates a bundled Raft. */
 export const raftFromBundle = (text: string): RaftUnderTest => evaluate(text, ourRequire) as RaftUnderTest
 
-/** The reference Raft with a planted bug or a variant in one of its stages. */
+/** The reference Raft with a planted bug or a variant in one of its projects. */
 export async function loadMutantRaft(stage: Stage, mutant: Bug | Variant): Promise<RaftUnderTest> {
   return raftFromBundle(await mutantText(stage, mutant))
 }
@@ -201,7 +201,7 @@ export async function loadMixture(mixture: Mixture): Promise<RaftUnderTest> {
   return raftFromBundle(await editedRaft(mixture, "raft"))
 }
 
-/** Returns the entry point with which a stage's planted bugs and variants are bundled. */
+/** Returns the entry point with which a project's planted bugs and variants are bundled. */
 export const entryFor = (stage: Stage): EntryName => (stage === fullStage ? "full" : "raft")
 
 export const mutantText = (stage: Stage, mutant: Bug | Variant) =>

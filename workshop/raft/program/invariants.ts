@@ -1,4 +1,7 @@
-/** What a Raft behind `--program` is judged by, besides Figure 3. Each invariant holds for a Raft of any design. */
+/**
+ * The invariants for a Raft that runs as an external program (`--program`). They are checked besides the safety
+ * properties of Figure 3, and each holds for a Raft of any design.
+ */
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Transition, Violation } from "../../../projects/08-testing/contract.ts"
@@ -42,7 +45,8 @@ const majority: Always = { kind: "always", of: "state", name: committedOnMajorit
  * property. After a broken invariant, it goes on to see whether a property is violated too.
  */
 export const programInvariants: Invariants = {
-  // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely violates safety.
+  // The most serious invariant comes first: a forgotten vote can elect two leaders, whereas a mistake in Figure 13 rarely
+  // violates safety.
   invariants: [
     reportedInvariant(voteNeverForgotten),
     invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
@@ -149,8 +153,8 @@ function wrongEntriesAfterSnapshot(before: RaftNode, after: RaftNode): string | 
 }
 
 /**
- * Finds an applied entry that has left the log. A restart, which shows as a lower `lastApplied`, is exempt: it may lose
- * entries that a majority has without this server.
+ * Finds an applied entry that has left the log. A restart, which shows as a lower `lastApplied`, is exempt. A
+ * server may lose an entry in a crash if the other servers that have the entry are a majority by themselves.
  */
 function lostEntry(before: RaftNode, { id, log, lastApplied }: RaftNode): string | null {
   if (log === before.log || lastApplied < before.lastApplied) return null

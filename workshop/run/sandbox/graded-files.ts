@@ -38,7 +38,7 @@ export function whyPathOrSizeIsRejected(path: string, size: number | null): stri
     : undefined
 }
 
-/** Why `grade` would not read a file that exists in `sourceRoot`, if it would not. */
+/** Returns the reason why `grade` would not read this file of `sourceRoot`, or `undefined` if it would read it. */
 export function whyFileIsNotGraded(sourceRoot: string, path: string): string | undefined {
   if (!isWanted(path)) return "its path is too deep, or has a name that tools use, such as node_modules; move it"
   if (!isSource(path)) return "its name must end in .ts, .js, .json or .txt"

@@ -35,7 +35,7 @@ export class Repository {
     writeFiles(this.path, [[file, text]])
   }
 
-  /** Copies a stage's reference solution into the student's `projects/`. */
+  /** Copies a project's reference solution into the student's `projects/`. */
   solve(name: string): void {
     cpSync(join(root, "solutions", name), join(this.path, "projects", name), { recursive: true })
   }

@@ -1,4 +1,7 @@
-/** Tests that `verify` rejects a planted bug or variant that cannot be used, and says what is wrong with it. */
+/**
+ * Tests that `verify` rejects a planted bug or variant that cannot be used, and says what is wrong with it. The tools
+ * call either one a *change*. `docs/contributing/projects.md` describes the format of the `.diff` files that define them.
+ */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { problemsIn } from "../../verify/change-problems.ts"
@@ -6,7 +9,8 @@ import { changesInDiff } from "../../verify/changes.ts"
 import { SharedClone } from "../helpers/clone.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
-const heading = "own [5] commitment.ts: a bug"
+/** The heading of a planted bug: its id, the rules that it breaks, its file and its description. */
+const heading = "my-change [5] commitment.ts: a bug"
 const declaration = "      const lastNewIndex = prevLogIndex + entries.length"
 
 function problemsOf(lines: readonly string[]): readonly string[] {
@@ -26,7 +30,8 @@ test.each([
   {
     what: "misspells a name",
     lines: [heading, ` ${declaration}`, '+if (!matches) throw new Eror("no")'],
-    problem: /^bugs\/06-consensus\.diff:1: own breaks \S+commitment\.ts, which then uses the undefined name `Eror`$/,
+    problem:
+      /^bugs\/06-consensus\.diff:1: my-change breaks \S+commitment\.ts, which then uses the undefined name `Eror`$/,
   },
   {
     what: "removes a declaration that is still needed",
@@ -41,21 +46,21 @@ test.each([
   {
     what: "does not parse",
     lines: [heading, `-${declaration}`, "+const lastNewIndex = (1 +)"],
-    problem: /:1: own .* does not parse: .* in the line: const lastNewIndex = \(1 \+\)$/,
+    problem: /:1: my-change .* does not parse: .* in the line: const lastNewIndex = \(1 \+\)$/,
   },
   {
     what: "omits the file in its heading",
-    lines: ["own [5] a bug", `-${declaration}`],
+    lines: ["my-change [5] a bug", `-${declaration}`],
     problem: /index\.ts: its lines are in commitment\.ts\. Name the file in the heading, by writing "commitment\.ts:"/,
   },
   {
     what: "names the wrong file after @@",
     lines: [heading, ` ${declaration}`, "@@ service.ts", `-${declaration}`],
-    problem: /:3: own does not fit .* as in "@@ commitment\.ts"$/,
+    problem: /:3: my-change does not fit .* as in "@@ commitment\.ts"$/,
   },
   {
     what: "names a file that does not exist",
-    lines: ["own [5] nowhere.ts: a bug", "-const gone = 1"],
+    lines: ["my-change [5] nowhere.ts: a bug", "-const gone = 1"],
     problem: /no such file\. Expected one of commitment\.ts, index\.ts/,
   },
   {
@@ -78,7 +83,7 @@ test.each([
 })
 
 test("a bug that only adds lines is rejected", () => {
-  expect(() => problemsOf([heading, "+void 0"])).toThrow(":1: own only adds lines")
+  expect(() => problemsOf([heading, "+void 0"])).toThrow(":1: my-change only adds lines")
 })
 
 const clone = new SharedClone()
@@ -87,13 +92,16 @@ test("verify rejects a planted bug with a typo, although a test fails for it", a
   const lines = [heading, `-${declaration}`, "+const lastNewIndex = prevLogIdex"]
   clone.write("tests/06-consensus/bugs.diff", `${lines.join("\n")}\n`)
 
-  await clone.expectFailure("verify 6 --bug own", /tests\/06-consensus\/bugs\.diff:1: own .* name `prevLogIdex`/)
+  await clone.expectFailure(
+    "verify 6 --bug my-change",
+    /tests\/06-consensus\/bugs\.diff:1: my-change .* name `prevLogIdex`/,
+  )
 })
 
 test("verify also reads a file that a variant puts in place of the reference solution's", async () => {
   const folder = "tests/04-the-log"
-  clone.write(join(folder, "variants.diff"), "own a variant\n<< others/own.ts\n")
-  clone.write(join(folder, "others/own.ts"), "export const emptyLog = nothing\n")
+  clone.write(join(folder, "variants.diff"), "my-change a variant\n<< alternatives/mine.ts\n")
+  clone.write(join(folder, "alternatives/mine.ts"), "export const emptyLog = nothing\n")
 
-  await clone.expectFailure("verify 4", /variants\.diff:1: own .* undefined name `nothing`/)
+  await clone.expectFailure("verify 4", /variants\.diff:1: my-change .* undefined name `nothing`/)
 })

@@ -77,7 +77,8 @@ export async function post(request: unknown): Promise<unknown> {
 /**
  * Calls `listener` whenever the student's code may have changed: after a file is saved, after reconnecting to the
  * backend, and when the tab becomes visible again.
- * ¶ A browser opens only six connections to a host, and listening takes one. So hidden tabs and the book's iframes do
+ *
+ * A browser opens only six connections to a host, and listening takes one. So hidden tabs and the book's iframes do
  * not listen, or a few of them would keep every other page from loading.
  */
 export function onSave(listener: () => void): void {

@@ -14,8 +14,8 @@ export interface FullConsoleTarget {
 }
 
 /**
- * Provided. Returns the operator commands that this project adds to project 10's. The replica decides on those that
- * change something.
+ * Provided. Returns the operator commands that this project adds to project 10's. Those that change something are
+ * passed to the engine as admin commands, which it may refuse.
  */
 export function extendedConsoleCommands(engine: FullConsoleTarget, directory: Directory): ConsoleCommands {
   const sendAdminCommand = (subcommand: string, ...servers: readonly string[]): Promise<string> | string => {
@@ -85,7 +85,7 @@ function formatMembers(node: FullNode, directory: Directory): string {
   if (voters.length === 0) return "this server knows of no voters yet"
 
   const wanted = change?.voters ?? voters
-  // The member that now runs under a voter's name may be another one than the voter.
+  // If a voter's server has been started on a new folder, a different member now runs under the voter's name.
   const running = wanted.flatMap((voter) => directory.find(nameOf(voter)) ?? [])
   const successors = running.filter((id) => !wanted.includes(id))
 
