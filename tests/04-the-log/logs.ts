@@ -15,7 +15,7 @@
 import * as z from "zod"
 import { citing, fail, holds, isEqual, muted, returns, same, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
-import { exported } from "../../workshop/suite/load-project.ts"
+import { loadedExports } from "../../workshop/suite/load-project.ts"
 import { entries } from "../raft/build.ts"
 import { lastIndex, termsOf } from "../raft/reference.ts"
 import { intercept } from "../raft/intercept.ts"
@@ -44,7 +44,7 @@ export const project: Project = intercept(subject<Project>(shapes), (call, args,
   const returnValue = call(...args)
 
   const copies = structuredClone(args)
-  const unwrapped: unknown = Reflect.get(exported(), name)
+  const unwrapped: unknown = Reflect.get(loadedExports(), name)
   if (typeof unwrapped === "function") muted(() => void unwrapped(...copies))
   same(copies, args, `the arguments of ${name}, after the call`)
 

@@ -6,7 +6,7 @@ import { figure3 } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"
 import { toyProperties } from "./toy-properties.ts"
 import { project } from "./project.ts"
-import { planted, protocols } from "./protocols.ts"
+import { protocolWithBug, protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
   test("8f.13", [36], "the search finds a shortest schedule with a violation", () => {
@@ -44,22 +44,22 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   test("8f.14", [33, 35, 36], "the same violation is found with and without symmetry and can be replayed", () => {
     for (const symmetry of [true, false]) {
       expectViolation(
-        planted("vote-twice"),
+        protocolWithBug("vote-twice"),
         { servers: 3, terms: 1, messages: 3, symmetry, properties: figure3 },
         { actions: 9 },
       )
     }
-    expectViolation(planted("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
+    expectViolation(protocolWithBug("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
 
     for (const symmetry of [true, false]) {
       expectViolation(
-        planted("count-refusals"),
+        protocolWithBug("count-refusals"),
         { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
         { actions: 10 },
       )
 
       expectViolation(
-        planted("commit-self-only"),
+        protocolWithBug("commit-self-only"),
         { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
         { actions: 13 },
       )
@@ -240,7 +240,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     "rounds mode finds the Figure 8 bug with 3 servers, 4 terms and 1 entry",
     { expensive: true, points: 3 },
     () => {
-      expectViolation(planted("commit-old-term"), {
+      expectViolation(protocolWithBug("commit-old-term"), {
         servers: 3,
         terms: 4,
         entries: 1,
@@ -264,7 +264,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
     expectNoViolation(protocols.correct, { servers: 3, terms: 1, entries: 1, messages: 2, properties: "default" })
 
-    expectViolation(planted("vote-any-log"), {
+    expectViolation(protocolWithBug("vote-any-log"), {
       servers: 3,
       terms: 3,
       entries: 1,

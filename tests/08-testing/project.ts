@@ -5,7 +5,7 @@
 import * as z from "zod"
 import { fail, recordCall, returns, subject, deepFreeze, settings, show } from "#suite"
 import type { Action, Always, Transition, Project, Sometimes } from "../../projects/08-testing/contract.ts"
-import { exported } from "../../workshop/suite/load-project.ts"
+import { loadedExports } from "../../workshop/suite/load-project.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, id, natural } from "../raft/shapes.ts"
 
@@ -71,10 +71,10 @@ const unwrapped = subject<Project>({
  * project between Rafts, so this keeps a student's code from saving one Raft to compare with the next. A value that
  * contains no functions is returned as it is.
  */
-export function revocable<T>(value: T, owner = exported()): T {
+export function revocable<T>(value: T, owner = loadedExports()): T {
   if (typeof value === "function") {
     return function (this: unknown, ...args: unknown[]): unknown {
-      if (exported() !== owner) fail("wrong-result", "your code kept one of the suite's functions")
+      if (loadedExports() !== owner) fail("wrong-result", "your code kept one of the suite's functions")
       return Reflect.apply(value, this, args)
     } as T
   }

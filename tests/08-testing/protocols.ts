@@ -74,7 +74,7 @@ const bugs = ["commit-old-term", "vote-twice", "count-refusals", "commit-self-on
 const buggyRafts = await mutantsWithBugs(bugs)
 
 /** The reference Raft with a planted bug. */
-export function planted(id: (typeof bugs)[number]): Protocol {
+export function protocolWithBug(id: (typeof bugs)[number]): Protocol {
   const bug = buggyRafts.find((loaded) => loaded.id === id)
   if (!bug) throw new Error(`${id} was not loaded`)
   return protocol(`planted bug: ${id}`, bug.raft)

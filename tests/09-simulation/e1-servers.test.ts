@@ -15,8 +15,8 @@ import {
   counter,
   messagesIn,
   numberedMessage,
-  recording,
-  saving,
+  withStepsRecorded,
+  raftThatSavesOn,
   stepsOf,
   toyProtocol,
   type RecordedStep,
@@ -34,7 +34,7 @@ group("9e", "The run", () => {
       votersById.set(id, voters)
       return server(id, { voters, ...first })
     }
-    run({ servers: 4, node: recording({ ...counter, initialNode }, seen), timers: { heartbeat: 600 } })
+    run({ servers: 4, node: withStepsRecorded({ ...counter, initialNode }, seen), timers: { heartbeat: 600 } })
 
     const all = ["n1", "n2", "n3", "n4"]
     const calls = [...votersById].toSorted(([a], [b]) => a.localeCompare(b))
@@ -237,7 +237,7 @@ group("9e", "The run", () => {
     })
     const network = { latency: constant(5), links: { "n3>n2": { latency: constant(8) } } }
     const timers = { heartbeat: 100 }
-    const result = run({ node: recording(node, seen), duration: 195, timers, network, disk: constant(10) })
+    const result = run({ node: withStepsRecorded(node, seen), duration: 195, timers, network, disk: constant(10) })
 
     const scenario = "three messages from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
     same(
@@ -321,7 +321,7 @@ group("9e", "The run", () => {
 
       const disk = between(10, 30)
       const saves = run({
-        node: saving(heartbeatEvent),
+        node: raftThatSavesOn(heartbeatEvent),
         servers: 1,
         timers: { heartbeat: 100 },
         disk,

@@ -6,7 +6,14 @@ import { server } from "../raft/build.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
-import { messagesIn, numberedMessage, recording, stepsOf, toyProtocol, type RecordedStep } from "./toy-protocols.ts"
+import {
+  messagesIn,
+  numberedMessage,
+  withStepsRecorded,
+  stepsOf,
+  toyProtocol,
+  type RecordedStep,
+} from "./toy-protocols.ts"
 import { testTwice } from "./test-twice.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
@@ -47,7 +54,7 @@ group("9e", "The run", () => {
       },
     }))
 
-    const node = recording({ ...changing, initialNode }, seen)
+    const node = withStepsRecorded({ ...changing, initialNode }, seen)
     const timers = { heartbeat: 100 }
     run({ node, servers: 1, duration: 500, timers, faults: [crash("n1", { at: 250, for: 50 })] })
 
@@ -75,7 +82,7 @@ group("9e", "The run", () => {
     const timers = { heartbeat: 100 }
     const scenario =
       "messages from n1 reach n2 at 105, 205, …; n2 takes 250 ms to save each, then tells n3; n2 is down from 340 to 370"
-    const result = run({ node: recording(node, seen), timers, disk: constant(250), faults, duration: 900 })
+    const result = run({ node: withStepsRecorded(node, seen), timers, disk: constant(250), faults, duration: 900 })
 
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
     same(stepTimes(result, "n2", messageEvent), [655], `${scenario}: when n2 finishes saving a message`)
@@ -131,7 +138,7 @@ group("9e", "The run", () => {
     const network = { latency: constant(5), links: { "n3>n2": { latency: constant(12) } } }
     const timers = { heartbeat: 100 }
     const faults = [pause("n2", { at: 102, for: 300 })]
-    const result = run({ node: recording(node, seen), timers, network, faults, duration: 450 })
+    const result = run({ node: withStepsRecorded(node, seen), timers, network, faults, duration: 450 })
 
     const scenario =
       "messages reach n2 from n1 at 105, 205 and 305, from n3 at 112, 212 and 312; n2 pauses from 102 to 402"

@@ -7,7 +7,14 @@ import { lastIndex } from "../raft/reference.ts"
 import { expectRun, oneClient } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, between, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
-import { applyAtOnce, instantApplier, recording, stepsOf, toyProtocol, type RecordedStep } from "./toy-protocols.ts"
+import {
+  applyAtOnce,
+  instantApplier,
+  withStepsRecorded,
+  stepsOf,
+  toyProtocol,
+  type RecordedStep,
+} from "./toy-protocols.ts"
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
@@ -79,7 +86,7 @@ group("9e", "The run", () => {
     const workload = { clients: 3, keys: 2, mix: { read: 1, write: 1, cas: 1 }, think: between(5, 50), until: 4_500 }
     const network = { latency: constant(0), loss: 1, duplicate: 1, reorder: 1 }
     const { history, statistics } = run({
-      node: recording(instantApplier, seen),
+      node: withStepsRecorded(instantApplier, seen),
       servers: 1,
       workload,
       network,

@@ -70,7 +70,7 @@ type Measures = { readonly [Name in keyof typeof measures]?: Readonly<ReturnType
 type Times = Readonly<Partial<Record<(typeof events)[number] | "steps", Readonly<Record<string, readonly Millis[]>>>>>
 
 /** What a test expects of a simulation. Anything that it does not mention is not checked. */
-export interface Expected extends Measures, Times {
+export interface RunExpectations extends Measures, Times {
   /** For each given time, the links on which no message arrives then. `n1>n2` is the link from n1 to n2. */
   readonly silentAt?: Readonly<Record<Millis, readonly string[]>>
 }
@@ -103,7 +103,7 @@ function runSetup(node: Protocol["node"], setup: Setup): Run {
   return run(disk === undefined ? options : { ...options, disk: constant(disk) })
 }
 
-export function expectRun({ description, node }: Protocol, setup: Setup, expected: Expected): void {
+export function expectRun({ description, node }: Protocol, setup: Setup, expected: RunExpectations): void {
   const result = runSetup(node, setup)
   const scenario = `${description}\n${show(setup)}`
 

@@ -15,7 +15,7 @@ import {
   counter,
   gossip,
   numberedMessage,
-  recording,
+  withStepsRecorded,
   instantApplier,
   stepsOf,
   toyProtocol,
@@ -83,7 +83,7 @@ group("9f", "The trace", () => {
       }
     })
 
-    const result = run({ ...eventful, node: recording(node, seen), disk: constant(0), faults: [] })
+    const result = run({ ...eventful, node: withStepsRecorded(node, seen), disk: constant(0), faults: [] })
     const lines = linesOf(result.events, "step")
     same(lines.length, seen.length, "the number of `step` lines (every step changed something)")
 

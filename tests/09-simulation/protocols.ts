@@ -13,7 +13,7 @@ import {
   numberedMessage,
   instantApplier,
   reset,
-  saving,
+  raftThatSavesOn,
   sender,
   neverApplying,
   stepsOf,
@@ -49,7 +49,7 @@ export const protocols = {
       return { save: true, set: { role: "leader", leader: node.id, votedFor: "n1", log: logOf(1) } }
     }),
   ),
-  saving: protocol("servers that save something at every heartbeat", saving(heartbeatEvent)),
+  saving: protocol("servers that save something at every heartbeat", raftThatSavesOn(heartbeatEvent)),
   resetting: protocol("servers that reset their election timers at every heartbeat", resetting(heartbeatEvent)),
   resettingOnTimeout: protocol(
     "servers that reset their election timers at every election timeout",
@@ -75,7 +75,7 @@ export const protocols = {
     }),
   ),
   senderToSaver: protocol("n1 sends a message to n2 at every heartbeat, and n2 saves what it receives", (id) =>
-    id === "n1" ? sender("n2") : saving(messageEvent),
+    id === "n1" ? sender("n2") : raftThatSavesOn(messageEvent),
   ),
 
   applyingAtOnce: protocol("servers that apply each proposal immediately", instantApplier),

@@ -31,7 +31,7 @@ export const counter = toyProtocol(() => undefined)
 export const reset: Effect = { type: "resetElectionTimer" }
 
 /** Changes persistent state on every event of the given type. */
-export function saving(on: RaftEvent["type"]): Raft {
+export function raftThatSavesOn(on: RaftEvent["type"]): Raft {
   return toyProtocol((_, { type }) => ({ save: type === on }))
 }
 
@@ -95,6 +95,6 @@ export function messagesIn(steps: readonly RecordedStep[]): readonly Message[] {
 }
 
 /** Wraps `raft` to record each of its steps in `seen`. */
-export function recording(raft: Raft, seen: RecordedStep[]): Raft {
+export function withStepsRecorded(raft: Raft, seen: RecordedStep[]): Raft {
   return base.withStepCallback(raft, (event, before, after) => seen.push({ before, event, after }))
 }

@@ -5,7 +5,7 @@
 import MarkdownIt, { type Token } from "markdown-it"
 
 /** Text from a Markdown file, with its 1-based line number. */
-export interface Located {
+export interface TextWithLine {
   readonly line: number
   readonly text: string
 }
@@ -16,7 +16,7 @@ export interface Fence {
   readonly line: number
   /** The word after the ```, e.g. `console`. */
   readonly language: string
-  readonly lines: readonly Located[]
+  readonly lines: readonly TextWithLine[]
   /** The comment on the preceding line, if any: `run` for `<!-- run -->`. */
   readonly comment: string | undefined
 }
@@ -32,12 +32,12 @@ export interface Document {
   /** All anchors that a link can use: headings, and HTML elements with an `id`. */
   readonly anchors: ReadonlySet<string>
   /** Link targets. */
-  readonly links: readonly Located[]
+  readonly links: readonly TextWithLine[]
   /** Image paths. */
-  readonly pictures: readonly Located[]
+  readonly pictures: readonly TextWithLine[]
   readonly fences: readonly Fence[]
   /** Inline code spans. */
-  readonly code: readonly Located[]
+  readonly code: readonly TextWithLine[]
 }
 
 const parser = new MarkdownIt({ html: true })
@@ -46,7 +46,7 @@ parser.normalizeLink = (address) => address // leaves URLs unchanged
 export function parseDocument(path: string, markdown: string): Document {
   const blocks = parser.parse(markdown, {})
   const headings: string[] = []
-  const found: Record<"href" | "src" | "id" | "code", Located[]> = { href: [], src: [], id: [], code: [] }
+  const found: Record<"href" | "src" | "id" | "code", TextWithLine[]> = { href: [], src: [], id: [], code: [] }
   const fences: Fence[] = []
   let line = 1
 

@@ -1,7 +1,7 @@
 /** Whose code runs: the student's own, or the reference solution. Options, messages and saved data use these words. */
-export type Whose = "mine" | "reference"
+export type CodeOwner = "mine" | "reference"
 
-export const isMineOrReference = (word: string): word is Whose => word === "mine" || word === "reference"
+export const isMineOrReference = (word: string): word is CodeOwner => word === "mine" || word === "reference"
 
 /** The folder that has the code. */
 export const folders = { mine: "projects", reference: "solutions" } as const

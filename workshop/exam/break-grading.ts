@@ -15,11 +15,11 @@ import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
 import { playUntilDecided, initialStateOf, puzzleForFlaw, wins } from "./break-question.ts"
 import { serverIds } from "./history.ts"
-import { pointsFor, pointsOverMoveLimit, type BreakQuestion, type Graded } from "./questions.ts"
+import { pointsFor, pointsOverMoveLimit, type BreakQuestion, type QuestionResult } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, readMoves, suggestMove, type WrittenMoves } from "./written-answers.ts"
 
-export function gradeBreak(question: BreakQuestion, answer: string, examRafts: ExamRafts): Graded {
+export function gradeBreak(question: BreakQuestion, answer: string, examRafts: ExamRafts): QuestionResult {
   const written = readMoves(answer)
   const graded = gradeMoves(question, written, examRafts)
   if (written.isPlain || graded.points === pointsFor.break || graded.reviewNotes.length > 0) return graded
@@ -32,7 +32,11 @@ export function gradeBreak(question: BreakQuestion, answer: string, examRafts: E
  * part. Any other answer earns one point for each move by which it has shortened the shortest win. Grading stops at the
  * first move that cannot be read or made.
  */
-function gradeMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, examRafts: ExamRafts): Graded {
+function gradeMoves(
+  question: BreakQuestion,
+  { moves, unreadable }: WrittenMoves,
+  examRafts: ExamRafts,
+): QuestionResult {
   const flaw = findItem(flaws, question.flaw)
   const puzzle = puzzleForFlaw(flaw, examRafts)
   const start = initialStateOf(question, examRafts)

@@ -10,7 +10,7 @@ import {
   pointsFor,
   type ExamAnswers,
   type ChangesQuestion,
-  type Graded,
+  type QuestionResult,
   type OwnChange,
   type ExamQuestion,
 } from "./questions.ts"
@@ -26,7 +26,7 @@ export function gradeQuestion(
   number: number,
   answers: ExamAnswers,
   examRafts: ExamRafts,
-): Graded {
+): QuestionResult {
   const written = answerFieldsOf(question, number).map((field) => answers[field] ?? "")
   const graded = gradeAutomatically(question, written, examRafts)
 
@@ -48,7 +48,7 @@ export function gradeQuestion(
   return { points, remarks, reviewNotes: [] }
 }
 
-function gradeAutomatically(question: ExamQuestion, written: readonly string[], examRafts: ExamRafts): Graded {
+function gradeAutomatically(question: ExamQuestion, written: readonly string[], examRafts: ExamRafts): QuestionResult {
   const [first = "", second = ""] = written
   switch (question.kind) {
     case "break":
@@ -66,7 +66,7 @@ function gradeAutomatically(question: ExamQuestion, written: readonly string[], 
  * Grades "Unsafe, slow or harmless?". Guessing gets about one of the four parts right, so the first right answer earns
  * nothing.
  */
-function gradeChanges(question: ChangesQuestion, written: readonly string[]): Graded {
+function gradeChanges(question: ChangesQuestion, written: readonly string[]): QuestionResult {
   const parts = changesIn(question).map((change, i) => gradeChange(change, "abcd".charAt(i), written[i] ?? ""))
   const right = parts.filter(({ isRight }) => isRight).length
 

@@ -2,10 +2,10 @@
 import { formatList } from "../lib/text/list.ts"
 import { serverIds } from "./history.ts"
 import { entryNamesIn, fateOf, holdersOf, safeEntriesIn, votersFor, winnersIn, type Logs } from "./logs-question.ts"
-import { pointsFor, type LogsQuestion, type Graded } from "./questions.ts"
+import { pointsFor, type LogsQuestion, type QuestionResult } from "./questions.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
-export function gradeLogs({ logs }: LogsQuestion, winners: string, safe: string): Graded {
+export function gradeLogs({ logs }: LogsQuestion, winners: string, safe: string): QuestionResult {
   const parts = [
     gradeList("a", winners, {
       all: serverIds,
@@ -60,7 +60,7 @@ function pointsForList(mistakes: number, named: readonly string[]): number {
   return mistakes === 1 && named.length > 0 ? 1 : 0
 }
 
-function gradeList(part: string, answer: string, { all, right, namesIn, describe }: ListKey): Graded {
+function gradeList(part: string, answer: string, { all, right, namesIn, describe }: ListKey): QuestionResult {
   const text = withoutRemarks(answer).toLowerCase().trim()
   const words = text.match(/[\p{L}\p{N}]+/gu) ?? []
   const named = words.filter((word) => !/^(and|only|none|nobody|nothing)$/.test(word)).flatMap(namesIn)

@@ -5,7 +5,7 @@
 import { html, titleView, type Markup } from "../web/markup.ts"
 import { gradeQuestion } from "./grading.ts"
 import { createPaperMaker, planExam, type ExamChoice } from "./exam-paper.ts"
-import { answerFieldsOf, pointsFor, type ExamAnswers, type ExamQuestion, type Graded } from "./questions.ts"
+import { answerFieldsOf, pointsFor, type ExamAnswers, type ExamQuestion, type QuestionResult } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { formatExamPage } from "./views/page.ts"
 import { gradedView, modelAnswerView, examQuestionView, type AnswerFieldView } from "./views/question-view.ts"
@@ -23,13 +23,13 @@ function gradeIfAnswered(
   n: number,
   answers: ExamAnswers,
   examRafts: ExamRafts,
-): Graded | undefined {
+): QuestionResult | undefined {
   const isAnswered = answerFieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
   return isAnswered && question.kind !== "explain" ? gradeQuestion(question, n, answers, examRafts) : undefined
 }
 
 /** Shows a summary of the result at the top of a question, which is where the page scrolls to after "Check". */
-function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Graded): Markup {
+function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: QuestionResult): Markup {
   const maxPoints = pointsFor[kind]
   return html`<p class="result">
     <b class="${points === maxPoints ? "good" : "bad"}">You get ${points} of ${maxPoints}.</b>
@@ -41,7 +41,7 @@ function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Grad
 function checkView(
   question: ExamQuestion,
   n: number,
-  graded: Graded | undefined,
+  graded: QuestionResult | undefined,
   examRafts: ExamRafts,
 ): Markup | false {
   if (question.kind === "explain") return false // only a person can grade it

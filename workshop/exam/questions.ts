@@ -98,7 +98,7 @@ export const pointsField = (number: number): string => `${number} points`
 export type ExamAnswers = Readonly<Record<string, string>>
 
 /** The result for one question. */
-export interface Graded {
+export interface QuestionResult {
   /** `null` until a person has graded an explanation. */
   readonly points: number | null
   /** The explanation of the points, for the student. A remark may be about one of the student's moves. */

@@ -4,7 +4,7 @@
  */
 import { test, group, holds, same } from "#suite"
 import type { AppendEntries, RequestVote, ServerId, Term } from "../../../projects/03-planning/contract.ts"
-import { electionMs, TestServer, type Sent } from "./test-server.ts"
+import { electionMs, TestServer, type SentMessage } from "./test-server.ts"
 
 /** A RequestVote to n1, from a candidate with an empty log. */
 function requestVote(from: ServerId, term: Term): RequestVote {
@@ -31,7 +31,7 @@ function commit(term: Term, entry: { readonly index: number; readonly term: Term
   return { ...appendEntries(term), prevLogIndex: entry.index, prevLogTerm: entry.term, leaderCommit: entry.index }
 }
 
-function expectVote({ message }: Sent, expected: boolean, scenario: string): void {
+function expectVote({ message }: SentMessage, expected: boolean, scenario: string): void {
   const voteGranted = message.type === "RequestVoteResponse" && message.voteGranted
   same({ voteGranted }, { voteGranted: expected }, scenario)
 }

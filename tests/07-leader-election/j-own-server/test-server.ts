@@ -32,11 +32,11 @@ interface Observation {
   readonly files: Files
 }
 
-export interface Sent extends Observation {
+export interface SentMessage extends Observation {
   readonly message: Message
 }
 
-interface Printed extends Observation {
+interface PrintedLine extends Observation {
   readonly line: string
 }
 
@@ -51,8 +51,8 @@ export class TestServer {
   readonly #socket = createSocket("udp4")
   readonly #folder = mkdtempSync(join(tmpdir(), "own-server-"))
   readonly #ports: Readonly<Record<ServerId, number>>
-  readonly #sent: Sent[] = []
-  readonly #printed: Printed[] = []
+  readonly #sent: SentMessage[] = []
+  readonly #printed: PrintedLine[] = []
   readonly #server: Server
 
   constructor(after: After, { files = new Map(), ports = { n1: 4011, n2: 4025, n3: 4017 } }: Setup = {}) {
@@ -71,11 +71,11 @@ export class TestServer {
   }
 
   /** The messages of one type that n1 has sent to n2. */
-  sentToN2(type: Message["type"]): readonly Sent[] {
+  sentToN2(type: Message["type"]): readonly SentMessage[] {
     return this.#sent.filter(({ message }) => message.type === type && message.to === "n2")
   }
 
-  printed(firstWord: string): readonly Printed[] {
+  printed(firstWord: string): readonly PrintedLine[] {
     return this.#printed.filter(({ line }) => line.startsWith(firstWord))
   }
 
@@ -90,7 +90,7 @@ export class TestServer {
   }
 
   /** Delivers a request, and returns the reply. */
-  ask(request: Message): Sent {
+  ask(request: Message): SentMessage {
     const count = this.#sent.length
     this.receive(request)
 
@@ -116,7 +116,7 @@ export class TestServer {
   }
 
   /** Waits until n1 starts an election, and returns its request to n2. */
-  awaitElection(): Sent {
+  awaitElection(): SentMessage {
     // A candidate may ask again, so only a request with a new term is a new election.
     const lastTerm = this.sentToN2("RequestVote").at(-1)?.message.term ?? 0
     const findRequest = () => this.sentToN2("RequestVote").find(({ message }) => message.term > lastTerm)

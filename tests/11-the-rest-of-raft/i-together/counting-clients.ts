@@ -6,7 +6,7 @@ import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.t
 import { isError, once, open, plain } from "../../10-the-system/project.ts"
 
 /** A client's current request, which it retries until it succeeds. */
-interface Pending {
+interface CurrentRequest {
   readonly kind: "open" | "count" | "read"
   readonly request: Request
   /** The largest count that any client had seen when this request started. */
@@ -24,7 +24,7 @@ export class CountingClients {
   begun = 0
   /** The largest count that any client has seen. */
   seen = 0
-  readonly #pending = new Map<string, Pending>()
+  readonly #pending = new Map<string, CurrentRequest>()
   readonly #sessions = new Map<string, { readonly name: string; sequence: number }>()
   readonly #incrementResults = new Set<number>()
   #tries = 0
@@ -64,7 +64,7 @@ export class CountingClients {
     this.#checkReply(client, pending, reply)
   }
 
-  #next(client: string, prefersReading: boolean): Pending {
+  #next(client: string, prefersReading: boolean): CurrentRequest {
     const session = this.#sessions.get(client)
     const common = { minCount: this.seen, attempt: null }
     if (prefersReading) return { ...common, kind: "read", request: plain("GET n") }
@@ -75,7 +75,7 @@ export class CountingClients {
     return { ...common, kind: "count", request: once(session.name, session.sequence, "INCR n") }
   }
 
-  #checkReply(client: string, { kind, minCount }: Pending, reply: RespValue): void {
+  #checkReply(client: string, { kind, minCount }: CurrentRequest, reply: RespValue): void {
     if (kind === "open") {
       if (reply.type !== "bulk") return failWithReply(`${client} opens a session`, "the session's name", reply)
       this.#sessions.set(client, { name: reply.value, sequence: 0 })

@@ -7,7 +7,7 @@
  * written.
  */
 import { anything, TestFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
-import { exported } from "../../../workshop/suite/load-project.ts"
+import { loadedExports } from "../../../workshop/suite/load-project.ts"
 import { fieldOf } from "../../../workshop/suite/field-of.ts"
 import { formatLog } from "../format.ts"
 import { intercept } from "../intercept.ts"
@@ -34,7 +34,7 @@ export function lenientSubject<P extends object>(exportShapes: Shapes<P>): P {
       return call(...args)
     } catch (error) {
       // `call` would freeze the copies too, so take the bare function from the project's exports.
-      const unwrapped: unknown = Reflect.get(exported(), name)
+      const unwrapped: unknown = Reflect.get(loadedExports(), name)
       const isMutation = error instanceof TestFailure && error.failure.kind === "mutated"
       if (!isMutation || typeof unwrapped !== "function") throw error
 

@@ -16,7 +16,7 @@ import type {
 } from "../../../projects/03-planning/contract.ts"
 import type { Project } from "../../../projects/05-log-replication/contract.ts"
 import { trimToBase } from "../../../projects/11-the-rest-of-raft/given/trim-to-base.ts"
-import { exported } from "../../../workshop/suite/load-project.ts"
+import { loadedExports } from "../../../workshop/suite/load-project.ts"
 import type { Stepper } from "../any-step.ts"
 import { leader, restarted } from "../build.ts"
 import { lastIndex } from "../reference.ts"
@@ -147,7 +147,7 @@ export class WatchedServer {
     })
 
     const before = this.node
-    if (settings().stage !== 5 && !("lead" in exported())) {
+    if (settings().stage !== 5 && !("lead" in loadedExports())) {
       // `restarted` returns exactly the contract's fields. If the state has more fields, the student has added them.
       this.mayHaveStaleFields = Object.keys(before).length > Object.keys(restarted(before)).length
       this.node = leader(id, { ...before, nextIndex: {}, matchIndex: {} })

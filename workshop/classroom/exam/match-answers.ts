@@ -76,11 +76,11 @@ const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly stri
  * The student that an entry belongs to, or the reason why that is unclear. `paper` is the exam paper whose code the
  * entry gives, if it gives one.
  */
-type Identified =
+type StudentMatch =
   | { readonly student: Student; readonly paper: ExamPaper | undefined; readonly note?: string }
   | { readonly problem: string }
 
-function identify({ code, identifiers }: AnswerEntry, { papers }: Exam): Identified {
+function identify({ code, identifiers }: AnswerEntry, { papers }: Exam): StudentMatch {
   const paper = papers.find((each) => each.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
 

@@ -1,7 +1,7 @@
 /** Grades a class's exam papers, and formats the files that show the scores. */
 import type { Files } from "../../lib/files.ts"
 import { gradeQuestion } from "../../exam/grading.ts"
-import { pointsField, totalPoints, type Graded, type ExamQuestion } from "../../exam/questions.ts"
+import { pointsField, totalPoints, type QuestionResult, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatExamPage } from "../../exam/views/page.ts"
 import { gradedView, modelAnswerView, examQuestionView } from "../../exam/views/question-view.ts"
@@ -14,7 +14,7 @@ import { takeName } from "../grade/student-folders.ts"
 import type { Exam } from "./exam.ts"
 import type { AnsweredPaper } from "./match-answers.ts"
 
-export interface GradedQuestion extends Graded {
+export interface GradedQuestion extends QuestionResult {
   readonly question: ExamQuestion
   readonly number: number
 }

@@ -7,7 +7,7 @@ import { basename, join, posix } from "node:path"
 import type { Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { messageOf, formatSome } from "../../lib/text/style.ts"
-import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
+import { isArchive, openArchive, type SubmittedFile, type UnpackTotals, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"
 import { isSource, isWanted, limits, whyPathOrSizeIsRejected } from "../../run/sandbox/graded-files.ts"
 import {
@@ -196,7 +196,7 @@ const withoutSourceMapLinks = (bytes: Buffer): Buffer =>
 /** All files in a folder and in its archives, sorted by name. */
 function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
-  const total: Unpacked = { entries: 0, bytes: 0 }
+  const total: UnpackTotals = { entries: 0, bytes: 0 }
 
   const visit = (path: string, pathOnDisk: Buffer): void => {
     if (!isWanted(path) || found.length >= maxEntries) return

@@ -10,7 +10,7 @@ import { memoize } from "../../lib/memoize.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import { addLanguageSupport, fileIn, skeletonIn } from "../../run/language.ts"
 import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 
@@ -41,7 +41,7 @@ export const referenceSubmission = memoize((language: string | undefined): Proje
  * Returns the language, Python or Go, of the latest project that this one may use, including itself. A project counts
  * only if its source file in that language exists. `undefined` if all of them are in TypeScript.
  */
-export function languageUsed(stage: Stage, sourceRoot: string, on: Whose): string | undefined {
+export function languageUsed(stage: Stage, sourceRoot: string, on: CodeOwner): string | undefined {
   const used = on === "mine" ? stages.slice(0, stage.n) : [stage]
   const last = used.findLast((project) => {
     const file = fileIn(languageOf(project, sourceRoot), project)

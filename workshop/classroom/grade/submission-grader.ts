@@ -15,7 +15,7 @@ import { bundleForSandbox } from "../../raft/loader/loader.ts"
 import { BrokenSuite } from "../../run/bundle-suite.ts"
 import { openSandbox } from "../../run/sandbox/sandbox.ts"
 import { subjectFromFiles, codeSourceFor, type Subject } from "../../run/code-source.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import { mustFail } from "../../run/messages.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
 import type { RunOptions } from "../../run/suite-run.ts"
@@ -30,7 +30,7 @@ import type { ProjectFiles } from "./read-submission.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
 
 export interface GraderOptions {
-  readonly on: Whose
+  readonly on: CodeOwner
   /** The time that each project in a submission may use. */
   readonly seconds: number
   readonly config?: Partial<TestConfig>

@@ -16,7 +16,7 @@ export interface SubmittedFile {
 }
 
 /** Running totals for a submission's archives. */
-export interface Unpacked {
+export interface UnpackTotals {
   entries: number
   bytes: number
 }
@@ -28,7 +28,7 @@ const maxBytes = 2 ** 30
  * Adds to the running totals, and throws if they exceed the limits. The total size is limited, since even small
  * archives can expand enormously and all files from tar archives are held in memory.
  */
-function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
+function addToTotal(unpacked: UnpackTotals, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
   if (unpacked.entries > maxEntries || unpacked.bytes > maxBytes) throw new Error("it is too large")
@@ -46,7 +46,7 @@ export const withoutExtension = (name: string): string => name.replace(extension
 export function openArchive(
   file: string,
   wanted: (path: string) => boolean,
-  unpacked: Unpacked = { entries: 0, bytes: 0 },
+  unpacked: UnpackTotals = { entries: 0, bytes: 0 },
 ): readonly SubmittedFile[] {
   addToTotal(unpacked, 0, 0) // throws if earlier archives have passed the limit: even listing this one takes time
   const files = /\.zip$/i.test(file) ? listZip(file, unpacked) : listTar(file, wanted, unpacked)
@@ -56,7 +56,7 @@ export function openArchive(
 /** Unix programs store a file's type in the top four bits of its zip attributes: see `S_IFLNK` in stat(2). */
 const symbolicLinkType = 0o12
 
-function listZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
+function listZip(file: string, unpacked: UnpackTotals): readonly SubmittedFile[] {
   const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeName }
   const zip = new AdmZip(file, { decoder })
   addToTotal(unpacked, zip.getEntryCount(), 0)
@@ -91,7 +91,7 @@ export function listFolder(folder: Buffer): readonly (readonly [name: string, pa
   return names.map((name) => [decodeName(name), Buffer.concat([folder, Buffer.from("/"), name])])
 }
 
-function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpacked): readonly SubmittedFile[] {
+function listTar(file: string, wanted: (path: string) => boolean, unpacked: UnpackTotals): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
 
   list({

@@ -57,14 +57,14 @@ export function printWarning(text: string): void {
  */
 const enoughTries = { schedules: 200, runs: 50 }
 
-export interface Tried {
+export interface TryCount {
   readonly unit: keyof typeof enoughTries
   /** How many were tried. Tries in edge-case clusters, which follow the ordinary ones, are not counted. */
   readonly count: number
 }
 
 /** Prints that nothing was found, with a ✔ only if enough was tried. */
-export function printNothingFound(text: string, { unit, count }: Tried): void {
+export function printNothingFound(text: string, { unit, count }: TryCount): void {
   if (count >= enoughTries[unit]) {
     print(`${icon.pass} ${wrap(text, 2)}`)
     return

@@ -142,7 +142,7 @@ function reportLastRun(
 }
 
 /** The properties that a run checks. */
-type Wanted = Pick<SearchOptions, "properties">
+type PropertyChoice = Pick<SearchOptions, "properties">
 
 function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, effort: Effort): SeedSearchResult {
   const { seed, untilFailure = false } = options
@@ -155,7 +155,7 @@ function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, ef
   let invariantSeed: number | undefined
   const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
 
-  function runSeed(next: number, watched: Raft, wanted: Wanted, recent: Wanted): SimulationVerdict {
+  function runSeed(next: number, watched: Raft, wanted: PropertyChoice, recent: PropertyChoice): SimulationVerdict {
     current = next
     line.show(() => `… seed ${next}`)
 
@@ -166,7 +166,7 @@ function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, ef
     return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)
   }
 
-  function searchFor(watched: Raft, wanted: Wanted): SeedSearchResult {
+  function searchFor(watched: Raft, wanted: PropertyChoice): SeedSearchResult {
     const recent = { properties: onRecentEntries(wanted.properties ?? testing.properties) }
     const run = (next: number) => runSeed(next, watched, wanted, recent)
 

@@ -6,7 +6,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import type { ChosenRaft } from "../../raft/choose/choose.ts"
 import type { ToolChoice } from "../../raft/choose/with-raft.ts"
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
-import { printNothingFound, printWarning, type Tried } from "./effort.ts"
+import { printNothingFound, printWarning, type TryCount } from "./effort.ts"
 import { printTrace } from "./print-trace.ts"
 
 /**
@@ -51,7 +51,7 @@ const leaderElected = "a leader is elected"
  * @param tried  for a random search
  * @returns whether the search tested anything
  */
-export function printNoViolation(text: string, never: readonly string[], tried?: Tried): boolean {
+export function printNoViolation(text: string, never: readonly string[], tried?: TryCount): boolean {
   if (never.includes(leaderElected)) {
     const why =
       "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"

@@ -5,7 +5,7 @@ import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts
 import { folder, stages, type Stage, titleOf } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, green, icon, wrap, formatSome } from "../../lib/text/style.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import { doesNotLoad, failuresOf, nextToFix, type TestOutcome, type SuiteOutcome, isWrong } from "../../run/outcome.ts"
 import { projectsInUse } from "../../run/project-fallbacks.ts"
 import { TestSession } from "../../run/test-session.ts"
@@ -60,7 +60,7 @@ export async function blame(projectArgument: string): Promise<boolean> {
   return false
 }
 
-async function runSuite(stage: Stage, on: Whose, heading: string): Promise<SuiteOutcome> {
+async function runSuite(stage: Stage, on: CodeOwner, heading: string): Promise<SuiteOutcome> {
   const progress = progressLine()
   let done = 0
   const onTest = (): void => {

@@ -7,7 +7,7 @@ import { chooseTools } from "../../raft/choose/choose.ts"
 import { fallbacksFor, loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { referenceSource } from "../../run/code-source.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import { parseStage, testingStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
@@ -19,7 +19,7 @@ import { deepFreeze } from "../../suite/freeze.ts"
 const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own tests detect a planted bug. True if one does. */
-export async function tryTests(projectArgument: string | undefined, id: string, on: Whose): Promise<boolean> {
+export async function tryTests(projectArgument: string | undefined, id: string, on: CodeOwner): Promise<boolean> {
   if (projectArgument === undefined || parseStage(projectArgument) !== testingStage) {
     throw new UsageError("--bug is for project 8's tests: npx workshop test 8 --bug ID")
   }

@@ -6,7 +6,7 @@ import type { TypeProblem } from "../../run/type-check.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
 
 /** What the student's code printed in one test. */
-export interface Printed {
+export interface TestOutput {
   readonly lines: string[]
   /** How many more lines it printed after these. */
   leftOut: number
@@ -29,7 +29,7 @@ export class RunRecord {
   readonly decided = new Map<string, TestOutcome>()
   /** The tests that are running, with the times at which they began. */
   readonly running = new Map<TestInfo, number>()
-  readonly printed = new Map<string, Printed>()
+  readonly printed = new Map<string, TestOutput>()
   typeProblems: readonly TypeProblem[] = []
   isOver = false
   #typeCheck: Promise<void> | undefined
@@ -105,7 +105,7 @@ export class RunRecord {
     }
   }
 
-  #printedIn(id: string): Printed {
+  #printedIn(id: string): TestOutput {
     const printed = this.printed.get(id) ?? { lines: [], leftOut: 0 }
     this.printed.set(id, printed)
     return printed

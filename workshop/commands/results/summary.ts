@@ -22,7 +22,7 @@ import { doesNotLoad, isWrong, splitOutcome, type TestOutcome } from "../../run/
 import { type TypeProblem, explains } from "../../run/type-check.ts"
 import { formatShare, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
-import type { Printed, RunRecord } from "./run-record.ts"
+import type { TestOutput, RunRecord } from "./run-record.ts"
 import { stateInModules } from "../../run/diagnosis/module-state.ts"
 import { projectsInUse } from "../../run/project-fallbacks.ts"
 import { isUndecided } from "../../suite/protocol.ts"
@@ -78,7 +78,7 @@ function describeTests(tests: readonly TestOutcome[], singular: string, plural: 
   return clip(text, columns() - 2)
 }
 
-const sizeOf = ({ lines, leftOut }: Printed): number => lines.length + leftOut
+const sizeOf = ({ lines, leftOut }: TestOutput): number => lines.length + leftOut
 
 /** The output of the test that failed, or else of the first test that has any. */
 function printedBlocks(

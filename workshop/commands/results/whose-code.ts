@@ -97,15 +97,19 @@ export const describeReferenceInUse = (referenceProjects: readonly Stage[]): str
 export const describeFallback = (stage: Stage): string =>
   hasReference(stage) ? "until you write it, the reference is used" : "unless a required test asks for it"
 
-type Replaced = StudentExport & { readonly project: number }
+type ReplacedExport = StudentExport & { readonly project: number }
 
 /**
  * The functions that the student has begun in the projects that `stage` uses, but that are still replaced by the
  * reference.
  */
-async function begunButReplaced(source: CodeSource, stage: Stage, files: StudentFiles): Promise<readonly Replaced[]> {
+async function begunButReplaced(
+  source: CodeSource,
+  stage: Stage,
+  files: StudentFiles,
+): Promise<readonly ReplacedExport[]> {
   const started = projectsInUse(stage).filter((project) => isStarted(project))
-  const replaced: Replaced[] = []
+  const replaced: ReplacedExport[] = []
 
   for (const project of started) {
     const studentExports = await files.studentExports(project)
@@ -119,7 +123,7 @@ async function begunButReplaced(source: CodeSource, stage: Stage, files: Student
   return replaced
 }
 
-function describeNotYetPassing(replaced: readonly Replaced[]): readonly string[] {
+function describeNotYetPassing(replaced: readonly ReplacedExport[]): readonly string[] {
   const finished = replaced.filter(({ state }) => state === "finished")
   const names = finished.map(({ name, project }) => `\`${name}\` (project ${project})`)
   return names.length === 0

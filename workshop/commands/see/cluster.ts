@@ -22,14 +22,14 @@ import { bundleServer } from "../../run/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
 import { makeTempFolder } from "../../lib/temp-folders.ts"
 import type { CodeSource } from "../../run/code-source.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 
 export interface ClusterOptions {
   readonly servers: number
   readonly port: number
   readonly project: string
   readonly subject: string
-  readonly on: Whose | undefined
+  readonly on: CodeOwner | undefined
   readonly fresh: boolean
 }
 

@@ -9,7 +9,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
 import { makeTempFolder } from "../../lib/temp-folders.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
 import { findBug, findChangedRaft } from "../../raft/loader/changed-rafts.ts"
 import { newScene, programInScenes, raftForStudent } from "../../raft/scenes/scene.ts"
@@ -27,7 +27,7 @@ import { findSubject } from "../../run/code-source.ts"
 export interface LabOptions extends PageCommandOptions, ProgramChoice {
   readonly subject: string | undefined
   readonly bug: string | undefined
-  readonly on: Whose | undefined
+  readonly on: CodeOwner | undefined
   readonly servers: number
   readonly cluster: boolean
   readonly project: string

@@ -40,7 +40,7 @@ import {
   yellow,
 } from "../../lib/text/style.ts"
 import { requireSandbox } from "../../run/sandbox/sandbox.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import {
   namesOf,
   printNotGraded,
@@ -63,7 +63,7 @@ import {
 
 interface GradeOptions {
   readonly projects: string
-  readonly on: Whose
+  readonly on: CodeOwner
   readonly out: string
   readonly jobs?: number
   readonly private?: string

@@ -17,7 +17,7 @@ import {
   type ChangesQuestion,
   type ExplainQuestion,
   type LogsQuestion,
-  type Graded,
+  type QuestionResult,
   type ExamQuestion,
 } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
@@ -147,7 +147,7 @@ export const rubricView = (question: ExplainQuestion): Markup =>
  * Shows the points for an answer, and the remarks that explain them.
  * @param replay  a move-by-move replay. If it is given, the remarks on single moves are left out, since it has them
  */
-export function gradedView(question: ExamQuestion, { points, remarks }: Graded, replay?: Markup): Markup {
+export function gradedView(question: ExamQuestion, { points, remarks }: QuestionResult, replay?: Markup): Markup {
   const maxPoints = pointsFor[question.kind]
   const shown = remarks.filter(({ move }) => !replay || move === undefined)
   const paragraphs = shown.map(({ move, text }) => {

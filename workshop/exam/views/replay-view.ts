@@ -9,11 +9,16 @@ import { html, type Markup } from "../../web/markup.ts"
 import { flaws } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
 import { playUntilDecided, initialStateOf, puzzleForFlaw } from "../break-question.ts"
-import type { BreakQuestion, Graded } from "../questions.ts"
+import type { BreakQuestion, QuestionResult } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 
 /** @param number  the question's number */
-export function replayView(question: BreakQuestion, number: number, { remarks }: Graded, examRafts: ExamRafts): Markup {
+export function replayView(
+  question: BreakQuestion,
+  number: number,
+  { remarks }: QuestionResult,
+  examRafts: ExamRafts,
+): Markup {
   const flaw = findItem(flaws, question.flaw)
   const start = initialStateOf(question, examRafts)
   const moves = remarks.flatMap(({ move = "" }) => parseMoves(move))

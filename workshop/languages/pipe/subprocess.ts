@@ -37,7 +37,7 @@ export interface ThreadResponses {
 }
 
 /** Numbers that both threads see. Each is an array of one element, since `Atomics` works only on arrays. */
-export interface Shared {
+export interface SharedCounters {
   /** The number of the last request that was answered. */
   readonly answered: Int32Array
   /** The program that is being timed, or 0 for none. */
@@ -77,7 +77,7 @@ const buffer = Buffer.alloc(64 * 1024)
 export class SubprocessLauncher {
   readonly #thread: Worker
   readonly #port: MessagePort
-  readonly #shared: Shared = {
+  readonly #shared: SharedCounters = {
     answered: sharedNumber(),
     timedProgram: sharedNumber(),
     timeLimit: sharedNumber(),

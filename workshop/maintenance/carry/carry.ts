@@ -19,7 +19,7 @@ import { merge, type Versions } from "./merge.ts"
 
 type Texts = Pick<Versions, "before" | "after">
 
-export interface Carried {
+export interface CarryResult {
   readonly rewritten: readonly DiffChange[]
   /** The changes that must be merged by hand. They are left as they were. */
   readonly conflicts: readonly { readonly change: DiffChange; readonly problem: string }[]
@@ -33,7 +33,7 @@ export async function carry(
   sourceRoot: string,
   earlier: (path: string) => string,
   changes = allChanges(sourceRoot),
-): Promise<Carried> {
+): Promise<CarryResult> {
   const textsOf = memoize((path: string): Texts => {
     const file = join(sourceRoot, path)
     return { before: earlier(path), after: existsSync(file) ? readFileSync(file, "utf8") : "" }
@@ -41,7 +41,7 @@ export async function carry(
 
   const accumulated = new Map<string, Texts>()
   const bodies = new Map<DiffChange, readonly string[]>()
-  const conflicts: Carried["conflicts"][number][] = []
+  const conflicts: CarryResult["conflicts"][number][] = []
 
   for (const change of changes) {
     const { body, isAffected, problem } = await carryChange(change, textsOf, accumulated)

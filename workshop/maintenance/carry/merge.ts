@@ -16,10 +16,10 @@ export interface Versions {
   readonly after: string
 }
 
-export type Merged = { readonly text: string } | { readonly problem: string }
+export type MergeResult = { readonly text: string } | { readonly problem: string }
 
 /** Makes the same change in the new version of a file. */
-export async function merge(original: Versions): Promise<Merged> {
+export async function merge(original: Versions): Promise<MergeResult> {
   const versions = withCurrentStubs(original)
   const { after } = versions
   const { renames, before } = compare(versions.before)(after)

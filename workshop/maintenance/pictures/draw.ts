@@ -14,7 +14,7 @@ import { drawFollowerProgress, messageIn, shows, withoutHiddenDetails, type Layo
 import type { Picture, PictureGroup } from "../../book/scene-pictures.ts"
 
 /** A scene's first state, and its state after each action. */
-export interface Replayed {
+export interface ReplayedScene {
   readonly states: readonly ClusterState[]
   readonly hasBug: boolean
 }
@@ -30,7 +30,7 @@ const keyLineHeight = 20
 const minRoom = 4
 const maxRoom = 6
 
-function stateAt({ states }: Replayed, at: number): ClusterState {
+function stateAt({ states }: ReplayedScene, at: number): ClusterState {
   const state = states[at]
   if (!state) throw new Error(`there is no step ${at}: the scene has ${states.length - 1} actions`)
   return state
@@ -47,14 +47,14 @@ interface SharedLayout extends Layout {
   readonly captionLines: number
 }
 
-function sharedLayoutFor(scene: Replayed, group: PictureGroup, steps: readonly Picture[]): SharedLayout {
+function sharedLayoutFor(scene: ReplayedScene, group: PictureGroup, steps: readonly Picture[]): SharedLayout {
   const layout = layoutOf(scene, group)
   const gutters = steps.flatMap((step) => [...messagesByGutter(scene, group, step).keys()])
   const captionLines = Math.max(...steps.map(({ caption }) => wrapCaption(caption, layout.width).length))
   return { ...layout, gutters, captionLines }
 }
 
-function layoutOf(scene: Replayed, group: PictureGroup): Layout {
+function layoutOf(scene: ReplayedScene, group: PictureGroup): Layout {
   const rows = Object.values(group.draw).flatMap((picture) => rowsOf(scene, group, picture))
   const columnForNextIndex = group.track === undefined ? 0 : 1 // `nextIndex` is past the end of the log
   const last = Math.max(...rows.map(({ log }) => lastShownIndex(log))) + columnForNextIndex
@@ -70,7 +70,7 @@ function layoutOf(scene: Replayed, group: PictureGroup): Layout {
  * server that is cut off are not shown.
  */
 function messagesByGutter(
-  scene: Replayed,
+  scene: ReplayedScene,
   group: PictureGroup,
   { at, away, quiet }: Picture,
 ): ReadonlyMap<string, ShownMessage> {
@@ -94,7 +94,7 @@ function messagesByGutter(
 }
 
 /** The rows of the board, without what the picture's group hides. */
-function rowsOf(scene: Replayed, group: PictureGroup, picture: Picture): readonly Row[] {
+function rowsOf(scene: ReplayedScene, group: PictureGroup, picture: Picture): readonly Row[] {
   const state = stateAt(scene, picture.at)
   // Highlights mention commands.
   const highlights = shows(group, "commands") ? highlightsAt(scene.states, picture.at) : []
@@ -121,7 +121,7 @@ function rowsOf(scene: Replayed, group: PictureGroup, picture: Picture): readonl
   })
 }
 
-function describeVoters({ voters, oldVoters }: RaftNode, scene: Replayed): string {
+function describeVoters({ voters, oldVoters }: RaftNode, scene: ReplayedScene): string {
   if (oldVoters.length > 0) return "both lists"
   return String(voters) === String(stateAt(scene, 0).nodes[0]?.voters) ? "old list" : "new list"
 }
@@ -130,7 +130,7 @@ function describeVoters({ voters, oldVoters }: RaftNode, scene: Replayed): strin
  * Draws the servers from `top` downwards, each message beside its receiver.
  * @returns the parts, and where they end
  */
-function drawCluster(scene: Replayed, sharedLayout: SharedLayout, picture: Picture, top: number) {
+function drawCluster(scene: ReplayedScene, sharedLayout: SharedLayout, picture: Picture, top: number) {
   const { nodes } = stateAt(scene, picture.at)
   const parts: string[] = []
   const middles = new Map<string, number>()
@@ -158,7 +158,7 @@ function drawCluster(scene: Replayed, sharedLayout: SharedLayout, picture: Pictu
 }
 
 /** Returns the legend below a picture, as a function for each line that draws it at a given height. */
-function keyOf(scene: Replayed, layout: Layout): readonly ((y: number) => string)[] {
+function keyOf(scene: ReplayedScene, layout: Layout): readonly ((y: number) => string)[] {
   const sample = (style: string, x: number, y: number, words: string): string =>
     group(style, rect(x, y - 11, 16, 12, "box", 3)) + text(x + 22, y, "s grey", words)
 
@@ -198,7 +198,7 @@ function wrapCaption(caption: string, width: number): readonly string[] {
 }
 
 /** @throws Error if the group names a step that the scene does not have */
-export function drawPicture(scene: Replayed, group: PictureGroup, picture: Picture): string {
+export function drawPicture(scene: ReplayedScene, group: PictureGroup, picture: Picture): string {
   return drawInLayout(scene, sharedLayoutFor(scene, group, [picture]), picture, styleSheet())
 }
 
@@ -206,7 +206,7 @@ export function drawPicture(scene: Replayed, group: PictureGroup, picture: Pictu
  * Draws the frames of an animation, all of the same size, and without a style sheet, since they only appear in the
  * book.
  */
-export function drawSteps(scene: Replayed, group: PictureGroup, steps: readonly Picture[]): readonly string[] {
+export function drawSteps(scene: ReplayedScene, group: PictureGroup, steps: readonly Picture[]): readonly string[] {
   // An animation always shows messages, because they are what moves. If the still picture hides them, they appear
   // without their names, which its page may not have introduced yet.
   const hide = group.hide.map((detail) => (detail === "messages" ? "names" : detail))
@@ -216,7 +216,7 @@ export function drawSteps(scene: Replayed, group: PictureGroup, steps: readonly 
   return steps.map((step) => drawInLayout(scene, sharedLayout, step, ""))
 }
 
-function drawInLayout(scene: Replayed, layout: SharedLayout, picture: Picture, styles: string): string {
+function drawInLayout(scene: ReplayedScene, layout: SharedLayout, picture: Picture, styles: string): string {
   const width = layout.width + 2 * margin
 
   const caption = wrapCaption(picture.caption, layout.width)

@@ -11,7 +11,7 @@ import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { statesFromRecords } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
-import { drawPicture, drawSteps, styleSheet, type Replayed } from "./draw.ts"
+import { drawPicture, drawSteps, styleSheet, type ReplayedScene } from "./draw.ts"
 import {
   pathOf,
   animationsPathOf,
@@ -26,7 +26,7 @@ import { formatAction, parseActions } from "../../raft/scenes/notation.ts"
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
 /** Replays a scene on the reference, or on the reference with the scene's planted bug. */
-export async function replayOnReference({ raft, servers, actions }: Scene): Promise<Replayed> {
+export async function replayOnReference({ raft, servers, actions }: Scene): Promise<ReplayedScene> {
   const loaded = await loadLabRaft(raft)
   const { initial, stepRecords } = loaded.replay({ servers, actions, seed: 0 })
 

@@ -5,7 +5,7 @@
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, referenceSource } from "../../run/code-source.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { planningStage, logStage, electionStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -27,7 +27,7 @@ export interface RaftOptions extends ProgramChoice {
    * Which version of the earlier projects to use with project 7. Default: the subject's own, which falls back to the
    * reference for anything that is not written yet.
    */
-  readonly on: Whose | undefined
+  readonly on: CodeOwner | undefined
   readonly bug: string | undefined
   readonly servers: number
 }
@@ -83,9 +83,9 @@ export function withClusterForSeed<
   return { ...chosen, raft: { ...chosen.raft, ...raft }, edgeCase: description }
 }
 
-type Loaded = Omit<ChosenRaft, "unwritten" | "confirmResult" | "allowsEdgeCases">
+type LoadedChoice = Omit<ChosenRaft, "unwritten" | "confirmResult" | "allowsEdgeCases">
 
-async function load(choice: RaftOptions): Promise<Loaded> {
+async function load(choice: RaftOptions): Promise<LoadedChoice> {
   const { subject, on, servers } = choice
   const program = openProgram(choice)
   if (program) {
@@ -120,7 +120,7 @@ async function load(choice: RaftOptions): Promise<Loaded> {
 }
 
 /** Loads a cluster whose servers run different code, such as `n1=mine,n2=reference`. */
-async function loadMixed(subject: string, servers: number, on: Whose | undefined): Promise<Loaded> {
+async function loadMixed(subject: string, servers: number, on: CodeOwner | undefined): Promise<LoadedChoice> {
   const subjectByServer = new Map(subject.split(",").map(parsePair))
   const unknown = [...subjectByServer.keys()].find((id) => Number(id.slice(1)) > servers)
   if (unknown !== undefined) {
@@ -189,7 +189,7 @@ interface LoadedSubject extends Pick<ChosenRaft, "raft" | "label"> {
   readonly fallbacks: readonly Fallback[]
 }
 
-async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedSubject> {
+async function loadSubject(name: string, on: CodeOwner | undefined): Promise<LoadedSubject> {
   // On the route "Raft first", the student's own code begins with project 4.
   const skipsPlanning = skippedProjects().includes(planningStage.n) && !isStarted(planningStage)
   const first = skipsPlanning ? logStage : planningStage
@@ -214,8 +214,8 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
  */
 export function chooseTools(
   stage: Stage,
-  whose: Whose | undefined,
-  on: Whose | undefined,
+  whose: CodeOwner | undefined,
+  on: CodeOwner | undefined,
 ): { source: CodeSource; label: string } {
   const done = wasDone(stage)
   if (whose === "mine" || (whose === undefined && done !== false)) {

@@ -3,7 +3,7 @@
  * print which were chosen.
  */
 import type { CodeSource } from "../../run/code-source.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
@@ -14,7 +14,7 @@ import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Options that select a Raft and the tools that examine it. */
 export interface ToolChoice extends RaftOptions {
-  readonly tools: Whose | undefined
+  readonly tools: CodeOwner | undefined
 }
 
 /**

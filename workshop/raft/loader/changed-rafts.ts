@@ -27,13 +27,13 @@ export interface RaftChange {
    * The edit of the reference solution. There is none if the bug is in the disk, which only the reference tools can
    * simulate.
    */
-  readonly planted?: Planted
+  readonly planted?: PlantedChange
   /** The number of servers with which a search is known to find a safety violation. */
   readonly unsafe: number | undefined
   readonly bundle: () => Promise<string>
 }
 
-export interface Planted {
+export interface PlantedChange {
   readonly stage: Stage
   readonly bug: Bug | Variant
 }
@@ -112,7 +112,7 @@ export function findChange(id: string, allowedStages = raftStages): RaftChange {
 }
 
 /** Like `findChange`, for a command that needs the edit itself. */
-export function findBug(id: string, allowedStages = raftStages): Planted {
+export function findBug(id: string, allowedStages = raftStages): PlantedChange {
   const { planted } = findChange(id, allowedStages)
   if (planted) return planted
   throw new UsageError(

@@ -5,7 +5,7 @@
 import { importedStages } from "../../course/project-files.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import { findSubject, codeSourceForTool, referenceSource, type CodeSource } from "../../run/code-source.ts"
-import type { Whose } from "../../course/whose.ts"
+import type { CodeOwner } from "../../course/whose.ts"
 import { isStarted, NothingWritten } from "../../run/progress.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
@@ -18,7 +18,7 @@ import { isUnwritten } from "../../course/unwritten.ts"
  * @param last  the last project that is needed; the projects it uses are included
  * @throws NothingWritten if none of these projects has been started
  */
-export function findCode(name: string, last: Stage, on: Whose | undefined): CodeSource {
+export function findCode(name: string, last: Stage, on: CodeOwner | undefined): CodeSource {
   const subject = findSubject(name, last)
   const source = codeSourceForTool(subject, last, on)
 
@@ -37,7 +37,7 @@ export async function loadForPage<T>(
   name: string,
   noun: string,
   last: Stage,
-  on: Whose | undefined,
+  on: CodeOwner | undefined,
   load: (source: CodeSource, label: string) => Promise<T>,
 ): Promise<T> {
   const label = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`

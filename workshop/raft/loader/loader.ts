@@ -11,7 +11,7 @@ import { bundleText, throwLoadError } from "../../run/bundle.ts"
 import { codeSourceOf, mutantName, sealedBundle, type Mixture } from "../../run/load-mutants.ts"
 import { isAllReference, referenceSource, type CodeSource } from "../../run/code-source.ts"
 import type { Bug, Variant } from "../../suite/mutants.ts"
-import type { Compiled } from "../../run/compile/compile.ts"
+import type { CompileResult } from "../../run/compile/compile.ts"
 import type { Fallback } from "../../run/compile/fallbacks.ts"
 import { constantsIn } from "../../run/compile/outline.ts"
 import { kit, requireReference } from "../../course/sealed/kit-info.ts"
@@ -273,7 +273,7 @@ export async function bundleEntry(
 
   // The source map lets a message say where a student's code throws.
   const sourceMapOptions = isReference ? {} : ({ sourcemap: "inline", sourcesContent: false } as const)
-  const make = (): Promise<Compiled> => bundleText(source, text, { format: "cjs", external, ...sourceMapOptions })
+  const make = (): Promise<CompileResult> => bundleText(source, text, { format: "cjs", external, ...sourceMapOptions })
 
   if (!isReference || kit) {
     const { outputFiles, fallbacks } = await make()

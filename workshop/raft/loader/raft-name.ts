@@ -3,13 +3,13 @@ import { isMineOrReference } from "../../course/whose.ts"
 import { refuseRenamedSubject } from "../../course/renamed.ts"
 
 /** The reference Raft with one change: see `changed-rafts.ts`. */
-interface Changed {
+interface ChangedRaftName {
   readonly kind: "changed"
   readonly id: string
 }
 
 /** A Raft as somebody has written it, without a planted change. */
-interface Written {
+interface UnchangedRaftName {
   readonly kind: "written"
   /** `mine`, `reference` or a folder. */
   readonly subject: string
@@ -18,7 +18,7 @@ interface Written {
 }
 
 /** A cluster whose servers run different code. */
-interface Mixed {
+interface MixedClusterName {
   readonly kind: "mixed"
   /** Such as `n1=mine,n2=reference`. */
   readonly subjects: string
@@ -28,7 +28,7 @@ interface Mixed {
 export function parseRaftOptions(options: {
   readonly bug: string | undefined
   readonly subject: string | undefined
-}): Changed | Written | Mixed {
+}): ChangedRaftName | UnchangedRaftName | MixedClusterName {
   const { bug, subject = "mine" } = options
   if (bug !== undefined) return { kind: "changed", id: bug }
   if (subject.includes("=")) return { kind: "mixed", subjects: subject }
@@ -36,7 +36,7 @@ export function parseRaftOptions(options: {
 }
 
 /** Parses `mine`, `reference`, `mine-11`, `reference-11`, a folder, or a changed Raft's id. */
-export function parseRaftName(name: string): Changed | Written {
+export function parseRaftName(name: string): ChangedRaftName | UnchangedRaftName {
   refuseRenamedSubject(name)
   if (name === "mine-11") return { kind: "written", subject: "mine", isFull: true }
   if (name === "reference-11") return { kind: "written", subject: "reference", isFull: true }

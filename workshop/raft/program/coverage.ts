@@ -5,7 +5,7 @@
 
 import type { Entry, RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { Assumptions } from "./assumptions.ts"
-import { isFromLeader, type Observed } from "./observe.ts"
+import { isFromLeader, type ObservedServer } from "./observe.ts"
 import { choiceIn, type ProgramNode } from "./program-node.ts"
 import type { Reply } from "./protocol.ts"
 
@@ -38,7 +38,7 @@ export class Coverage {
   givenUpVote: string | undefined
 
   /** @param event  `null` for a restart */
-  note(before: ProgramNode, event: RaftEvent | null, reply: Reply, { node, added }: Observed): void {
+  note(before: ProgramNode, event: RaftEvent | null, reply: Reply, { node, added }: ObservedServer): void {
     const { occurred } = this
     const { vote, save, apply, reset, base, choices } = reply
     if (vote) occurred.add("vote")

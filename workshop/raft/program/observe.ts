@@ -46,7 +46,7 @@ export function emptyNode(id: ServerId, voters: readonly ServerId[]): ProgramNod
   }
 }
 
-export interface Observed {
+export interface ObservedServer {
   readonly node: ProgramNode
   /** The entries at the end of the log that were not there before. */
   readonly added: readonly Entry[]
@@ -64,7 +64,7 @@ export function observe(
   reply: Reply,
   { log, added }: WholeLog,
   cluster: ClusterHistory,
-): Observed {
+): ObservedServer {
   const { role, term, base } = reply
   requireConsistent(before, request, reply, log)
 
@@ -157,7 +157,7 @@ function requireConsistent({ voters }: RaftNode, request: AdapterCall, reply: Re
 export function effectsOnLog(
   before: RaftNode,
   proposed: Json | undefined,
-  { node, added }: Observed,
+  { node, added }: ObservedServer,
 ): readonly Effect[] {
   const { entries } = node.log
   const applied = entries

@@ -22,7 +22,7 @@ export interface StateMachine {
 
 export const emptyStateMachine: StateMachine = { index: 0, hasNewCommands: false }
 
-export interface Applied {
+export interface ApplyResult {
   readonly machine: StateMachine
   /** What was applied, as clauses such as "applies x=1". */
   readonly did: readonly string[]
@@ -36,7 +36,12 @@ type Item = { readonly command: string; readonly index?: number } | Restore
  * Checks each item of a reply's `apply` against the committed entries, and returns the state machine afterwards.
  * @param node  the state after the call
  */
-export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: ClusterHistory): Applied {
+export function applyAll(
+  before: StateMachine,
+  node: ProgramNode,
+  { apply }: Reply,
+  cluster: ClusterHistory,
+): ApplyResult {
   const items = (apply ?? [])
     .filter((item) => item !== null)
     .map((item): Item => (typeof item === "string" ? { command: item } : item))

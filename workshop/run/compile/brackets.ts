@@ -8,7 +8,7 @@ interface Token {
   readonly beginsLine: boolean
 }
 
-export interface Unmatched {
+export interface UnmatchedBracket {
   readonly line: number
   readonly advice: string
 }
@@ -22,7 +22,7 @@ const isCloser = ({ text }: Token): boolean => ["}", ")", "]"].includes(text)
  * @returns `undefined` if there are as many closing brackets as opening ones, if the text cannot be split into tokens,
  *   or if no bracket looks suspicious
  */
-export async function findUnmatched(text: string): Promise<Unmatched | undefined> {
+export async function findUnmatched(text: string): Promise<UnmatchedBracket | undefined> {
   const tokens = await tokensOf(text)
   const missingClosers = tokens.filter(isOpener).length - tokens.filter(isCloser).length
   if (missingClosers === 0) return undefined

@@ -33,7 +33,7 @@ export interface CompileOptions extends esbuild.BuildOptions {
   readonly guardPlugins?: readonly esbuild.Plugin[]
 }
 
-export interface Compiled extends esbuild.BuildResult<{ write: false; metafile: true }> {
+export interface CompileResult extends esbuild.BuildResult<{ write: false; metafile: true }> {
   readonly fallbacks: readonly Fallback[]
 }
 
@@ -48,7 +48,7 @@ const enqueue = createQueue()
  * @param options  esbuild's. Its plugins see the imports that `imports.ts` does not resolve
  * @throws esbuild's BuildFailure: see `toLoadFailure`
  */
-export function compile(source: CodeSource, options: CompileOptions): Promise<Compiled> {
+export function compile(source: CodeSource, options: CompileOptions): Promise<CompileResult> {
   const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
 
   return enqueue(async () => {

@@ -26,7 +26,7 @@ import { tickets } from "../../../tests/09-simulation/tickets.ts"
 import { git } from "../../lib/git.ts"
 import { routeFile } from "../../course/routes.ts"
 import { expectImportsToExist } from "./kit-imports.ts"
-import { addPrivateFiles, findCopies, findLines, findPrivate, secretLines, type Published } from "./leaks.ts"
+import { addPrivateFiles, findCopies, findLines, findPrivate, secretLines, type PublishedTexts } from "./leaks.ts"
 
 /** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
 const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
@@ -54,10 +54,10 @@ const read = (path: string): string => readFileSync(join(kitFolder, path), "utf8
 
 const commitsIn = (repository: string): readonly string[] => git(repository, ["log", "--format=%H"]).split("\n")
 
-const plainTexts = (): Published => new Map(files.map((path) => [path, read(path)]))
+const plainTexts = (): PublishedTexts => new Map(files.map((path) => [path, read(path)]))
 
 /** What a student finds who opens the sealed files. */
-function unsealedTexts(): Published {
+function unsealedTexts(): PublishedTexts {
   const texts = new Map<string, string>()
 
   for (const path of filesIn("sealed", kitFolder)) {

@@ -10,7 +10,7 @@ import { root } from "../../lib/root.ts"
 import type { Repository } from "../helpers/clone.ts"
 
 /** Texts that students can read, by path. */
-export type Published = ReadonlyMap<string, string>
+export type PublishedTexts = ReadonlyMap<string, string>
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
@@ -109,7 +109,7 @@ function isAllowed(copy: Copy): boolean {
 }
 
 /** Finds passages of the solutions and the suites, beyond the accepted ones. No folder is exempt. */
-export function findCopies(published: Published): readonly Copy[] {
+export function findCopies(published: PublishedTexts): readonly Copy[] {
   const sources = secretPassages()
   const copies = new Map<string, Copy>()
 
@@ -143,7 +143,7 @@ export function secretLines(): ReadonlySet<string> {
 }
 
 /** Lists the locations at which one of these lines is published, as `path: line`. */
-export function findLines(published: Published, wanted: ReadonlySet<string>): readonly string[] {
+export function findLines(published: PublishedTexts, wanted: ReadonlySet<string>): readonly string[] {
   return [...published].flatMap(([path, text]) => {
     const found = linesOf(text).filter((line) => wanted.has(line))
     return found.map((line) => `${path}: ${line}`)
@@ -179,6 +179,6 @@ export function addPrivateFiles(instructor: Repository): void {
 }
 
 /** Lists the files that have something from `addPrivateFiles`. */
-export function findPrivate(published: Published): readonly string[] {
+export function findPrivate(published: PublishedTexts): readonly string[] {
   return [...published].filter(([, text]) => text.includes(privateWord)).map(([path]) => path)
 }

@@ -9,17 +9,17 @@ import MarkdownIt from "markdown-it"
 import { afterAll, beforeAll, expect, test } from "vitest"
 import { filesIn, readFiles } from "../../lib/files.ts"
 import { SharedClone } from "../helpers/clone.ts"
-import { addPrivateFiles, findCopies, findLines, findPrivate, type Published } from "./leaks.ts"
+import { addPrivateFiles, findCopies, findLines, findPrivate, type PublishedTexts } from "./leaks.ts"
 
 const scratch = mkdtempSync(join(tmpdir(), "workshop-site-"))
 const instructor = new SharedClone("my raft") // Vite cannot load files below a folder with # in its name
 const { unescapeAll } = new MarkdownIt().utils
 
 /** The site's files as they are. */
-let files: Published
+let files: PublishedTexts
 
 /** The same, with each page as a visitor reads it. */
-let texts: Published
+let texts: PublishedTexts
 
 beforeAll(async () => {
   addPrivateFiles(instructor)

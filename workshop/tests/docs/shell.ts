@@ -2,7 +2,7 @@
  * Finds the commands in a document, and checks that they are portable. They must mean the same in bash, zsh and
  * PowerShell 5, so they use only what these three have in common.
  */
-import type { Document, Located } from "../../book/markdown.ts"
+import type { Document, TextWithLine } from "../../book/markdown.ts"
 
 /** Programs that exist on Windows, macOS and Linux. */
 const programs = ["npx", "npm", "node", "git", "cd", "java", "docker", "python", "python3", "go"]
@@ -28,8 +28,8 @@ function quotedWordsOf(command: string): readonly string[] {
 /**
  * Returns the commands in a document: in blocks for a terminal, and in the text if they start with one of our programs.
  */
-export function commandsIn({ fences, code }: Document): readonly Located[] {
-  const startsWithKnownProgram = ({ text }: Located): boolean => /^(\w+=\S+ )*(npx|npm|node|git|cd) /.test(text)
+export function commandsIn({ fences, code }: Document): readonly TextWithLine[] {
+  const startsWithKnownProgram = ({ text }: TextWithLine): boolean => /^(\w+=\S+ )*(npx|npm|node|git|cd) /.test(text)
 
   const inBlocks = fences.flatMap(({ language, lines }) => {
     if (["sh", "bash", "shell"].includes(language)) return lines.filter(({ text }) => text !== "")

@@ -19,17 +19,17 @@ async function load(project: string): Promise<unknown> {
   return await import(module)
 }
 
-interface Listening {
+interface ListeningServer {
   readonly port: number
   close(): Promise<void>
 }
 
-async function startKvServer(): Promise<Listening> {
+async function startKvServer(): Promise<ListeningServer> {
   const { startServer } = (await load("1")) as KvServer
   return await startServer({ port: 0 })
 }
 
-async function startListener(): Promise<Listening> {
+async function startListener(): Promise<ListeningServer> {
   const { listen } = (await load("10")) as Pick<System, "listen">
   const port = await freePort()
 
@@ -70,7 +70,7 @@ describe.each([
   ["project 1's server", startKvServer],
   ["project 10's listener", startListener],
 ])("%s", (_, start) => {
-  let server: Listening
+  let server: ListeningServer
   beforeAll(async () => {
     server = await start()
     return () => server.close()

@@ -12,13 +12,13 @@ import { lastIndex, lastTerm } from "../../scenes/replay.ts"
 
 export const huntLegend = `${legend} !: an attack.`
 
-type Shown = Hunted & Partial<Pick<TicketRun, "reached">>
+type HuntToShow = Hunted & Partial<Pick<TicketRun, "reached">>
 
 /**
  * Formats a hunt as a table, which `huntLegend` explains. It has a row for each election, vote and attack.
  * @param maxRows  if there are more rows, those around the time that matters most are shown
  */
-export function formatHunt(run: Shown, maxRows = Infinity): string {
+export function formatHunt(run: HuntToShow, maxRows = Infinity): string {
   const rows = rowsOf(run)
   const keyTime = keyTimeOf(run)
 
@@ -37,7 +37,7 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
  * If the cluster did not recover, it is the time of the last attack that never ends. Without a violation, it is the
  * time at which the run met the last of the ticket's preconditions that it reached.
  */
-function keyTimeOf({ violation, happenings, reached = [] }: Shown): Millis {
+function keyTimeOf({ violation, happenings, reached = [] }: HuntToShow): Millis {
   if (!violation) return reached.at(-1)?.at.now ?? 0
   if (!isAboutProgress(violation)) return violation.at
 
@@ -50,7 +50,7 @@ function keyTimeOf({ violation, happenings, reached = [] }: Shown): Millis {
 
 const faultStates = { crash: "down", isolate: "cut off", hurry: "wrong clock" } as const
 
-function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] {
+function rowsOf({ happenings, violation, reached = [] }: HuntToShow): readonly Row[] {
   const rows: Row[] = []
   const affected = new Map(Object.values(faultStates).map((faultState) => [faultState, new Set<ServerId>()]))
 
