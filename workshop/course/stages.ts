@@ -126,8 +126,8 @@ export const systemStage: Stage = {
 }
 
 /**
- * The project that extends Raft. Only the lab can run its planted bugs: the fuzzer and the model checker do not know its
- * messages.
+ * The project that extends Raft. Only the lab can run its planted bugs: the fuzzer and the model checker do not know
+ * its messages.
  */
 export const fullStage: Stage = {
   n: 11,

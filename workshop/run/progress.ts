@@ -51,8 +51,8 @@ export function isStarted(stage: Stage, sourceRoot?: string): boolean {
 export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
 
 /**
- * Thrown if the student has not started the given projects, so only the reference solution would run. Exits with 1, since
- * the usage was correct.
+ * Thrown if the student has not started the given projects, so only the reference solution would run. Exits with 1,
+ * since the usage was correct.
  */
 export class NothingWritten extends UsageError {
   override readonly exitCode = 1

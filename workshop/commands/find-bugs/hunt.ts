@@ -153,7 +153,8 @@ async function attackTicketRaft(name: TicketName, setup: HuntSetup, options: Hun
     return false
   }
 
-  // Load the tools with the ticket's invariant, so that the trace can name the step that violates it. `maxCheckedSteps` is
+  // Load the tools with the ticket's invariant, so that the trace can name the step that violates it. `maxCheckedSteps`
+  // is
   // 0 because it matters only in a search.
   const testing = await loadTesting(referenceSource, { invariants: [ticket.invariant], maxCheckedSteps: 0 })
   printHuntTrace(testing, { raft }, result.earliestViolation, {

@@ -57,7 +57,9 @@ export function allows(value: Value, { requiredValue, forbiddenValue }: Constrai
   return (requiredValue === undefined || value === requiredValue) && value !== forbiddenValue
 }
 
-/** A search problem: do `constraints` have a valid order, given that the key's initial value is one of `initialValues`? */
+/**
+ * A search problem: do `constraints` have a valid order, given that the key's initial value is one of `initialValues`?
+ */
 export interface Problem {
   readonly constraints: readonly Constraint[]
   readonly initialValues: readonly Value[]

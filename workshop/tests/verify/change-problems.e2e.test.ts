@@ -1,6 +1,7 @@
 /**
  * Tests that `verify` rejects a planted bug or variant that cannot be used, and says what is wrong with it. The tools
- * call either one a *change*. `docs/contributing/projects.md` describes the format of the `.diff` files that define them.
+ * call either one a *change*. `docs/contributing/projects.md` describes the format of the `.diff` files that define
+ * them.
  */
 import { join } from "node:path"
 import { expect, test } from "vitest"
