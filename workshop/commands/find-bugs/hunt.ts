@@ -154,8 +154,7 @@ async function attackTicketRaft(name: TicketName, setup: HuntSetup, options: Hun
   }
 
   // Load the tools with the ticket's invariant, so that the trace can name the step that violates it. `maxCheckedSteps`
-  // is
-  // 0 because it matters only in a search.
+  // is 0 because it matters only in a search.
   const testing = await loadTesting(referenceSource, { invariants: [ticket.invariant], maxCheckedSteps: 0 })
   printHuntTrace(testing, { raft }, result.earliestViolation, {
     subject: undefined,
