@@ -52,7 +52,7 @@ export class Server {
   }
 
   /** Whether this server is neither down nor paused. */
-  get isRunning(): boolean {
+  get runs(): boolean {
     return this.#crashes === 0 && this.#pauses === 0
   }
 
@@ -78,7 +78,7 @@ export class Server {
     this.#pauses++
     return () => {
       this.#pauses--
-      if (this.isRunning && this.#saving?.isOver) this.#saving.finish()
+      if (this.runs && this.#saving?.isOver) this.#saving.finish()
       this.#drainQueue()
     }
   }
@@ -124,7 +124,7 @@ export class Server {
   }
 
   #drainQueue(): void {
-    while (this.isRunning && this.#saving === null) {
+    while (this.runs && this.#saving === null) {
       const incoming = this.#queue.shift()
       if (!incoming) return
       this.#handle(incoming)

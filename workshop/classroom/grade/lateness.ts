@@ -53,8 +53,9 @@ export function checkExtensions(
       )
     }
 
-    if (!isPartOfClass)
+    if (!isPartOfClass) {
       return found.length === 0 ? [`${description} has no effect: nobody has this id, email or name`] : []
+    }
 
     // An autograder sees one submission at a time, so it cannot tell whether a name is unique in the class.
     const isByName = found.some((person) => person.student.toLowerCase() === student.toLowerCase())

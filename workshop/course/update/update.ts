@@ -90,8 +90,9 @@ export function treeFrom(repository: string, fill: (index: string) => void): str
  */
 function commitFor(repository: string, tree: string, courseCommit: string): string {
   const isAncestor = (a: string, b: string) => tryGit(repository, ["merge-base", "--is-ancestor", a, b]) !== undefined
-  if (isAncestor("HEAD", courseCommit) && tree === git(repository, ["rev-parse", `${courseCommit}^{tree}`]))
+  if (isAncestor("HEAD", courseCommit) && tree === git(repository, ["rev-parse", `${courseCommit}^{tree}`])) {
     return courseCommit
+  }
 
   const parents = isAncestor(courseCommit, "HEAD") ? ["HEAD"] : ["HEAD", courseCommit]
   return commitTree(repository, tree, parents, "Update from the course")

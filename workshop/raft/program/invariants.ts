@@ -45,8 +45,8 @@ const majority: Always = { kind: "always", of: "state", name: committedOnMajorit
  * property. After a broken invariant, it goes on to see whether a property is violated too.
  */
 export const programInvariants: Invariants = {
-  // The most serious invariant comes first: a forgotten vote can elect two leaders, whereas a mistake in Figure 13 rarely
-  // violates safety.
+  // The most serious invariant comes first: a forgotten vote can elect two leaders, whereas a mistake in Figure 13
+  // rarely violates safety.
   invariants: [
     reportedInvariant(voteNeverForgotten),
     invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
