@@ -404,7 +404,7 @@ class RestOfCluster {
   }
 
   /**
-   * Begins a membership change, or ends the one under way, by setting the server's state as project 11's code would.
+   * Begins a membership change, or ends the current one, by setting the server's state as project 11's code would.
    */
   #changeMembers(): void {
     const { server } = this
