@@ -60,7 +60,7 @@ export async function blame(projectArgument: string): Promise<boolean> {
   return false
 }
 
-async function runSuite(stage: Stage, on: CodeOwner, heading: string): Promise<SuiteOutcome> {
+async function runSuite(stage: Stage, on: CodeOwner, labelSuffix: string): Promise<SuiteOutcome> {
   const progress = progressLine()
   let done = 0
   const onTest = (): void => {
@@ -74,7 +74,7 @@ async function runSuite(stage: Stage, on: CodeOwner, heading: string): Promise<S
   progress.clear()
 
   const statusIcon = failuresOf(outcome).length === 0 ? icon.pass : icon.fail
-  const label = `project ${stage.n} ${heading}`.padEnd(42)
+  const label = `project ${stage.n} ${labelSuffix}`.padEnd(42)
   print(`  ${statusIcon} ${label} ${formatSummary(outcome)}`)
   return outcome
 }
