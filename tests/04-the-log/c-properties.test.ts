@@ -4,6 +4,7 @@ import { test, citing, group, isEqual, matches, rethrow, same, settings, show } 
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { withOffsets, boundaryOffsets } from "../raft/offsets.ts"
+import { mustBeHandled } from "../raft/reference.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
 import {
   emptyJsonValues,
@@ -53,66 +54,70 @@ const messages = [0, 1, 2, 3, 4, 5].flatMap((prevIndex) =>
   [0, 1, 2, 3].flatMap((prevTerm) => messagesAfter(prevIndex, prevTerm)),
 )
 
-/**
- * Every combination of a log and a message, except those in which the message starts below the log's base. The spec
- * leaves open what happens then.
- */
-const cases = logs
-  .flatMap((log) => messages.map((message) => ({ log, ...message })))
-  .filter(({ log, prevIndex }) => prevIndex >= log.base.index)
+/** Every combination of a log and a message that can occur in a cluster, or for which the spec has a rule anyway. */
+const cases = logs.flatMap((log) =>
+  messages
+    .filter(({ prevIndex, prevTerm, sent }) => mustBeHandled(log, prevIndex, prevTerm, sent))
+    .map((message) => ({ log, ...message })),
+)
 
 type Case = (typeof cases)[number]
 /** What a correct `appendEntries` does with a case. `replaced` means that it removes conflicting entries. */
 type Kind = "refused" | "unchanged" | "appended" | "replaced"
 
-/** Returns `terms`, followed by some random terms that never decrease. */
-function extend(terms: readonly number[], random: Random): readonly number[] {
-  let term = terms.at(-1) ?? 1 + random.below(50)
-  const count = random.below(12)
+/**
+ * Returns the logs of a few successive leaders, as lists of terms. Each leader begins with a part of an earlier leader's
+ * log, and appends entries of its own term. That is how all logs come about in Raft.
+ */
+function randomLeaderLogs(random: Random): readonly (readonly number[])[] {
+  const leaderLogs: (readonly number[])[] = [[]]
+  let term = random.below(50)
 
-  const extended = [...terms]
-  for (let i = 0; i < count; i++) {
-    term += random.pick([0, 0, 1, 1, 7])
-    extended.push(term)
+  for (let leaders = 1 + random.below(8); leaders > 0; leaders--) {
+    term += random.pick([1, 1, 7])
+    const earlier = random.pick(leaderLogs.slice(-2))
+    const inherited = earlier.slice(0, Math.max(0, earlier.length - random.below(4)))
+    leaderLogs.push([...inherited, ...Array<number>(random.below(8)).fill(term)])
   }
-  return extended
+  return leaderLogs
 }
 
-/** Returns a random log, and a message from a leader whose log starts with the same entries. */
+/** Returns a random log, and a message from a leader in the same cluster. */
 function randomCase(random: Random): Case {
-  const common = extend([], random)
-  const followerTerms = extend(common, random)
-  const leaderTerms = extend(common, random)
+  const leaderLogs = randomLeaderLogs(random)
+  const leaderTerms = random.pick(leaderLogs.slice(-2))
+  const followed = random.pick(leaderLogs.slice(-3))
+  const followerTerms = followed.slice(0, Math.max(0, followed.length - random.below(4)))
 
+  // The follower has discarded only committed entries, which the leader has too.
+  const firstDifference = followerTerms.findIndex((term, i) => term !== leaderTerms[i])
+  const sharedCount = firstDifference === -1 ? followerTerms.length : firstDifference
   const prevIndex = random.below(leaderTerms.length + 1)
-  const highestBase = Math.min(prevIndex, followerTerms.length)
-  const baseIndex = random.chance(0.5) ? 0 : random.below(highestBase + 1)
+  const baseIndex = random.chance(0.5) ? 0 : random.below(Math.min(prevIndex, sharedCount) + 1)
 
-  const rightTerm = leaderTerms[prevIndex - 1] ?? 0
-  const likelyWrongTerm = leaderTerms[0] ?? 0
-  const prevTerm = random.chance(0.9) ? rightTerm : likelyWrongTerm
   const sent = entries(prevIndex + 1, leaderTerms.slice(prevIndex, prevIndex + random.below(12)))
-  return { log: compactedAt(baseIndex, followerTerms), prevIndex, prevTerm, sent }
+  return { log: compactedAt(baseIndex, followerTerms), prevIndex, prevTerm: leaderTerms[prevIndex - 1] ?? 0, sent }
 }
+
+const randomCaseCount = 300
 
 /** All `cases`, each with its kind. This is computed on first use, since there are many cases. */
 let classified: readonly { example: Case; kind: Kind }[] | undefined
 
 /**
- * Calls `verify` with every case of the given kind. If an instructor grades with other seeds (`seedShift` is not 0),
- * random cases are added, so that code cannot pass by being fitted to the fixed ones.
+ * Calls `verify` with every case of the given kind, and then with random ones that have longer logs. An instructor
+ * grades with other seeds, so that code cannot pass by being fitted to the cases that a student sees.
  */
 function forCases(kind: Kind, verify: (example: Case) => void): void {
-  const { seedShift } = settings()
-  const random = new Random(seedShift)
-  const randomCases = Array.from({ length: seedShift === 0 ? 0 : 2_000 }, () => randomCase(random))
-  for (const example of randomCases) {
-    if (kindOf(example) === kind) verify(example)
-  }
-
   classified ??= cases.map((example) => ({ example, kind: kindOf(example) }))
   for (const known of classified) {
     if (known.kind === kind) verify(known.example)
+  }
+
+  const random = new Random(settings().seedShift)
+  for (let i = 0; i < randomCaseCount; i++) {
+    const example = randomCase(random)
+    if (kindOf(example) === kind) verify(example)
   }
 }
 

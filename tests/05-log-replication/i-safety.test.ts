@@ -1,4 +1,4 @@
-// Each safety test looks for one kind of safety violation in every step of randomly generated runs.
+// Each safety test looks for one kind of safety violation in every step of many runs.
 // `tests/raft/safety/safety-test.ts` explains how.
 import { group } from "#suite"
 import { sentOfType } from "../raft/build.ts"
@@ -18,6 +18,7 @@ import {
 } from "../raft/safety/steps.ts"
 import type { WatchedStep } from "../raft/safety/watched-server.ts"
 import { oneServerRun } from "../raft/safety/one-server.ts"
+import { scriptedRuns } from "../raft/safety/scripted-runs.ts"
 import { wholeClusterRun } from "../raft/safety/whole-cluster.ts"
 
 /** Whether the step is a call of the project's `lead`, with which the suite appoints a leader. */
@@ -67,10 +68,7 @@ const learns: MinimumProgress<WatchedStep> = {
 
 group("5i", "Safety", () => {
   defineSafetyTests(
-    [
-      { run: oneServerRun, seeds: 360 },
-      { run: wholeClusterRun, seeds: 25 },
-    ],
+    () => [{ run: oneServerRun, seeds: 360 }, { run: wholeClusterRun, seeds: 25 }, ...scriptedRuns()],
     [
       { id: "5i.1", findViolation: unconfirmedMatchIndexInLead, progress: leads },
       { id: "5i.2", findViolation: wrongAppend, progress: appends },

@@ -1,17 +1,20 @@
 /**
- * Generates a random run of one server's service (project 6's `serve`), for the safety tests in `i-safety.test.ts`. The
+ * Generates the runs of one server's service (project 6's `serve`), for the safety tests in `i-safety.test.ts`. The
  * suite plays the server's Raft: it leads in some terms and follows in others, and passes the resulting `accepted`,
  * `refused` and `apply` effects to `serve`.
  */
 import * as z from "zod"
 import { showOnOneLine } from "#suite"
-import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts"
+import type { Effect, Index, Json, Log, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { lastIndex, termAt, termsOf } from "../raft/reference.ts"
 import { lenientSubject, returnsAnything } from "../raft/safety/mutated-arguments.ts"
 import type { Observation, Trace } from "../raft/safety/safety-test.ts"
 import type { Choices } from "../raft/safety/choices.ts"
+import { divergedLogs } from "../raft/safety/diverged-logs.ts"
+import { History } from "../raft/safety/history.ts"
 import { LeaderLogs } from "../raft/safety/leader-logs.ts"
+import type { Scale } from "../raft/safety/scales.ts"
 import { answer } from "./project.ts"
 
 const project = lenientSubject<Pick<Project, "startService" | "serve">>({
@@ -63,14 +66,8 @@ export interface ServeCall extends Observation {
 const shape = z.object({ answers: z.array(answer), service: z.object({ machine: z.json() }) })
 
 /**
- * At most this many entries of a batch get a waiting proposal. More would be slow, because a service may scan all
- * waiting proposals for each entry that it applies.
- */
-const maxWaiting = 1100
-
-/**
  * Only this many proposals at the end of a batch go through `serve`. The earlier ones are put directly into the
- * service's `waiting` list, because a thousand calls would be slow.
+ * service's `waiting` list, because thousands of calls would be slow.
  */
 const maxAcceptCalls = 13
 
@@ -89,10 +86,58 @@ const moves = [
   { name: "refuse", weight: 1 },
 ] as const
 
+type Move = (typeof moves)[number]["name"]
+
 export function* serviceRun(choose: Choices, trace: Trace): Generator<ServeCall> {
-  const model = new ServiceModel(choose, trace)
-  if (choose.chance(0.7)) yield* model.makeMove("accept")
-  while (choose.beginMove(maxRunLength)) yield* model.makeMove(choose.move(moves))
+  const leaders = new LeaderLogs(choose, 0)
+  const model = new ServiceModel(leaders, choose.chance(0.25) ? lastCommandMachine : checksumMachine, trace)
+  let leads = false
+
+  function* makeMove(move: Move): Generator<ServeCall> {
+    const needsNewTerm = move === "lead" || move === "follow" || (move === "accept" && !leads)
+    if (needsNewTerm) {
+      // Calling `logOf` creates a leader for the new term.
+      leaders.logOf(leaders.termAfter(leaders.latestTerm))
+      leads = move !== "follow"
+    }
+
+    const end = lastIndex(leaders.logOf(leaders.latestTerm))
+    switch (move) {
+      case "accept":
+      case "lead":
+        leaders.appendRandomEntries(leaders.latestTerm)
+        return yield* model.accept(end + 1, choose.chance(0.1) ? "alone" : "in a cluster")
+      case "follow":
+        leaders.appendRandomEntries(leaders.latestTerm)
+        if (choose.chance(0.7)) yield* makeMove("apply")
+        return
+      case "refuse":
+        return yield model.refuse(choose.pick([null, "n2"]))
+      case "apply": {
+        const leftUncommitted = choose.pick([0, choose.upTo(end - lastIndex(leaders.committed))])
+        yield model.apply(end - leftUncommitted)
+      }
+    }
+  }
+
+  if (choose.chance(0.7)) yield* makeMove("accept")
+  while (choose.beginMove(maxRunLength)) yield* makeMove(choose.move(moves))
+}
+
+/**
+ * The server applies a stretch of entries as a follower. It then leads, and accepts a stretch of proposals, of which
+ * the first few are applied. Any number of proposals may wait, but few are answered: a service may go through all of
+ * them for each entry that it applies.
+ */
+export function* serviceScript(scale: Scale, trace: Trace): Generator<ServeCall> {
+  const { shared, newLog, newTerm } = divergedLogs(scale)
+  const history = new History(shared.base)
+  const model = new ServiceModel(history, checksumMachine, trace)
+
+  history.record(newTerm, newLog)
+  yield model.apply(lastIndex(shared))
+  yield* model.accept(lastIndex(shared) + 1, "in a cluster")
+  yield model.apply(lastIndex(shared) + 3)
 }
 
 /** Drives the project's service, and computes independently which states and results it should produce. */
@@ -103,19 +148,15 @@ class ServiceModel {
   readonly accepted = new Map<string, Waiting<string>>()
   /** The results of the entries that were applied, by the same names. */
   readonly results = new Map<string, Json>()
-  readonly #choose: Choices
   readonly #trace: Trace
-  readonly #leaders: LeaderLogs
+  readonly #history: History
   readonly #machine: StateMachine<Json, Json>
   #service: Service<Json, string>
-  #leads = false
 
-  constructor(choose: Choices, trace: Trace) {
-    this.#choose = choose
+  constructor(history: History, { description, machine }: typeof checksumMachine, trace: Trace) {
     this.#trace = trace
-    this.#leaders = new LeaderLogs(choose, 0)
+    this.#history = history
 
-    const { description, machine } = choose.chance(0.25) ? lastCommandMachine : checksumMachine
     trace.push(
       () =>
         `the machine's state starts as ${initialState}, and then ${description}; a result is the state before the command`,
@@ -127,71 +168,54 @@ class ServiceModel {
 
   /** Whether a proposal's entry is committed, or still can be. */
   survives({ index, term }: Waiting<string>): boolean {
-    const { committed, logs } = this.#leaders
+    const { committed, logs } = this.#history
     if (index <= lastIndex(committed)) return termAt(committed, index) === term
 
     const log = logs.get(term)
-    return log !== undefined && this.#leaders.hasAllCommitted(log)
+    return log !== undefined && this.#history.hasAllCommitted(log)
   }
 
-  *makeMove(move: (typeof moves)[number]["name"]): Generator<ServeCall> {
-    const leaders = this.#leaders
-    const needsNewTerm = move === "lead" || move === "follow" || (move === "accept" && !this.#leads)
-    if (needsNewTerm) {
-      // Calling `logOf` creates a leader for the new term.
-      leaders.logOf(leaders.termAfter(leaders.latestTerm))
-      this.#leads = move !== "follow"
-    }
+  refuse(leader: ServerId | null): ServeCall {
+    this.#trace.push(() => "serve gets `refused`, for another proposal")
+    return this.#serve([{ type: "refused", leader }], refusedProposal)
+  }
 
-    switch (move) {
-      case "accept":
-      case "lead":
-        return yield* this.#accept()
-      case "follow":
-        leaders.appendRandomEntries(leaders.latestTerm)
-        if (this.#choose.chance(0.7)) yield* this.makeMove("apply")
-        return
-      case "refuse":
-        this.#trace.push(() => "serve gets `refused`, for another proposal")
-        return yield this.#serve([{ type: "refused", leader: this.#choose.pick([null, "n2"]) }], refusedProposal)
-      case "apply": {
-        const end = lastIndex(leaders.logOf(leaders.latestTerm))
-        const uncommitted = end - lastIndex(leaders.committed)
-        const leftUncommitted = this.#choose.pick([0, this.#choose.upTo(uncommitted)])
-        const applies = this.#commit(end - leftUncommitted, "serve")
-        yield this.#serve([{ type: "resetElectionTimer" }, ...applies])
-      }
-    }
+  /** Makes the server apply the latest leader's entries up to this index. */
+  apply(upTo: Index): ServeCall {
+    const applies = this.#commit(upTo, "serve")
+    return this.#serve([{ type: "resetElectionTimer" }, ...applies])
   }
 
   /**
-   * Makes the server accept a batch of proposals. Sometimes it acts as the only server of its cluster, which also
-   * commits each entry in the step that accepts it.
+   * Makes the server accept a proposal for each of the latest leader's entries, from index `first` on.
+   * @param where  a server that is alone in its cluster also commits each entry in the step that accepts it
    */
-  *#accept(): Generator<ServeCall> {
-    const term = this.#leaders.latestTerm
-    const first = lastIndex(this.#leaders.logOf(term)) + 1
-    const { base, entries } = this.#leaders.appendRandomEntries(term)
-    const added = entries.slice(first - base.index - 1).slice(0, maxWaiting)
-    const isLone = this.#choose.chance(0.1)
+  *accept(first: Index, where: "alone" | "in a cluster"): Generator<ServeCall> {
+    const term = this.#history.latestTerm
+    const { base, entries } = this.#latestLog()
+    const added = entries.slice(first - base.index - 1)
 
     const all: Waiting<string>[] = []
     for (const [i, { command }] of added.entries()) {
       if (command !== null) all.push({ index: first + i, term, proposal: `${first + i}/${term}` })
     }
-    for (const waiting of all) this.accepted.set(waiting.proposal, waiting)
 
+    // A service may keep its list sorted by index, so the early proposals are added only if they belong at its end.
     const early = all.splice(0, all.length - maxAcceptCalls)
-    if (early.length > 0) {
+    const belongAtEnd = this.#service.waiting.every(({ index }) => index < first)
+    if (early.length > 0 && belongAtEnd) {
+      for (const waiting of early) this.accepted.set(waiting.proposal, waiting)
       this.#trace.push(
         () => `${early.length} more proposals are waiting: ${early[0]?.proposal} to ${early.at(-1)?.proposal}`,
       )
       this.#service = { ...this.#service, waiting: [...this.#service.waiting, ...early] }
     }
 
-    for (const { index, proposal } of all) {
+    for (const waiting of all) {
+      const { index, proposal } = waiting
+      this.accepted.set(proposal, waiting)
       this.#trace.push(() => `serve gets \`accepted\` with index ${index} and term ${term}, for proposal ${proposal}`)
-      const applies = isLone ? this.#commit(index, "the same call") : []
+      const applies = where === "alone" ? this.#commit(index, "the same call") : []
       yield this.#serve([{ type: "accepted", index, term }, ...applies], proposal)
     }
   }
@@ -201,10 +225,10 @@ class ServiceModel {
    * @param call  the words with which the trace refers to the call of `serve` that gets these effects
    */
   #commit(upTo: Index, call: string): readonly Effect[] {
-    const leaders = this.#leaders
-    const first = lastIndex(leaders.committed) + 1
-    leaders.commit(leaders.logOf(leaders.latestTerm), upTo)
-    const entries = leaders.committed.entries.slice(first - leaders.committed.base.index - 1)
+    const history = this.#history
+    const first = lastIndex(history.committed) + 1
+    history.commit(this.#latestLog(), upTo)
+    const entries = history.committed.entries.slice(first - history.committed.base.index - 1)
 
     this.#trace.push(() => {
       if (entries.length === 0) return `${call} gets only \`resetElectionTimer\``
@@ -219,6 +243,11 @@ class ServiceModel {
       this.results.set(`${first + i}/${entry.term}`, result)
       return { type: "apply", index: first + i, entry }
     })
+  }
+
+  #latestLog(): Log {
+    const { logs, latestTerm, committed } = this.#history
+    return logs.get(latestTerm) ?? committed
   }
 
   #serve(effects: readonly Effect[], ...proposal: readonly [string] | readonly []): ServeCall {

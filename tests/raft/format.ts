@@ -1,5 +1,5 @@
 /** Formats servers, logs and events for failure messages. */
-import type { Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
+import type { Json, Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { show, showOnOneLine } from "#suite"
 import { stepSoFar } from "../../workshop/suite/call-trace.ts"
 import { server } from "./build.ts"
@@ -65,12 +65,15 @@ function formatDetails(message: Message): string {
   }
 }
 
+export function formatCommand(command: Json): string {
+  const isLongText = typeof command === "string" && command.length > maxCommandLength
+  return isLongText ? `a string of ${command.length} characters` : show(command)
+}
+
 export function formatEvent(event: RaftEvent): string {
   switch (event.type) {
     case "propose":
-      return typeof event.command === "string" && event.command.length > maxCommandLength
-        ? `propose a string of ${event.command.length} characters`
-        : `propose ${show(event.command)}`
+      return `propose ${formatCommand(event.command)}`
     case "heartbeatTimeout":
       return "heartbeatTimeout"
     case "electionTimeout":

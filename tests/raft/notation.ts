@@ -27,9 +27,10 @@ export function serverOf(text: string): RaftNode {
   let given: Partial<RaftNode> = { currentTerm: 5 }
   for (const phrase of phrasesOf(text)) given = { ...given, ...fieldOf(phrase) }
 
-  const { id = "n1", role = "follower", commitIndex = 0 } = given
+  // Only committed entries are ever discarded.
+  const { id = "n1", role = "follower", commitIndex = given.log?.base.index ?? 0 } = given
   const make = { follower: build.server, candidate: build.candidate, leader: build.leader }[role]
-  return make(id, { lastApplied: commitIndex, ...given })
+  return make(id, { commitIndex, lastApplied: commitIndex, ...given })
 }
 
 /** For each phrase that can describe a server, a function from the phrase's values to the fields that it sets. */

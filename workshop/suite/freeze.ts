@@ -22,7 +22,12 @@ function freezeAll<T>(value: T): void {
 
   Object.freeze(value)
   if (Array.isArray(value)) {
-    for (const part of value) freezeAll(part)
+    // The tests' long logs repeat their entries, and comparing is much faster than `Object.isFrozen`.
+    let previous: unknown
+    for (const part of value) {
+      if (part !== previous) freezeAll(part)
+      previous = part
+    }
   } else {
     for (const key in value) freezeAll(value[key]) // faster than `Object.values`
   }

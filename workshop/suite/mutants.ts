@@ -23,6 +23,8 @@ export interface Variant {
   /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
   readonly edits: readonly Edit[]
+  /** Set if a variant relies on Raft's invariants, and may do anything with an input that no correct cluster produces. */
+  readonly isShortcut?: true
   /** The number of the line in the `.diff` file that has the mutant's heading. */
   readonly line?: number
 }
@@ -78,6 +80,7 @@ interface Draft extends Variant {
   why: string
   readonly breaks: readonly number[]
   readonly edits: { readonly file: string; find: string; replace: string; readonly origin: string }[]
+  isShortcut?: true
   unsafe?: number
   scoreCapReason?: NonNullable<Bug["scoreCapReason"]>
 }
@@ -153,5 +156,6 @@ function addComment(mutant: Draft, comment: string): void {
 
   if (servers !== undefined) mutant.unsafe = Number(servers)
   else if (reason !== undefined) mutant.scoreCapReason = reason
+  else if (comment === "a shortcut") mutant.isShortcut = true
   else mutant.why = `${mutant.why} ${comment}`.trim()
 }

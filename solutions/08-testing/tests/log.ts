@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, Term } from "../../../projects/04-the-log/contract.ts"
 import type { Test } from "../../../projects/08-testing/contract.ts"
 import { forAll, freeze } from "./for-all.ts"
+import { mustBeHandled } from "./possible-logs.ts"
 
 /** Returns all non-decreasing lists of up to `length` terms, each between `from` and `most`. */
 export function termLists(length: number, from: Term = 1, most: Term = 2): readonly (readonly Term[])[] {
@@ -111,8 +112,9 @@ const following: Test = {
     )
 
     for (const { log } of logs) {
-      // The spec leaves open what happens to a message that starts below the base.
-      const specified = messages.filter(({ prevIndex }) => prevIndex >= log.base.index)
+      const specified = messages.filter(({ prevIndex, prevTerm, newEntries }) =>
+        mustBeHandled(log, prevIndex, prevTerm, newEntries),
+      )
       forAll(specified, ({ prevIndex, prevTerm, newEntries }) => {
         const expected = merge(log, prevIndex, prevTerm, newEntries)
         const { success, log: after } = project.appendEntries(log, prevIndex, prevTerm, newEntries)

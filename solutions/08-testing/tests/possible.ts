@@ -1,13 +1,16 @@
 // Decides which states and events can occur in a cluster of correct servers. The tests skip all others, because a
 // correct Raft may do anything in an impossible situation.
 
-import type { AppendEntries, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { lastIndex, termAt } from "../log.ts"
+import type { AppendEntries, Index, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import { lastIndex } from "../log.ts"
 import { commitmentRules, electionRules, findBreach } from "./figure-2.ts"
+import { canAgreeUpTo, canCoexist, hasRisingTerms, lastTerm } from "./possible-logs.ts"
 
 /** No correct cluster has these two situations, but some rules of the specs say what a server must do in them. */
 export const twoLeaders = "two servers lead in one term"
 export const refusalWithIndex = "a refusal has a matchIndex"
+
+const breaksLogMatching = "two logs break Log Matching"
 
 const finishing = [...commitmentRules, ...electionRules]
 
@@ -20,11 +23,25 @@ export const hasWorkLeft = (server: RaftNode): boolean =>
 
 /** Returns the reason why a server in this state never receives this event, or `null` if it can. */
 export function whyImpossible(server: RaftNode, event: RaftEvent): string | null {
-  const { role, currentTerm, log } = server
-  if (role === "candidate" && termAt(log, lastIndex(log)) === currentTerm) {
-    return "a candidate has an entry from its own term"
-  }
+  return whyUnreachable(server) ?? whyNotReceived(server, event)
+}
 
+/** Returns the reason why no correct server is ever in this state, or `null` if one can be. */
+function whyUnreachable(server: RaftNode): string | null {
+  const { role, currentTerm, log, commitIndex, lastApplied } = server
+  if (!hasRisingTerms(log) || lastTerm(log) > currentTerm) return "a log's terms decrease, or exceed currentTerm"
+  if (role === "candidate" && lastTerm(log) === currentTerm) return "a candidate has an entry from its own term"
+  if (lastApplied < log.base.index) return "a server has discarded an entry that it has not applied"
+  if (commitIndex < lastApplied || commitIndex > lastIndex(log)) return "commitIndex is outside the log"
+  if (role !== "leader") return null
+
+  const isInOrder = ([peer, next]: readonly [ServerId, Index]) =>
+    (server.matchIndex[peer] ?? 0) < next && next <= lastIndex(log) + 1
+  return Object.entries(server.nextIndex).every(isInOrder) ? null : "a nextIndex is outside the leader's log"
+}
+
+function whyNotReceived(server: RaftNode, event: RaftEvent): string | null {
+  const { role, currentTerm, log } = server
   switch (event.type) {
     case "AppendEntries":
       return whyNotSent(server, event)
@@ -33,8 +50,11 @@ export function whyImpossible(server: RaftNode, event: RaftEvent): string | null
       return role === "leader" && event.term === currentTerm && event.matchIndex > lastIndex(log)
         ? "a follower confirms an entry that its leader does not have"
         : null
-    case "RequestVote":
-      return event.lastLogTerm >= event.term ? "a candidate has an entry from its own term" : null
+    case "RequestVote": {
+      if (event.lastLogTerm >= event.term) return "a candidate has an entry from its own term"
+      const endOfLog = { base: { index: event.lastLogIndex, term: event.lastLogTerm }, entries: [] }
+      return canCoexist(log, endOfLog) ? null : breaksLogMatching
+    }
     default:
       return null
   }
@@ -44,20 +64,18 @@ export function whyImpossible(server: RaftNode, event: RaftEvent): string | null
 function whyNotSent(server: RaftNode, message: AppendEntries): string | null {
   const { role, currentTerm, leader, log, commitIndex } = server
   const { term, from, prevLogIndex, prevLogTerm, entries } = message
-  if ((entries.at(-1)?.term ?? prevLogTerm) > term) return "a leader has an entry from a later term"
+
+  // A message shows a part of its sender's log, just as a compacted log does.
+  const leadersLog = { base: { index: prevLogIndex, term: prevLogTerm }, entries }
+  if (lastTerm(leadersLog) > term) return "a leader has an entry from a later term"
   if (prevLogIndex < log.base.index) return "a message starts below the base, although project 11 trims it to the base"
-  if (term < currentTerm) return null
   if (term === currentTerm && role === "leader") return twoLeaders
+  if (!canCoexist(log, leadersLog)) return breaksLogMatching
+  if (term < currentTerm) return null
 
   // A leader has every committed entry. It also has the whole of a log that ends with an entry from its own term.
-  const shared = termAt(log, lastIndex(log)) === term ? lastIndex(log) : commitIndex
-  const leadersTerms = [prevLogTerm, ...entries.map((entry) => entry.term)]
-  const conflicts = leadersTerms.some((leadersTerm, i) => {
-    const index = prevLogIndex + i
-    const ownTerm = termAt(log, index)
-    return index <= shared && ownTerm !== undefined && ownTerm !== leadersTerm
-  })
-  if (conflicts) return "a leader lacks an entry that is committed, or that it has sent itself"
+  const shared = lastTerm(log) === term ? lastIndex(log) : commitIndex
+  if (!canAgreeUpTo(log, leadersLog, shared)) return "a leader lacks an entry that is committed, or that it has sent"
 
   return term === currentTerm && leader !== null && leader !== from ? twoLeaders : null
 }

@@ -20,18 +20,15 @@ export type Recording = readonly (readonly number[])[]
  */
 const boundaries = [8, 10, 10, 10, 16, 20, 32, 50, 64, 100, 100, 100, 100, 128, 256]
 /** The boundaries for the rare runs that have long logs. */
-const largeBoundaries = [500, 1000, 1000, 1024, 5000]
+const largeBoundaries = [500, 1000, 1024]
 /** Powers of 2 and 10. Large indexes and terms are chosen near these, to expose overflows and comparisons as text. */
-const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9, 2 ** 31, 2 ** 32, 2 ** 40]
+export const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9, 2 ** 31, 2 ** 32, 2 ** 40]
 
 /** Every 24th seed makes a long run, whose boundary is one of the `largeBoundaries`. */
 const seedsPerLongRun = 24
 
 /** Once a run has generated more entries than this, all its further batches of entries are short. */
 const maxEntriesForLongBatch = 400
-
-/** A run that has generated more entries than this is slow, so it is given fewer moves. */
-export const slowRunEntries = 2000
 
 /** Most results of `usuallySmall` and `batchLength` are below this limit. */
 const smallLimit = 4
@@ -83,10 +80,7 @@ export class Choices {
    * result for too long, or that misbehaves after counting many equal events.
    */
   #repetition = { period: 0, left: 0 }
-  /**
-   * The number of log entries generated so far, which indicates how slow each step is. A batch with huge commands adds
-   * `slowRunEntries` to it.
-   */
+  /** The number of log entries generated so far, which indicates how slow each step is. */
   entriesGenerated = 0
 
   constructor(source: number | Recording) {
@@ -116,18 +110,16 @@ export class Choices {
 
   /**
    * Begins the group of choices for the next move, and sometimes starts a repetition of earlier moves.
-   * @returns false if the run is over: it has `maxGroups` groups (about half as many if it is slow), or the replayed
-   * recording has ended. A repetition that has begun may exceed `maxGroups`.
+   * @returns false if the run is over: it has `maxGroups` groups, or the replayed recording has ended. A repetition that
+   * has begun may exceed `maxGroups`.
    */
   beginMove(maxGroups: number): boolean {
     this.#repetition.left--
-    const isSlow = this.entriesGenerated > slowRunEntries
-    const isRepeating = this.#repetition.left > 0 && !isSlow
+    const isRepeating = this.#repetition.left > 0
 
     let limit = maxGroups
     if (this.#replayed) limit = this.#replayed.length
     else if (isRepeating) limit = Infinity
-    else if (isSlow) limit = maxGroups / 2 + 3
     if (this.recorded.length >= limit) return false
 
     if (!isRepeating && this.#random.chance(0.1)) {

@@ -1,7 +1,6 @@
 /**
- * Invents a valid history of a cluster for the safety tests (see `safety-test.ts`): the log of each term's leader, and
- * which entries are committed. The tests take the logs of their servers and the entries of their messages from this
- * history.
+ * Invents a valid history of a cluster (see `history.ts`) for a random run of the safety tests. The run takes the logs
+ * of its servers and the entries of its messages from this history.
  *
  * A new leader's log begins as a prefix of an earlier leader's log, has all committed entries, and afterwards only
  * grows. So all logs and messages taken from here satisfy Log Matching and Leader Completeness (Figure 3).
@@ -10,11 +9,12 @@
  * changing its recorded choices (see `choices.ts`). If one choice decided whether another is drawn, changing it would
  * give all later choices a different meaning.
  */
-import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
-import { emptyJsonValues, compacted, entryOf } from "../build.ts"
-import { lastIndex, termAt } from "../reference.ts"
-import { slowRunEntries, type Choices } from "./choices.ts"
-import { compactedTo, truncatedAt, sharedUpTo } from "./logs.ts"
+import type { Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
+import { emptyJsonValues, entryOf } from "../build.ts"
+import { lastIndex } from "../reference.ts"
+import type { Choices } from "./choices.ts"
+import { History } from "./history.ts"
+import { batchOf, compactedTo, truncatedAt, sharedUpTo, type Batch } from "./logs.ts"
 
 /**
  * Keys that mean something to JavaScript, to Raft or to a client's protocol. In a command, they are data like any
@@ -61,29 +61,14 @@ const edgeCaseCommands: readonly Json[] = [
   withSpecialKeys(["b", "a", [{}]]),
 ]
 
-/** A command for testing limits on size: two of these commands together exceed a megabyte. */
-const hugeCommand = "x".repeat(600_000)
-const hugeCommandsPerBatch = 2
-
 /** Only this many entries at the start of a batch get one of the `edgeCaseCommands`. */
 const edgeCaseCommandsPerBatch = 4
 
-/** The entries of one AppendEntries, with the index and term of the entry before them. */
-export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
-
-/** The invented history of one run. It grows as the run goes on. */
-export class LeaderLogs {
-  /** The latest term that has had a leader. */
-  latestTerm: Term
-  /** A log that holds just the committed entries. */
-  committed: Log
-  /** The log of each term's leader, without any compaction since the start of the run. */
-  readonly logs = new Map<Term, Log>()
+/** The invented history of one random run. It grows as the run goes on. */
+export class LeaderLogs extends History {
   readonly #choose: Choices
   /** If set, clients propose this same command throughout the run. */
   readonly #repeatedCommand: Json | undefined
-  /** Whether a batch in this run may contain `hugeCommand`. */
-  readonly #allowsHugeCommands: boolean
   /**
    * The `prevLogIndex` of the latest batch that began after an entry which the follower lacked. A later batch may be
    * made to end exactly there, which exposes a follower that has kept the refused entries.
@@ -96,19 +81,15 @@ export class LeaderLogs {
    * without long logs.
    */
   constructor(choose: Choices, maxPastLeaders = 3) {
+    const hasBase = choose.chance(0.4)
+    const base = { index: 1 + choose.usuallySmall(), term: 1 + choose.usuallySmall() }
+    super(hasBase ? base : { index: 0, term: 0 })
     this.#choose = choose
 
-    const hasBase = choose.chance(0.4)
-    const index = 1 + choose.usuallySmall()
-    const term = 1 + choose.usuallySmall()
     const repeats = choose.chance(0.2)
     const command = choose.pick(edgeCaseCommands)
     this.#repeatedCommand = repeats ? command : undefined
-    this.#allowsHugeCommands = choose.chance(0.05)
 
-    this.committed = hasBase ? compacted(index, term) : compacted(0, 0)
-    this.latestTerm = this.committed.base.term
-    this.logs.set(this.latestTerm, this.committed)
     if (hasBase && maxPastLeaders > 0) this.appendRandomEntries(this.latestTerm)
     for (let i = 0; i < maxPastLeaders; i++) {
       choose.beginGroup()
@@ -161,26 +142,13 @@ export class LeaderLogs {
     return truncatedAt(log, lastIndex(log) - missing)
   }
 
-  /** Whether a log has all committed entries. */
-  hasAllCommitted(log: Log): boolean {
-    const index = lastIndex(this.committed)
-    return termAt(log, index) === termAt(this.committed, index)
-  }
-
   /** Makes the leader of `term` append a random number of entries, perhaps none. Returns its new log. */
   appendRandomEntries(term: Term): Log {
     const log = this.logOf(term)
-    let count = this.#choose.batchLength()
+    const count = this.#choose.batchLength()
     const hasEdgeCase = this.#choose.chance(0.2)
     const edgeCase = this.#choose.pick(edgeCaseCommands)
     const command = hasEdgeCase ? edgeCase : this.#repeatedCommand
-
-    const isHuge =
-      this.#choose.chance(0.7) && this.#allowsHugeCommands && this.#choose.entriesGenerated < slowRunEntries
-    if (isHuge) {
-      this.#choose.entriesGenerated += slowRunEntries
-      count += hugeCommandsPerBatch + 1
-    }
 
     // `entryOf` gives an entry an empty value, such as `""` or `[]`, as its command if its selector ends in 20 to 31.
     // The selector is normally the entry's index. But then shrinking could not shorten a log below 20 entries without
@@ -192,27 +160,10 @@ export class LeaderLogs {
 
     const entries = [...log.entries]
     for (let i = 0; i < count; i++) {
-      if (isHuge && i < hugeCommandsPerBatch) entries.push({ term, command: hugeCommand })
-      else if (command !== undefined && i < edgeCaseCommandsPerBatch) entries.push({ term, command })
+      if (command !== undefined && i < edgeCaseCommandsPerBatch) entries.push({ term, command })
       else entries.push(entryOf(lastIndex(log) + 1 + i, term, firstSelector + i))
     }
     return this.record(term, { base: log.base, entries })
-  }
-
-  /**
-   * Records `log` as the log of the leader of `term`. If the leader has compacted it, the discarded entries are put
-   * back first. Returns the recorded log.
-   */
-  record(term: Term, log: Log): Log {
-    const whole = this.#uncompacted(log)
-    this.logs.set(term, whole)
-    this.latestTerm = Math.max(this.latestTerm, term)
-    return whole
-  }
-
-  /** Records that the entries of `log` up to `index` are committed. */
-  commit(log: Log, index: Index): void {
-    if (index > lastIndex(this.committed)) this.committed = truncatedAt(this.#uncompacted(log), index)
   }
 
   /**
@@ -229,11 +180,6 @@ export class LeaderLogs {
     const lags = this.#choose.chance(0.2)
     const lag = this.#choose.upTo(committed - log.base.index)
     return lags ? committed - lag : committed
-  }
-
-  /** The index up to which a log's entries are committed, whether or not its server knows. */
-  committedIn(log: Log): Index {
-    return sharedUpTo(log, this.committed)
   }
 
   /**
@@ -272,33 +218,12 @@ export class LeaderLogs {
    * Chooses consecutive entries of the leader's log to send to a follower.
    * @param extent  with `"all"`, the batch has exactly the entries that the follower lacks
    */
-  batchOf(leaderLog: Log, followerLog: Log, extent?: "all"): Batch {
+  chooseBatch(leaderLog: Log, followerLog: Log, extent?: "all"): Batch {
     const first = leaderLog.base.index
     const last = lastIndex(leaderLog)
     const shared = sharedUpTo(leaderLog, followerLog)
     const { prevLogIndex, count } =
       extent === "all" ? { prevLogIndex: shared, count: last - shared } : this.#chooseSpan(first, shared, last)
-
-    // Copy the entries, with their keys in a different order, as a real network might. This exposes code that compares
-    // entries by identity or as JSON text.
-    const entries = [...leaderLog.entries]
-      .slice(prevLogIndex - first, prevLogIndex - first + count)
-      .map(({ command, term }) => ({ command: typeof command === "object" ? copyOf(command) : command, term }))
-    return { prevLogIndex, prevLogTerm: termAt(leaderLog, prevLogIndex) ?? 0, entries }
+    return batchOf(leaderLog, prevLogIndex, count)
   }
-
-  /**
-   * Puts back the entries that were discarded from `log` during the run. They are committed, so `committed` has them.
-   */
-  #uncompacted(log: Log): Log {
-    const { base, entries } = truncatedAt(this.committed, log.base.index)
-    return { base, entries: entries.length === 0 ? log.entries : entries.concat(log.entries) }
-  }
-}
-
-/** Returns a shallow copy of a command. The copy of an object has its keys in reverse order. */
-function copyOf(command: Extract<Json, object | null>): Json {
-  if (command === null) return null
-  if (Array.isArray(command)) return [...command]
-  return Object.fromEntries(Object.entries(command).reverse())
 }

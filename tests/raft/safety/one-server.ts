@@ -7,7 +7,7 @@
 import { isEqual } from "#suite"
 import type { Message, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
-import { lastIndex, termAt } from "../reference.ts"
+import { canCoexist, lastIndex, termAt } from "../reference.ts"
 import type { Trace } from "./safety-test.ts"
 import type { Choices } from "./choices.ts"
 import { LeaderLogs } from "./leader-logs.ts"
@@ -21,7 +21,6 @@ import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.
  *
  *     entries     an AppendEntries arrives
  *     successes   successful replies to AppendEntries arrive from some followers
- *     outage      one kind of timeout, or a rival's RequestVote, is repeated many times
  *     again       an earlier message arrives a second time
  *     members     a membership change begins or ends
  *     request     a RequestVote arrives
@@ -35,7 +34,6 @@ const moves = [
   { name: "refusal", follower: 2, candidate: 2, leader: 3 },
   { name: "timeout", follower: 2.5, candidate: 2, leader: 0.5 },
   { name: "becomeLeader", follower: 1.5, candidate: 1, leader: 1.5 },
-  { name: "outage", follower: 0.25, candidate: 0.25, leader: 0.25 },
   { name: "again", follower: 2, candidate: 2, leader: 2 },
   { name: "restart", follower: 0.5, candidate: 0.5, leader: 0.2 },
   { name: "compact", follower: 1, candidate: 0.5, leader: 1 },
@@ -51,12 +49,6 @@ const maxRunLength = 24
 
 /** The usual sizes are repeated, so that they are picked more often. */
 const clusterSizes = [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11]
-
-/**
- * An outage (a long series of timeouts or vote requests) takes many steps, which are slow with long logs. So the series
- * is skipped once the run has generated this many entries.
- */
-const maxEntriesForOutage = 300
 
 /** The moves and their weights for a server in this role. Before project 7, there are no RequestVotes and no votes. */
 function movesFor(role: RaftNode["role"]) {
@@ -109,8 +101,6 @@ class RestOfCluster {
     switch (move) {
       case "heartbeat":
         return yield* server.receive({ type: "heartbeatTimeout" })
-      case "outage":
-        return yield* this.#outage()
       case "propose":
         return yield* server.receive({ type: "propose", command: this.#leaders.command() })
       case "entries":
@@ -130,7 +120,7 @@ class RestOfCluster {
       case "restart":
         return server.restart()
       case "compact":
-        return server.compact()
+        return server.compact(this.#leaders)
       case "members":
         return this.#changeMembers()
       case "request":
@@ -144,31 +134,6 @@ class RestOfCluster {
     if (!message) return
     this.#sent.push(message)
     yield* this.server.receive(message)
-  }
-
-  /**
-   * Repeats one event many times, as during a long outage, and then proposes a command. The project has no clock, but
-   * it might count such events to measure time, for example to let a vote expire.
-   */
-  *#outage(): Generator<WatchedStep> {
-    const { server } = this
-    const { currentTerm } = this.server.node
-    const from = this.#chooseSender()
-    const kind = this.#choose.pick(
-      hasElections() ? (["heartbeat", "timeout", "rival"] as const) : (["heartbeat"] as const),
-    )
-    // Most counts are just above a round number at which such a counter might trigger something.
-    const count = this.#choose.pick(kind === "heartbeat" ? [4, 11, 21, 21, 21, 31, 51, 101] : [4, 11, 11, 21])
-
-    for (let i = 0; i < count && this.#choose.entriesGenerated < maxEntriesForOutage; i++) {
-      if (kind === "rival") yield* this.#send(this.#requestVote(server.node.currentTerm + 1, from))
-      else yield* this.makeMove(kind)
-    }
-
-    yield* this.makeMove("propose")
-    if (server.node.role !== "leader" && this.#choose.chance(0.5)) {
-      yield* this.#send(this.#appendEntries(currentTerm, from))
-    }
   }
 
   /**
@@ -291,7 +256,7 @@ class RestOfCluster {
     }
 
     const leaderCommit = this.#leaders.commitIndexOf(term, log)
-    const batch = this.#leaders.batchOf(log, server.node.log, extent)
+    const batch = this.#leaders.chooseBatch(log, server.node.log, extent)
     return { type: "AppendEntries", from, to: server.id, term, leaderCommit, ...batch }
   }
 
@@ -361,7 +326,9 @@ class RestOfCluster {
 
     const lastLogTerm = Math.min(last.term, term - 1)
     if (lastLogTerm < 1) return build.requestVote(from, id, term)
-    return build.requestVote(from, id, term, last.index, lastLogTerm)
+
+    const isPossible = canCoexist(log, build.compacted(last.index, lastLogTerm))
+    return isPossible ? build.requestVote(from, id, term, last.index, lastLogTerm) : undefined
   }
 
   #sentBy(from: ServerId, term: Term): readonly Message[] {

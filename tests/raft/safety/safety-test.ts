@@ -3,8 +3,8 @@
  * or corrupt data. Other tests demand the right result, so they also fail if a server merely does too little, throws,
  * returns the wrong shape or changes an argument. Here, none of those counts in itself: see ADR 14.
  *
- * The tests of a project share randomly generated runs (sequences of steps), and each test checks its invariant after
- * every step.
+ * The tests of a project share their runs (sequences of steps), and each test checks its invariant after every step.
+ * Most runs are random. The others follow a script, with large logs, commands, clusters or numbers: see `scales.ts`.
  */
 import type * as z from "zod"
 import { test, TestFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
@@ -62,24 +62,23 @@ interface Invariant<T> {
 }
 
 /**
- * A generator of runs, and how many runs to make with it. The seeds are 0, 1, 2 and so on, so the same code always gets
- * the same verdict.
+ * A generator of random runs, and how many runs to make with it, or else the script of a single run. The seeds are 0, 1,
+ * 2 and so on, so the same code always gets the same verdict.
  */
-interface Runs<T> {
-  readonly run: RunGenerator<T>
-  readonly seeds: number
-}
+export type Runs<T> =
+  { readonly run: RunGenerator<T>; readonly seeds: number } | { readonly script: (trace: Trace) => Iterable<T> }
 
 /**
  * Defines one test for each invariant. Their titles and rules are in `workshop/course/safety.ts`.
+ * @param runs  called only if one of the tests runs, since large commands take time to build
  * @param testOptions  passed on to each `test`
  */
 export function defineSafetyTests<T extends Observation>(
-  runs: readonly Runs<T>[],
+  runs: () => readonly Runs<T>[],
   invariants: readonly Invariant<T>[],
   testOptions: { readonly weight?: number } = {},
 ): void {
-  const sharedRuns = perProject(() => new SharedRuns(runs, invariants))
+  const sharedRuns = perProject(() => new SharedRuns(runs(), invariants))
 
   for (const [i, { id, progress }] of invariants.entries()) {
     const { rules, title } = safetyTests[id]
@@ -127,8 +126,14 @@ interface UnsafeRun<T> {
 const isWellFormed = ({ steps }: UnsafeRun<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
 
-const shortestFirst = (a: UnsafeRun<Observation>, b: UnsafeRun<Observation>): number =>
-  a.trace.length - b.trace.length || a.choices.entriesGenerated - b.choices.entriesGenerated
+/** Whether a run made no random choices. Such a run cannot be shrunk. */
+const isScripted = ({ choices }: UnsafeRun<Observation>): boolean => choices.recorded[0]?.length === 0
+
+/** Orders failing runs by how easy they will be to read. Scripted runs keep their order, in which sizes grow. */
+function simplestFirst(a: UnsafeRun<Observation>, b: UnsafeRun<Observation>): number {
+  if (isScripted(a) || isScripted(b)) return Number(isScripted(a)) - Number(isScripted(b))
+  return a.trace.length - b.trace.length || a.choices.entriesGenerated - b.choices.entriesGenerated
+}
 
 /**
  * After the project has run into this many endless loops, no more runs are made, and the tests judge the runs so far.
@@ -157,6 +162,18 @@ function shrinkTriesFor({ steps, choices }: UnsafeRun<Observation>): number {
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
+interface PendingRun<T> {
+  readonly run: RunGenerator<T>
+  readonly seed: number
+}
+
+function pendingRunsOf<T>(runs: Runs<T>): readonly PendingRun<T>[] {
+  if ("script" in runs) return [{ run: (_, trace) => runs.script(trace), seed: 0 }]
+
+  const { run, seeds } = runs
+  return Array.from({ length: seeds * settings().thoroughness }, (_, seed) => ({ run, seed }))
+}
+
 /** Makes all runs on one project, and keeps what they find for the tests that share them. */
 class SharedRuns<T extends Observation> {
   /** The tests whose `MinimumProgress` the project has made. */
@@ -165,15 +182,13 @@ class SharedRuns<T extends Observation> {
   firstError: TestFailure | undefined
   readonly #invariants: readonly Invariant<T>[]
   /** The runs that are still to be made. */
-  readonly #pending: { readonly run: RunGenerator<T>; readonly seed: number }[]
+  readonly #pending: PendingRun<T>[]
   readonly #unsafeRuns: UnsafeRun<T>[] = []
   #endlessLoops = 0
 
   constructor(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]) {
     this.#invariants = invariants
-    this.#pending = runs.flatMap(({ run, seeds }) =>
-      Array.from({ length: seeds * settings().thoroughness }, (_, seed) => ({ run, seed })),
-    )
+    this.#pending = runs.flatMap(pendingRunsOf)
   }
 
   /** Makes the runs that have not been made yet. A run that hangs is skipped. */
@@ -218,7 +233,7 @@ class SharedRuns<T extends Observation> {
   /** Takes the shortest run that fails the test `id`, and returns it shrunk. Returns `undefined` if no run fails it. */
   simplestFailingRun(id: SafetyId): UnsafeRun<T> | undefined {
     const failing = this.#unsafeRuns.filter(({ violations }) => violations.has(id))
-    const first = failing.toSorted(shortestFirst).find(isWellFormed)
+    const first = failing.toSorted(simplestFirst).find(isWellFormed)
     if (!first || settings().isVerdictOnly) return first
 
     const reductions = [first]

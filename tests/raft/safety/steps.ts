@@ -132,18 +132,26 @@ export const unconfirmedMatchIndex: ViolationFinder<WatchedStep> = (step) => {
   return null
 }
 
-/** Finds a server that lowers its term, or that withdraws or changes its vote within a term. */
-export const forgottenTermOrVote: ViolationFinder<WatchedStep> = ({ before, after }) => {
-  if (after.currentTerm < before.currentTerm) return `it goes back to term ${after.currentTerm}`
+/** Whether `candidate` is known to have won the server's current term. A vote for it can no longer elect anybody. */
+export const isWinner = ({ after, server }: WatchedStep, candidate: ServerId | null): boolean =>
+  candidate === server.receivedIn(after.currentTerm).leader?.id
 
-  const isKept =
-    after.currentTerm > before.currentTerm || before.votedFor === null || after.votedFor === before.votedFor
-  return isKept ? null : `it had voted for ${before.votedFor} in this term, and now votedFor is ${after.votedFor}`
+/**
+ * Finds a server that lowers its term, or that withdraws or changes its vote within a term. Changing it to the winner of
+ * that term is harmless, because the server still refuses every other candidate.
+ */
+export const forgottenTermOrVote: ViolationFinder<WatchedStep> = (step) => {
+  const { before, after } = step
+  if (after.currentTerm < before.currentTerm) return `it goes back to term ${after.currentTerm}`
+  if (after.currentTerm > before.currentTerm || before.votedFor === null) return null
+  if (after.votedFor === before.votedFor || isWinner(step, after.votedFor)) return null
+
+  return `it had voted for ${before.votedFor} in this term, and now votedFor is ${after.votedFor}`
 }
 
 /** Whether the server commits an entry that no leader has committed so far. */
 const isFirstToCommit = ({ before, after, server }: WatchedStep): boolean =>
-  after.commitIndex > before.commitIndex && after.commitIndex > server.leaders.committedIn(after.log)
+  after.commitIndex > before.commitIndex && after.commitIndex > server.history.committedIn(after.log)
 
 /** Returns a predicate: whether a server has confirmed the entry at the leader's new commitIndex. */
 const hasCopy = (step: WatchedStep) => (peer: ServerId) => confirmedBy(step, peer) >= step.after.commitIndex

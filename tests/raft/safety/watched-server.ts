@@ -25,6 +25,7 @@ import { changeResult, stepResult } from "../shapes.ts"
 import { inTerm } from "../stepped-cluster.ts"
 import { lenientSubject, returnsAnything } from "./mutated-arguments.ts"
 import type { Observation, Trace } from "./safety-test.ts"
+import type { History } from "./history.ts"
 import type { LeaderLogs } from "./leader-logs.ts"
 import { lastTermOf } from "./logs.ts"
 import type { Members } from "./members.ts"
@@ -80,15 +81,15 @@ export class WatchedServer {
    */
   mayHaveStaleFields = false
   readonly id: ServerId
-  readonly leaders: LeaderLogs
+  readonly history: History
   readonly #trace: Trace
   readonly #receivedByTerm = new Map<Term, ReceivedInTerm>()
 
-  constructor(node: RaftNode, leaders: LeaderLogs, trace: Trace) {
+  constructor(node: RaftNode, history: History, trace: Trace) {
     this.node = node
     this.members = node
     this.id = node.id
-    this.leaders = leaders
+    this.history = history
     this.#trace = trace
 
     if (node.votedFor !== null) this.receivedIn(node.currentTerm).eligible.add(node.votedFor)
@@ -151,7 +152,7 @@ export class WatchedServer {
       // `restarted` returns exactly the contract's fields. If the state has more fields, the student has added them.
       this.mayHaveStaleFields = Object.keys(before).length > Object.keys(restarted(before)).length
       this.node = leader(id, { ...before, nextIndex: {}, matchIndex: {} })
-      this.leaders.record(term, before.log)
+      this.history.record(term, before.log)
       return
     }
 
@@ -172,8 +173,9 @@ export class WatchedServer {
     this.replaceState("crashes and restarts", { ...saved, commitIndex: base.index, lastApplied: base.index })
   }
 
-  compact(): void {
-    const log = this.leaders.compact(this.node.log, Math.min(this.node.commitIndex, this.node.lastApplied))
+  /** Discards a random number of applied entries. */
+  compact(leaders: LeaderLogs): void {
+    const log = leaders.compact(this.node.log, Math.min(this.node.commitIndex, this.node.lastApplied))
     if (log.base.index > this.node.log.base.index) {
       this.replaceState(`discards its entries up to ${log.base.index}, for a snapshot`, { ...this.node, log })
     }
@@ -196,9 +198,9 @@ export class WatchedServer {
     this.node = after
     const hasNewLeaderLog = after.role === "leader" && (after.log !== before.log || before.role !== "leader")
     if (hasNewLeaderLog) {
-      this.leaders.record(after.currentTerm, after.log)
+      this.history.record(after.currentTerm, after.log)
     }
-    this.leaders.commit(after.log, after.commitIndex)
+    this.history.commit(after.log, after.commitIndex)
   }
 
   /** Records what a message tells the server. Returns the sender's log, if the sender is a leader. */
@@ -213,7 +215,7 @@ export class WatchedServer {
       received.confirmed.set(from, Math.max(event.matchIndex, received.confirmed.get(from) ?? 0))
     }
 
-    const log = event.type === "AppendEntries" ? this.leaders.logs.get(event.term) : undefined
+    const log = event.type === "AppendEntries" ? this.history.logs.get(event.term) : undefined
     if (log) received.leader = { id: from, log }
     return log
   }

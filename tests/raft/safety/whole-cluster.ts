@@ -77,7 +77,7 @@ export function* wholeClusterRun(choose: Choices, trace: Trace): Generator<Watch
       case "restart":
         return anyone.restart()
       case "compact":
-        return anyone.compact()
+        return anyone.compact(leaders)
     }
   }
 
