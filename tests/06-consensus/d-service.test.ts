@@ -176,7 +176,7 @@ group("6g", "Corner cases in the service", () => {
   serviceRows(`
     6g.7 [13] answers of all types are in index order, not in proposal order
       old 2/1, new 3/4, last 4/4 | apply 2/4 3/4 4/4          | overwritten old, applied new 2, applied last 3
-      b 2/1, a 1/1               | apply 1/1 2/1              | applied a 1, applied b 2
+      b 3/1, a 2/2               | apply 1/1 2/2              | applied a 2, overwritten b
       a 1/1, b 5/1               | r: apply 1/1, refused null | applied a 1, refused r null, waiting b
   `)
 
@@ -225,7 +225,12 @@ group("6g", "Corner cases in the service", () => {
     const examples = fc.tuple(proposals, anyIndex, anyTerm, fc.constantFrom(...boundaryOffsets))
 
     forAll(examples, ([waiting, appliedIndex, appliedTerm, offsets]) => {
-      const named = waiting.map(([index, term], i) => ({ index, term, name: `p${i}` }))
+      // Earlier entries have been applied, so nothing waits for them. Proposals are accepted in the order of their terms,
+      // and within a term in the order of their indexes.
+      const named = waiting
+        .map(([index, term], i) => ({ index, term, name: `p${i}` }))
+        .filter(({ index }) => index >= appliedIndex)
+        .toSorted((a, b) => a.term - b.term || a.index - b.index)
 
       const expected: string[] = []
       const undecided: string[] = []

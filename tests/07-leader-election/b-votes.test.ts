@@ -3,7 +3,7 @@
 import { test, forAll, group } from "#suite"
 import fc from "fast-check"
 import { requestVote, server } from "../raft/build.ts"
-import { logs } from "../raft/two-logs.ts"
+import { logsOfOneCluster } from "../raft/two-logs.ts"
 import { project, row, rows } from "./project.ts"
 
 group("7b", "Voting", () => {
@@ -39,7 +39,7 @@ group("7b", "Voting", () => {
     7b.7 [8] if two logs end with the same term, the longer one is more up to date
       log 1 3 3 | RequestVote, lastLog 4/3         | voteGranted
       log 1 3 3 | RequestVote, lastLog 2/3         | voteGranted false
-      log 1 3 3 | RequestVote, term 6, lastLog 1/3 | voteGranted false
+      log 3 3 3 | RequestVote, term 6, lastLog 1/3 | voteGranted false
 
     7b.8 [8] a candidate whose log is as up to date as the voter's gets the vote, even if both logs are empty
       log 1 3 3 | RequestVote, lastLog 3/3 | voteGranted
@@ -47,17 +47,17 @@ group("7b", "Voting", () => {
       log 1 3 3 | RequestVote, lastLog 0/0 | voteGranted false
 
     7b.9 [7 8] a server with a compacted log votes correctly, even if the log has no entries
-      log (4/2) 3 | RequestVote, lastLog 5/3 | voteGranted
-      log (4/2) 3 | RequestVote, lastLog 4/3 | voteGranted false
-      log (4/2)   | RequestVote, lastLog 4/2 | voteGranted
-      log (4/2)   | RequestVote, lastLog 3/2 | voteGranted false
-      log (4/2)   | RequestVote, lastLog 9/1 | voteGranted false
+      log (4/2) 3   | RequestVote, lastLog 5/3 | voteGranted
+      log (4/2) 3 3 | RequestVote, lastLog 5/3 | voteGranted false
+      log (4/2)     | RequestVote, lastLog 4/2 | voteGranted
+      log (4/2)     | RequestVote, lastLog 3/2 | voteGranted false
+      log (4/2)     | RequestVote, lastLog 9/1 | voteGranted false
   `)
 
   test("7b.10", [7, 8, 9], "for any two logs, the vote is granted or refused correctly", () => {
     forAll(
-      fc.tuple(logs, logs, fc.constantFrom(9, 10)),
-      ([voterLog, candidateLog, term]) => {
+      fc.tuple(logsOfOneCluster, fc.constantFrom(9, 10)),
+      ([[voterLog, candidateLog], term]) => {
         const voterTerm = voterLog.at(-1) ?? 0
         const candidateTerm = candidateLog.at(-1) ?? 0
         const isUpToDate =
@@ -67,7 +67,8 @@ group("7b", "Voting", () => {
         const answer = isUpToDate ? "voteGranted, votedFor n2" : "voteGranted false, votedFor null"
         row(`currentTerm 9, log ${voterLog.join(" ")} | ${request} | ${answer}`)
       },
-      ([voterLog, candidateLog]) => `a voter with terms ${String(voterLog)}, a candidate with ${String(candidateLog)}`,
+      ([[voterLog, candidateLog]]) =>
+        `a voter with terms ${String(voterLog)}, a candidate with ${String(candidateLog)}`,
       200,
     )
   })

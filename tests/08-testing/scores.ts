@@ -140,6 +140,15 @@ const notScored = [
   "serves-five-thousand",
   "vote-null-not-counted",
   "ballot-null-not-counted",
+  "log-deep-command-cut",
+  "log-keeps-last-100000",
+  "rep-skips-large-entry",
+  "rep-match-as-float",
+  "commit-log-end-if-full",
+  "commit-if-one-voter",
+  "waiting-evicted",
+  "vote-becomes-leader",
+  "votes-in-32-bits",
 ]
 
 /** Rafts with a planted bug, split by whether the bug is in the students' catalogue. */

@@ -1,6 +1,8 @@
 /** Random logs for property-based tests (`forAll`), each represented as a list of its entries' terms. */
 import fc from "fast-check"
 import type { Term } from "../../projects/03-planning/contract.ts"
+import { logOf } from "./build.ts"
+import { canCoexist } from "./reference.ts"
 
 export { merge, termLists } from "./reference.ts"
 
@@ -17,7 +19,12 @@ function rising(from: Term, termIncrements: readonly number[]): readonly Term[] 
 }
 
 /** A random log of up to five entries. */
-export const logs = increments.map((termIncrements) => rising(1, termIncrements))
+const logs = increments.map((termIncrements) => rising(1, termIncrements))
+
+/** Two random logs that servers of one cluster can have. */
+export const logsOfOneCluster = fc
+  .tuple(logs, logs)
+  .filter(([one, other]) => canCoexist(logOf(...one), logOf(...other)))
 
 /**
  * The logs of a follower and a leader, and `message`, an AppendEntries with some of the leader's entries in the

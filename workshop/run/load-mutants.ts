@@ -97,8 +97,15 @@ export function mutantsOfExports(stage: Stage): Mutants {
   }
 }
 
+/**
+ * The mutants of projects 4 to 7 on which students' own tests and tools are tried. Shortcuts are left out, because a
+ * student's tests may take the spec at its word, and call a function with arguments that no cluster produces.
+ */
 export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] {
-  return raftStages.map((stage) => ({ stage, ...mutantsOfExports(stage) }))
+  return raftStages.map((stage) => {
+    const { bugs, variants } = mutantsOfExports(stage)
+    return { stage, bugs, variants: variants.filter(({ isShortcut }) => !isShortcut) }
+  })
 }
 
 /**

@@ -2,18 +2,18 @@
  * Lets `verify` run project 11's suite on the variants of projects 4 to 7. Project 11 runs on the student's own
  * projects 4 to 7, so its suite must also pass on their variants.
  */
-import { folder, fullStage, replicationStage, type Stage } from "../course/stages.ts"
+import { folder, fullStage, raftStages, replicationStage, type Stage } from "../course/stages.ts"
 import type { Edit, Variant } from "../suite/mutants.ts"
 import type { TestInfo } from "../suite/protocol.ts"
-import { mutantName, raftMutants, loadMutants } from "../run/load-mutants.ts"
+import { mutantName, mutantsOfExports, loadMutants } from "../run/load-mutants.ts"
 import { groupOf } from "../course/required.ts"
 
 /** The variants of projects 4 to 7, as variants of `stage`. */
 export function earlierVariants(stage: Stage): readonly Variant[] {
   if (stage !== fullStage) return []
 
-  return raftMutants().flatMap(({ stage: earlier, variants }) =>
-    variants.map((variant) => ({
+  return raftStages.flatMap((earlier) =>
+    mutantsOfExports(earlier).variants.map((variant) => ({
       ...variant,
       id: mutantName(earlier, variant),
       edits: variant.edits.map((edit) => fromOtherProject(earlier, edit)),

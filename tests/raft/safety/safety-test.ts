@@ -62,11 +62,20 @@ interface Invariant<T> {
 }
 
 /**
- * A generator of random runs, and how many runs to make with it, or else the script of a single run. The seeds are 0, 1,
- * 2 and so on, so the same code always gets the same verdict.
+ * A generator of runs, and how many runs to make with it. The seeds are 0, 1, 2 and so on, so the same code always gets
+ * the same verdict.
  */
-export type Runs<T> =
-  { readonly run: RunGenerator<T>; readonly seeds: number } | { readonly script: (trace: Trace) => Iterable<T> }
+interface RandomRuns<T> {
+  readonly run: RunGenerator<T>
+  readonly seeds: number
+}
+
+/** A single run that makes no random choices. */
+export interface ScriptedRun<T> {
+  readonly script: (trace: Trace) => Iterable<T>
+}
+
+type Runs<T> = RandomRuns<T> | ScriptedRun<T>
 
 /**
  * Defines one test for each invariant. Their titles and rules are in `workshop/course/safety.ts`.

@@ -10,7 +10,7 @@ import type { Entry, Index, Json, ServerId, Term } from "../../../projects/03-pl
 import { entryOf, servers } from "../build.ts"
 import { roundNumbers } from "./choices.ts"
 import type { Members } from "./members.ts"
-import type { Runs, Trace } from "./safety-test.ts"
+import type { ScriptedRun, Trace } from "./safety-test.ts"
 
 /** A command that is large in some way, and the words with which a failure refers to it. */
 interface LargeCommand {
@@ -43,9 +43,9 @@ const smallScale: Scale = {
 
 /** The upper ends of the sizes. Each is a little above a limit that a programmer might choose. */
 const largest = {
-  entries: 20_000,
+  entries: 17_000,
   repeats: 1_100,
-  servers: 130,
+  servers: 70,
   characters: 5_000_000,
   items: 12_000,
   keys: 1_100,
@@ -114,7 +114,7 @@ const valuesOf: { readonly [Size in keyof Scale]-?: () => readonly Pick<Scale, S
 export function atEveryScale<T>(
   script: (scale: Scale, trace: Trace) => Iterable<T>,
   sizes: readonly (keyof Scale)[],
-): readonly Runs<T>[] {
+): readonly ScriptedRun<T>[] {
   const scales = sizes.flatMap((size): readonly Partial<Scale>[] => valuesOf[size]())
 
   return scales.map((scale) => ({

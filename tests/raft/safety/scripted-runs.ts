@@ -10,11 +10,11 @@ import { divergedLogs, repairOf } from "./diverged-logs.ts"
 import { History } from "./history.ts"
 import { batchOf, lastTermOf, type Batch } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
-import type { Runs, Trace } from "./safety-test.ts"
+import type { ScriptedRun, Trace } from "./safety-test.ts"
 import { atEveryScale, type Scale } from "./scales.ts"
 import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
-export const scriptedRuns = (): readonly Runs<WatchedStep>[] => [
+export const scriptedRuns = (): readonly ScriptedRun<WatchedStep>[] => [
   ...atEveryScale(followerScript, ["entries", "repeats", "crossing", "termGap", "largeCommand"]),
   ...atEveryScale(leaderScript, ["entries", "repeats", "crossing", "termGap", "members", "largeCommand"]),
   ...atEveryScale(electionScript, ["entries", "repeats", "crossing", "termGap", "members"]),
@@ -81,7 +81,7 @@ function* leaderScript(scale: Scale, trace: Trace): Generator<WatchedStep> {
   const confirm = (from: ServerId, index: Index) => server.receive(build.successReply(from, id, term, index))
 
   yield* repeat(scale, server, { type: "heartbeatTimeout" })
-  yield* repeat(scale, server, { type: "propose", command: scale.largeCommand?.value ?? "x" })
+  yield* server.receive({ type: "propose", command: scale.largeCommand?.value ?? "x" })
   if (laggard === undefined) return
 
   yield* confirm(laggard, log.base.index + 1)

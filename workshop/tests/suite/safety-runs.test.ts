@@ -1,5 +1,5 @@
 /**
- * Tests the generators of the random runs that the safety tests use. Those tests silently end a run that throws, so
+ * Tests the generators and scripts of the runs that the safety tests use. Those tests silently end a run that throws, so
  * a faulty generator would fail nothing, and only make them find less.
  */
 import { join } from "node:path"
@@ -8,6 +8,7 @@ import { serviceRun } from "../../../tests/06-consensus/service-runs.ts"
 import type { RunGenerator } from "../../../tests/raft/safety/safety-test.ts"
 import { Choices } from "../../../tests/raft/safety/choices.ts"
 import { oneServerRun } from "../../../tests/raft/safety/one-server.ts"
+import { scriptedRuns } from "../../../tests/raft/safety/scripted-runs.ts"
 import { wholeClusterRun } from "../../../tests/raft/safety/whole-cluster.ts"
 import { whyImpossible } from "../../../tests/raft/reference.ts"
 import { parseStage } from "../../course/stages.ts"
@@ -53,8 +54,10 @@ test.each([5, 6, 7])("in project %i, no run throws, or has a step that correct s
   const ofOneServer = await stepsOf(oneServerRun, { stage, seeds: 500 })
   const ofCluster = await stepsOf(wholeClusterRun, { stage, seeds: 40 })
 
+  const scripted = scriptedRuns().flatMap(({ script }) => [...script([])])
+
   const problems: string[] = []
-  for (const { before, event } of [...ofOneServer, ...ofCluster]) {
+  for (const { before, event } of [...ofOneServer, ...ofCluster, ...scripted]) {
     if (event.type === "lead") continue
 
     const problem = whyImpossible(before, event)
