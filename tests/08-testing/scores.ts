@@ -149,6 +149,7 @@ const notScored = [
   "waiting-evicted",
   "vote-becomes-leader",
   "votes-in-32-bits",
+  "vote-conceded",
 ]
 
 /** Rafts with a planted bug, split by whether the bug is in the students' catalogue. */

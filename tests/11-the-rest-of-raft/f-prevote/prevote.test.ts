@@ -10,9 +10,8 @@
 // - `timeout` is `minimumElectionTimeout`, then `electionTimeout`.
 // - `success` is an AppendEntriesResponse. `received` and `installed` are InstallSnapshotResponses.
 // - `lose` drops all messages in flight. `until 2 configurations` delivers messages until n1's log has two.
-import fc from "fast-check"
 import { test, forAll, group } from "#suite"
-import { logs } from "../../raft/two-logs.ts"
+import { logsOfOneCluster } from "../../raft/two-logs.ts"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
 
@@ -149,7 +148,7 @@ group("11f", "Pre-vote", () => {
     const formatLastEntry = (terms: readonly number[]) => `${terms.length}/${terms.at(-1) ?? 0}`
     const runs = 60
     forAll(
-      fc.tuple(logs, logs),
+      logsOfOneCluster,
       ([voterLog, candidateLog]) => {
         const voterTerm = voterLog.at(-1) ?? 0
         const candidateTerm = candidateLog.at(-1) ?? 0

@@ -137,16 +137,25 @@ export const isWinner = ({ after, server }: WatchedStep, candidate: ServerId | n
   candidate === server.receivedIn(after.currentTerm).leader?.id
 
 /**
- * Finds a server that lowers its term, or that withdraws or changes its vote within a term. Changing it to the winner of
- * that term is harmless, because the server still refuses every other candidate.
+ * The vote that the server gave before this step, and that may still count towards a winner of its current term. A
+ * candidate that becomes a follower has no such vote, because only the candidate itself counted its own.
+ */
+export function bindingVote({ before, after }: WatchedStep): ServerId | null {
+  const concedes = before.role === "candidate" && after.role === "follower"
+  return after.currentTerm > before.currentTerm || concedes ? null : before.votedFor
+}
+
+/**
+ * Finds a server that lowers its term, or that withdraws or changes a binding vote. Changing it to the winner of the
+ * term is harmless, because the server still refuses every other candidate.
  */
 export const forgottenTermOrVote: ViolationFinder<WatchedStep> = (step) => {
   const { before, after } = step
   if (after.currentTerm < before.currentTerm) return `it goes back to term ${after.currentTerm}`
-  if (after.currentTerm > before.currentTerm || before.votedFor === null) return null
-  if (after.votedFor === before.votedFor || isWinner(step, after.votedFor)) return null
 
-  return `it had voted for ${before.votedFor} in this term, and now votedFor is ${after.votedFor}`
+  const vote = bindingVote(step)
+  if (vote === null || after.votedFor === vote || isWinner(step, after.votedFor)) return null
+  return `it had voted for ${vote} in this term, and now votedFor is ${after.votedFor}`
 }
 
 /** Whether the server commits an entry that no leader has committed so far. */
