@@ -1,8 +1,4 @@
-// `npm test` runs this file first. Students type that command out of habit, so it tells them how to test their own
-// code.
+// `npm test` runs this file first. If the packages are not installed, it says so more clearly than the shell would.
 import { requireSetup } from "./setup.js"
 
 requireSetup()
-process.stdout.write(
-  "To test your own code, press Ctrl-C and run: npx workshop test  (npm test checks the course itself)\n",
-)

@@ -5,7 +5,7 @@ import { describePendingCall, running } from "./calls.ts"
 import { breakInStudentCode } from "./debugger.ts"
 import { TestFailure, toTestFailure, withCallAsScenario, withDefaults, withSourceLocation } from "./failure.ts"
 import { withBuildFor } from "./load-project.ts"
-import { defaultTestOptions, type TestInfo, type Failure, detailsOf } from "./protocol.ts"
+import { defaultTestOptions, type TestInfo } from "./protocol.ts"
 import { currentCallTrace, startCallTrace } from "./call-trace.ts"
 import { settings } from "./settings.ts"
 import { cancelPendingWaits, neverAborted, turn, withDeadline } from "./waiting.ts"
@@ -13,26 +13,18 @@ import { keepAlive } from "./watchdog.ts"
 
 export interface Test {
   readonly info: TestInfo
-  /**
-   * Runs the test, and rejects if it fails.
-   * @param skip  called first if the test fails only because it reached a function that is not written yet. Vitest then
-   *   reports the test as skipped. Our own runner passes a function that does nothing
-   */
-  readonly run: (skip: (why: string) => void) => Promise<void>
+  /** Runs the test, and rejects with a `TestFailure` if it fails. */
+  readonly run: () => Promise<void>
 }
 
 /** The tests of the loaded suite. */
 export const tests: Test[] = []
 
-/**
- * Two hooks, which `run/vitest-setup.ts` replaces when Vitest runs a suite. `add` receives each test that the suite
- * defines. `describeRule` formats a rule's number for a failure message.
- */
+/** `add` receives each test that the suite defines. When Vitest runs a suite, `vitest/setup.ts` replaces it. */
 export const collector = {
   add: (test: Test): void => {
     tests.push(test)
   },
-  describeRule: (rule: number): string => `rule ${rule}`,
 }
 
 interface Tools {
@@ -91,10 +83,10 @@ export function test(
   }
 
   const info: TestInfo = { id, title, group: currentGroup.name, rules, ...defaultTestOptions, ...options }
-  collector.add({ info, run: (skip) => runTest(info, body, skip) })
+  collector.add({ info, run: () => runTest(info, body) })
 }
 
-async function runTest({ id, rules, timeFactor }: TestInfo, body: Body, skip: (why: string) => void): Promise<void> {
+async function runTest({ id, rules, timeFactor }: TestInfo, body: Body): Promise<void> {
   keepAlive()
   startCallTrace()
   running.test = { id, rules }
@@ -107,21 +99,8 @@ async function runTest({ id, rules, timeFactor }: TestInfo, body: Body, skip: (w
       await runBody(body, timeFactor)
     })
   } catch (thrown) {
-    const error = withSourceLocation(withCallAsScenario(toTestFailure(thrown, undefined)))
-    if (error.failure.kind === "not-written") skip(error.message)
-    error.message = formatForVitest(error.failure, rules)
-    throw error
+    throw withSourceLocation(withCallAsScenario(toTestFailure(thrown, undefined)))
   }
-}
-
-/** Formats a failure with all of its details, since Vitest shows only the error message. */
-function formatForVitest(failure: Failure, rules: readonly number[]): string {
-  const read = rules.map(collector.describeRule).join("\n")
-  const parts = [...detailsOf(failure).filter(([label]) => label !== "what"), ["read", read] as const]
-
-  const indent = " ".repeat(10)
-  const lines = parts.map(([label, text]) => label.padEnd(indent.length) + text.replaceAll("\n", `\n${indent}`))
-  return [failure.summary, "", ...lines].join("\n")
 }
 
 /** Runs a test's body within its time limits, and then the clean-up functions that it has registered. */
