@@ -56,8 +56,16 @@ const plainCode = {
   ],
 }
 
-export default defineConfig(
-  globalIgnores([".workshop", "private", "submissions"]),
+/** The files that we write. All others are a student's. */
+export const ourFiles = [
+  "{.ci,docs,solutions,tests,workshop}/**/*.{ts,js,cjs,mjs}",
+  "projects/*/{contract.ts,given/**/*.ts}",
+  "projects/not-implemented.ts",
+  "{eslint,vitest}.*.{ts,js}",
+]
+
+/** The rules for our own files. `npm run tidy` also applies them to the skeletons, as we ship them. */
+export const ourRules = defineConfig(
   js.configs.recommended,
   {
     files: ["**/*.ts"],
@@ -71,12 +79,7 @@ export default defineConfig(
     },
   },
   {
-    // Students have a style of their own, so these rules apply only to the files that we write.
-    files: [
-      "{.ci,docs,solutions,tests,workshop}/**/*.{ts,js,cjs}",
-      "projects/*/{contract.ts,given/**/*.ts}",
-      "{eslint,vitest}.*.{ts,js}",
-    ],
+    files: ourFiles,
     plugins: { workshop: { rules: { "comment-width": commentWidth } } },
     rules: plainCode,
   },
@@ -106,4 +109,32 @@ export default defineConfig(
     },
   },
   { files: ["**/*.js", "**/*.cjs"], languageOptions: { globals: { process: "readonly" } } },
+)
+
+/**
+ * The rules for a student's files. Students have a style of their own, so these report only code that cannot do what
+ * its author meant.
+ */
+const mistakes = {
+  "for-direction": "error",
+  "no-constant-binary-expression": "error",
+  "no-dupe-else-if": "error",
+  "no-dupe-keys": "error",
+  "no-duplicate-case": "error",
+  "no-self-assign": "error",
+  "no-unsafe-negation": "error",
+  "use-isnan": "error",
+  "valid-typeof": "error",
+}
+
+export default defineConfig(
+  globalIgnores([".workshop", "private", "submissions"]),
+  { files: ourFiles, extends: [ourRules] },
+  {
+    files: ["**/*.{ts,js,cjs,mjs}"],
+    ignores: ourFiles,
+    extends: [tseslint.configs.base],
+    linterOptions: { reportUnusedDisableDirectives: "off" },
+    rules: mistakes,
+  },
 )
