@@ -50,13 +50,13 @@ export function isStarted(stage: Stage, sourceRoot?: string): boolean {
 
 export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
 
-/**
- * Thrown if the student has not started the given projects, so only the reference solution would run. Exits with 1,
- * since the usage was correct.
- */
-export class NothingWritten extends UsageError {
+/** Thrown if a command needs code that the student has not finished. Exits with 1, since the usage was correct. */
+export class UnfinishedWork extends UsageError {
   override readonly exitCode = 1
+}
 
+/** Thrown if the student has not started the given projects, so only the reference solution would run. */
+export class NothingWritten extends UnfinishedWork {
   constructor(unwritten: readonly Stage[]) {
     const first = String(unwritten[0]?.n ?? 1)
     super(

@@ -11,7 +11,7 @@ export interface Cluster extends Pick<StudentOutcome, "verdict"> {
 
 export function resultOf({ verdict }: Cluster): "pass" | "todo" | "fail" {
   if (verdict === null) return "pass"
-  const wasNotTried = verdict === "not started" || verdict === inAnotherLanguage
+  const wasNotTried = verdict === "not started" || verdict === "not finished" || verdict === inAnotherLanguage
   return wasNotTried ? "todo" : "fail"
 }
 

@@ -11,7 +11,8 @@ import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { sandboxedCommand, environment, openSandbox } from "../../run/sandbox/sandbox.ts"
 import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import { codeSourceForTool, referenceSource, subjectFromFiles } from "../../run/code-source.ts"
-import { isStarted } from "../../run/progress.ts"
+import { requireOwnCode } from "../../run/own-code.ts"
+import { isStarted, UnfinishedWork } from "../../run/progress.ts"
 import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/read-submission.ts"
 import type { ClusterTrial, TrialVerdict } from "./trial.ts"
 
@@ -21,7 +22,7 @@ export interface StudentOutcome {
   readonly verdict: TrialVerdict | "does not finish" | NoSearch
 }
 
-type NoSearch = "not started" | "does not load" | typeof inAnotherLanguage
+type NoSearch = "not started" | "not finished" | "does not load" | typeof inAnotherLanguage
 
 /** The verdict for a Raft in Python or Go. The sandbox cannot run an interpreter or a compiler. */
 export const inAnotherLanguage = "not tried, since this command can run only TypeScript"
@@ -98,7 +99,7 @@ function describeAuthors(submission: Submission, all: readonly Submission[]): st
   return names.join(" & ")
 }
 
-/** Bundles a student's projects 3 to 7 as `grade` does, but every unwritten function falls back to the reference. */
+/** Bundles a student's projects 3 to 7 as `grade` does, but the functions that are not begun fall back to the reference. */
 async function bundleRaft(
   submission: Submission,
   folder: string,
@@ -114,10 +115,14 @@ async function bundleRaft(
     const usesOtherLanguage = raftStages.some((stage) => isInAnotherLanguage(stage, subject.sourceRoot))
     if (usesOtherLanguage) return { module: null, problem: inAnotherLanguage } as const
 
-    return await bundleProject(electionStage, codeSourceForTool(subject, electionStage, undefined), folder, {
-      isSandboxed: true,
-    })
-  }).catch(() => ({ module: null, problem: "does not load" }) as const)
+    const source = codeSourceForTool(subject, electionStage, undefined)
+    const { module, fallbacks } = await bundleProject(electionStage, source, folder, { isSandboxed: true })
+    await requireOwnCode({ source, stages: stagesOfWholeRaft, fallbacks }, "--subject")
+    return { module }
+  }).catch((error: unknown) => ({
+    module: null,
+    problem: error instanceof UnfinishedWork ? "not finished" : "does not load",
+  }))
 }
 
 function runTrial(program: string, trial: ClusterTrial): Promise<StudentOutcome["verdict"]> {

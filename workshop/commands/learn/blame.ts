@@ -13,11 +13,16 @@ import { formatSummary } from "../results/report.ts"
 import { formatFirstFailure } from "../results/failure.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
 import { namedStage } from "../../run/progress.ts"
+import { root } from "../../lib/root.ts"
+import type { CodeSource } from "../../run/code-source.ts"
+import { StudentFiles } from "../../run/compile/student-files.ts"
+import { describeWorkToFinish } from "../../run/own-code.ts"
+import { begunButReplaced } from "../results/whose-code.ts"
 import { fullEffort } from "../../run/effort.ts"
 
 /**
  * `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with the reference
- * solutions. True if the suite passes.
+ * solutions. True if the suite passes on the student's own earlier projects.
  */
 export async function blame(projectArgument: string): Promise<boolean> {
   const stage = namedStage(projectArgument)
@@ -30,11 +35,7 @@ export async function blame(projectArgument: string): Promise<boolean> {
 
   const own = await runSuite(stage, "mine", earlier.length === 0 ? "itself" : "with your earlier projects")
   const failed = failuresOf(own)
-  if (failed.length === 0) {
-    print(green(`\nNo bug found: project ${stage.n} passes with your own earlier projects.`))
-    print("As in `test`, the reference solution is used for what you have not written.")
-    return true
-  }
+  if (failed.length === 0) return await reportPass(stage)
 
   if (language !== undefined) {
     // A project in another language is a single program that contains the earlier projects, so we cannot swap in the
@@ -58,6 +59,23 @@ export async function blame(projectArgument: string): Promise<boolean> {
   const earlierMistake = await findEarlierMistake(stage, earlier, fixedByReference)
   print(earlierMistake ?? describeSuiteGap(stage, earlier, fixedByReference))
   return false
+}
+
+/** A pass clears the earlier projects only if it ran their code. Returns whether it did. */
+async function reportPass(stage: Stage): Promise<boolean> {
+  const source: CodeSource = { sourceRoot: root, referenceProjects: [], fallbackScope: stage.n }
+  const replaced = await begunButReplaced(source, stage, new StudentFiles(root))
+  const fallbacks = replaced.filter(({ isOptional }) => !isOptional)
+
+  const toFinish = await describeWorkToFinish({ source, stages: [...projectsInUse(stage), stage], fallbacks })
+  if (toFinish !== undefined) {
+    print(wrap(`\nProject ${stage.n} passes, but your earlier projects were not all tested. ${toFinish}`, 0))
+    return false
+  }
+
+  print(green(`\nNo bug found: project ${stage.n} passes with your own earlier projects.`))
+  print("As in `test`, the reference solution is used for what you have not written.")
+  return true
 }
 
 async function runSuite(stage: Stage, on: CodeOwner, labelSuffix: string): Promise<SuiteOutcome> {

@@ -103,7 +103,7 @@ type ReplacedExport = StudentExport & { readonly project: number }
  * The functions that the student has begun in the projects that `stage` uses, but that are still replaced by the
  * reference.
  */
-async function begunButReplaced(
+export async function begunButReplaced(
   source: CodeSource,
   stage: Stage,
   files: StudentFiles,

@@ -7,10 +7,11 @@ import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, referenceSource } from "../../run/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
-import { planningStage, logStage, electionStage, type Stage } from "../../course/stages.ts"
+import { planningStage, logStage, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { describeUnwritten, type Fallback } from "../../run/compile/fallbacks.ts"
+import { requireOwnCode } from "../../run/own-code.ts"
 import { watchForUnwritten, withFrozenInput, withLocations, mixRafts } from "../loader/wrap-raft.ts"
 import { isEdgeCaseSeed, edgeCaseCluster } from "../loader/edge-case-clusters.ts"
 import { fallbacksFor, loadRaft, raftFromBundle } from "../loader/loader.ts"
@@ -37,8 +38,6 @@ export interface ChosenRaft {
   readonly raft: Raft & Pick<RaftUnderTest, "consensus">
   /** Describes the Raft, for the heading of a report. */
   readonly label: string
-  /** The functions that fall back to the reference, because the student has not written them yet. */
-  readonly fallbacks?: readonly Fallback[]
   /** The command-line options that reproduce this selection. */
   readonly repeatOptions: string
   /** For a planted bug: what to try if no violation is found. */
@@ -61,6 +60,7 @@ export interface ChosenRaft {
   readonly confirmResult: () => void
 }
 
+/** @throws UnfinishedWork if a verdict on this Raft would not be about the student's code: see `run/own-code.ts` */
 export async function chooseRaft(choice: RaftOptions): Promise<ChosenRaft> {
   const chosen = await load(choice)
   const { raft, unwritten } = watchForUnwritten(chosen.raft)
@@ -147,7 +147,6 @@ async function loadMixed(subject: string, servers: number, on: CodeOwner | undef
   return {
     raft: { ...mixed, consensus: fallback.raft.consensus },
     label,
-    fallbacks,
     repeatOptions: ` --subject "${pairs.join()}"`,
   }
 }
@@ -197,9 +196,12 @@ async function loadSubject(name: string, on: CodeOwner | undefined): Promise<Loa
   const label = { reference: "the reference solution", mine: yours }[name] ?? name
   const onReference = on === "reference" && name !== "reference" ? ", built on the reference" : ""
 
-  const raft = await loadRaft(findCode(name, electionStage, on))
-  const consensus = { ...raft.consensus, serve: withLocations(raft.consensus.serve) }
+  const source = findCode(name, electionStage, on)
+  const raft = await loadRaft(source)
   const fallbacks = fallbacksFor(raft)
+  await requireOwnCode({ source, stages: stagesOfWholeRaft, fallbacks }, "--subject")
+
+  const consensus = { ...raft.consensus, serve: withLocations(raft.consensus.serve) }
   return {
     name,
     raft: { ...withFrozenInput(raft), consensus },

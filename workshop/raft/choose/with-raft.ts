@@ -9,6 +9,8 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type RaftOptions, type ChosenRaft } from "./choose.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
+import { requireOwnCode } from "../../run/own-code.ts"
+import { UnfinishedWork } from "../../run/progress.ts"
 import { fallbacksFor } from "../loader/loader.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
@@ -45,11 +47,14 @@ export async function withRaft<T, Tools extends object>(
 
     // The fallbacks in other projects are listed on the line about the Raft.
     const fallbacks = fallbacksFor(tools).filter(({ project }) => project === stage.n)
+    // The verdict is about the Raft, so half-written tools get only a warning, unless the student has asked to try them.
+    if (options.tools === "mine") await requireOwnCode({ source, stages: [stage], fallbacks }, "--tools")
+
     const facts = [`Raft: ${chosen.label}`, `Tools: ${label}${describeUnwritten(fallbacks)}`].map((fact) =>
       wrap(fact, 2),
     )
     const shown = chosen.program ? facts.slice(0, 1) : facts // a program's author may know nothing of our projects
-    const warnings = formatReplacedWork([...(chosen.fallbacks ?? []), ...fallbacks])
+    const warnings = formatReplacedWork(fallbacks)
     const heading = [...warnings, bold(title), dim(shown.join("\n"))]
     process.stdout.write(`${heading.join("\n")}\n\n`)
 
@@ -65,8 +70,8 @@ export async function withRaft<T, Tools extends object>(
 /** If an error comes from a function that is not written yet, says how to use the reference instead. */
 export function withAdvice(error: unknown, { on }: Pick<RaftOptions, "on">): unknown {
   if (!isUnwritten(error)) return error
-  // Without --on mine, the function falls back to the reference, unless it is in another language.
-  return new UsageError(
-    `${error.message}. To use the reference solution, ${on === "mine" ? "omit --on mine" : "use --subject reference"}`,
-  )
+  if (on === "mine") return new UsageError(`${error.message}. To use the reference solution, omit --on mine`)
+
+  // The function has not fallen back to the reference, so it is in another language, or a kit lacks the reference.
+  return new UnfinishedWork(`${error.message}. To use the reference solution, use --subject reference`)
 }
