@@ -27,7 +27,7 @@ export async function tryOnYours(level: Level, raftPair: RaftPair, moves: readon
 
   const { project, name } = level.decidedIn
   const code = await loadCode(raftForStudent({ raft: level.real }))
-  if (code.toFinish !== undefined) return undecided(`Your Raft was not tried. ${code.toFinish}`)
+  if (code.toFinish !== undefined) return undecided(`Your Raft was not tried. ${code.toFinish}.`)
   if (code.isReference(project, name)) {
     return undecided(
       `You have not written \`${name}\` in project ${project} yet, so there is nothing to try. To try these moves later, bookmark this page.`,

@@ -55,12 +55,12 @@ export class UnfinishedWork extends UsageError {
   override readonly exitCode = 1
 }
 
-/** Thrown if the student has not started the given projects, so only the reference solution would run. */
+/** Thrown if the student has written nothing that runs in the given projects, so only the reference solution would run. */
 export class NothingWritten extends UnfinishedWork {
-  constructor(unwritten: readonly Stage[]) {
+  constructor(unwritten: readonly Stage[], option: "--subject" | "--tools" = "--subject") {
     const first = String(unwritten[0]?.n ?? 1)
     super(
-      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only the reference solution would run. To run that, use --subject reference. To get started, run npx workshop start ${first}`,
+      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only the reference solution would run. To run that, use ${option} reference. To get started, run npx workshop start ${first}`,
     )
   }
 }

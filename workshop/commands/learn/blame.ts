@@ -69,7 +69,7 @@ async function reportPass(stage: Stage): Promise<boolean> {
 
   const toFinish = await describeWorkToFinish({ source, stages: [...projectsInUse(stage), stage], fallbacks })
   if (toFinish !== undefined) {
-    print(wrap(`\nProject ${stage.n} passes, but your earlier projects were not all tested. ${toFinish}`, 0))
+    print(wrap(`\nProject ${stage.n} passes, but your earlier projects were not all tested. ${toFinish}.`, 0))
     return false
   }
 

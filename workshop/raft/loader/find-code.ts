@@ -6,7 +6,7 @@ import { importedStages } from "../../course/project-files.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import { findSubject, codeSourceForTool, referenceSource, type CodeSource } from "../../run/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
-import { isStarted, NothingWritten } from "../../run/progress.ts"
+import { isStarted, NothingWritten, UnfinishedWork } from "../../run/progress.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
 import { findBug } from "./changed-rafts.ts"
@@ -30,23 +30,30 @@ export function findCode(name: string, last: Stage, on: CodeOwner | undefined): 
 }
 
 /**
- * Loads code for a page. Falls back to the reference until the student has written enough.
+ * Loads code for a page. Until the student has written enough, this loads the reference solution, under its own name.
  * @param noun  a label, such as `Raft`
+ * @param load  its `toFinish` is set if the student has begun work that they must finish before it can run
  */
 export async function loadForPage<T>(
   name: string,
   noun: string,
   last: Stage,
   on: CodeOwner | undefined,
-  load: (source: CodeSource, label: string) => Promise<T>,
+  load: (source: CodeSource, label: string, toFinish?: string) => Promise<T>,
 ): Promise<T> {
   const label = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`
   try {
     return await load(findCode(name, last, on), label)
   } catch (error) {
-    const isNotWritten = error instanceof NothingWritten || isUnwritten(error)
-    if (name !== "mine" || !isNotWritten) throw error
-    return await load(referenceSource, `the reference ${noun}, since yours is not written yet`)
+    if (name !== "mine") throw error
+
+    const sinceYours = `the reference ${noun}, since yours`
+    if (error instanceof NothingWritten || isUnwritten(error)) {
+      return await load(referenceSource, `${sinceYours} is not written yet`)
+    }
+
+    if (!(error instanceof UnfinishedWork)) throw error
+    return await load(referenceSource, `${sinceYours} is not finished: ${error.message}`, error.message)
   }
 }
 

@@ -74,25 +74,13 @@ export function toReplace(
 }
 
 /**
- * Returns a clause that lists all the fallbacks, to be appended to a sentence on a web page. Empty if there are none.
- */
-export function describeFallbacks(all: readonly Fallback[]): string {
-  const replaced = describeReplacedWork(all)
-  return replaced === undefined ? describeUnwritten(all) : `${describeUnwritten(all)}. ${replaced}`
-}
-
-/**
  * Returns the warning that a command prints first if the reference solution replaces a function that the student has
- * begun. Empty if it replaces none.
+ * begun. Empty if it replaces none. A warning is not enough for the code on which a command gives a verdict: see
+ * `run/own-code.ts`.
  */
 export function formatReplacedWork(all: readonly Fallback[]): readonly string[] {
-  const replaced = describeReplacedWork(all)
-  return replaced === undefined ? [] : [`${yellow("!")} ${wrap(`${replaced}.`, 2)}`]
-}
-
-function describeReplacedWork(all: readonly Fallback[]): string | undefined {
   const begun = all.filter(({ isBegun, language }) => isBegun && language === undefined)
-  return begun.length > 0 ? describeBegun(begun) : undefined
+  return begun.length === 0 ? [] : [`${yellow("!")} ${wrap(`${describeBegun(begun)}.`, 2)}`]
 }
 
 /**

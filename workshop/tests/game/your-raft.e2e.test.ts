@@ -6,6 +6,7 @@ import type { GameRaft } from "../../game/game-state.ts"
 import { replayOnRaft } from "../../game/trial.ts"
 import { loadMutantRaft } from "../../raft/loader/loader.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
+import { skeletonOf } from "../../course/skeletons.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
 import { expectUsageError } from "../helpers/run-here.ts"
 import { levelOf, raftsFor, solutionOf } from "./games.ts"
@@ -48,6 +49,11 @@ test("the verdict follows the student's code: unwritten, right, flawed, throwing
 
   const file = "projects/07-leader-election/index.ts"
   const solved = clone.read(file)
+
+  const commitment = "projects/06-consensus/commitment.ts"
+  clone.write(commitment, skeletonOf(commitment).replace(/return notImplemented\("step \(advance.*/, "return"))
+  expect(await judge()).toMatch(/^undecided: Your Raft was not tried\. Your `commitment` in /)
+  clone.solve("06-consensus")
 
   /** Replaces what the guard for messages from an older term returns. */
   const judgeWith = (olderTerm: string): Promise<string> => {

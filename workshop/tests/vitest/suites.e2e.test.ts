@@ -1,5 +1,5 @@
 /**
- * Runs the suites as a user of Vitest would. The reference solution's runs rely on an experimental option, which an
+ * Runs the suites as a user of Vitest would. These runs rely on an experimental option, which an
  * upgrade may break: see `importedByNode` in `vitest.config.ts`.
  */
 import { expect, onTestFinished, test } from "vitest"
@@ -7,7 +7,7 @@ import { Clone, Terminal, runToEnd } from "../helpers/clone.ts"
 
 const clone = new Clone("my raft") // Vite cannot load files below a folder with # in its name
 
-test("in plain Vitest, as run by an editor, tests of unwritten functions are skipped; a failure shows the rule to read", async () => {
+test("a run that names a suite tests the student's code; unwritten work fails, and a failure shows where to look", async () => {
   const index = "projects/04-the-log/index.ts"
   const skeleton = clone.read(index)
   const begun = skeleton
@@ -15,13 +15,28 @@ test("in plain Vitest, as run by an editor, tests of unwritten functions are ski
     .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
   clone.write(index, begun)
 
-  const { code, out, err } = await runToEnd(clone.startVitest("run", "--project", "mine", "tests/04-the-log/a-reading"))
+  const { code, out, err } = await runToEnd(clone.startVitest("run", "tests/04-the-log/a-reading"))
 
   expect(code).toBe(1)
-  expect(out).toMatch(/Tests {2}1 failed \| \d+ passed \| [1-9]\d* skipped/)
-  expect(err).toContain("4a.3 indexes continue from the base")
+  expect(out).toMatch(/Tests {2}\d+ failed \| 2 passed \(/)
+  expect(err).toContain("`termAt` is not written yet")
   expect(err).toMatch(/scenario .*\nexpected .*\ngot .*\nread +rule 1 in projects\/04-the-log\/README\.md/)
-  expect(err).toMatch(/❯ tests\/04-the-log\/a-reading\.test\.ts:\d+/)
+  expect(err).toMatch(/❯ projects\/04-the-log\/index\.ts:\d+/)
+})
+
+test("in project 11, an unwritten chapter is skipped only if the run also has a finished one", async () => {
+  const chapter = "11-the-rest-of-raft/backtracking.ts"
+  clone.write(`projects/${chapter}`, clone.read(`solutions/${chapter}`))
+  const run = (...args: readonly string[]) =>
+    runToEnd(clone.startVitest("run", "b-backtracking", "f-prevote/transfer", ...args))
+
+  const both = await run()
+  expect(both.out).toMatch(/Tests {2}\d+ passed \| \d+ skipped/)
+  expect(both.code).toBe(0)
+
+  const unwritten = await run("-t", "^11f")
+  expect(unwritten.out).toMatch(/Tests {2}\d+ failed/)
+  expect(unwritten.code).toBe(1)
 })
 
 /** Changes one of the course's own files, until the test ends. */

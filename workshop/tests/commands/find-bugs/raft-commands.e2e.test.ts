@@ -95,20 +95,48 @@ test("the first step that violates an invariant is reported, even if no Figure 3
 })
 
 test("unwritten functions are taken from the reference solution and listed; --on mine turns that off", async () => {
-  const node = "projects/03-planning/node.ts"
-  const skeleton = clone.read(node)
+  clone.solve("04-the-log")
 
-  clone.write(node, skeleton.replace(/return notImplemented\("describe".*/, "return node.id"))
-
-  const own = await clone.workshop("search", "--tools", "mine", "--schedules", "20")
-  expect(own.code).toBe(0)
-  expect(unwrap(own.out)).toMatch(
-    /your projects 3 to 7; .* from the reference solution: isQuorum in project 3, .*Tools: .* in project 8/,
-  )
+  const listed =
+    /your projects 3 to 7; .* from the reference solution: .*isQuorum in project 3, 3 functions in project 5/
+  await clone.expectSuccess("search --schedules 20", listed)
 
   const alone = await clone.workshop("search", "--on", "mine")
   expect(alone.code).toBe(2)
   expect(alone.err).toMatch(/ is not written yet: .*omit --on mine/)
+})
+
+test("no tool gives a verdict if the reference solution would replace a feature that is begun", async () => {
+  const votesForAnyone = "RequestVote: (node, { from }) => ({ set: { votedFor: from } })"
+  clone.write(election, clone.read(election).replace("RequestVote: (node, message) => undefined", votesForAnyone))
+
+  const whatToFinish = /^workshop: Your `election` in projects\/07-leader-election\/index\.ts .* rules 1, 2, 3 and 4/
+  for (const command of ["search", "simulate", "exhaust", "search --subject n1=mine,n2=reference"]) {
+    await clone.expectFailure(command, whatToFinish)
+  }
+})
+
+test("a stub that has become a call into another file counts as begun", async () => {
+  const index = "projects/05-log-replication/index.ts"
+  const begun = clone.read(index).replace(/notImplemented\("step \(AppendEntries\)".*/, "follow(node, message),")
+  clone.write(index, `import { follow } from "./follower.ts"\n${begun}`)
+  clone.write("projects/05-log-replication/follower.ts", "export const follow = () => undefined")
+
+  await clone.expectFailure("search", "Your `replication` in projects/05-log-replication/index.ts cannot be used yet")
+})
+
+test("search gives no verdict if the reference's feature would call its own copy of a finished function", async () => {
+  clone.write(election, clone.read(election).replace(/return notImplemented\("campaign".*/, "return {}"))
+
+  await clone.expectFailure("search", /Nothing of yours calls your `campaign` yet.* Write `election` in project 7/)
+})
+
+test("search gives no verdict if it would run none of the student's functions", async () => {
+  const node = "projects/03-planning/node.ts"
+  clone.write(node, clone.read(node).replace(/return notImplemented\("describe".*/, "return node.id"))
+
+  await clone.expectFailure("search", /only the reference solution would run.* use --subject reference/)
+  await clone.expectFailure("search --subject reference --tools mine", /project 8 is not written.* --tools reference/)
 })
 
 test("a mixed cluster: some servers run the student's Raft and others run the reference solution", async () => {
