@@ -55,7 +55,7 @@ export class UnfinishedWork extends UsageError {
   override readonly exitCode = 1
 }
 
-/** Thrown if the student has written nothing that runs in the given projects, so only the reference solution would run. */
+/** Thrown if the student has written nothing that runs in the given projects, so only the reference would run. */
 export class NothingWritten extends UnfinishedWork {
   constructor(unwritten: readonly Stage[], option: "--subject" | "--tools" = "--subject") {
     const first = String(unwritten[0]?.n ?? 1)

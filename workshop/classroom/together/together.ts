@@ -99,7 +99,7 @@ function describeAuthors(submission: Submission, all: readonly Submission[]): st
   return names.join(" & ")
 }
 
-/** Bundles a student's projects 3 to 7 as `grade` does, but the functions that are not begun fall back to the reference. */
+/** Bundles a student's projects 3 to 7 as `grade` does, but every function that is not begun falls back. */
 async function bundleRaft(
   submission: Submission,
   folder: string,

@@ -47,7 +47,7 @@ export async function withRaft<T, Tools extends object>(
 
     // The fallbacks in other projects are listed on the line about the Raft.
     const fallbacks = fallbacksFor(tools).filter(({ project }) => project === stage.n)
-    // The verdict is about the Raft, so half-written tools get only a warning, unless the student has asked to try them.
+    // The verdict is about the Raft, so half-written tools get only a warning, unless the student asked for them.
     if (options.tools === "mine") await requireOwnCode({ source, stages: [stage], fallbacks }, "--tools")
 
     const facts = [`Raft: ${chosen.label}`, `Tools: ${label}${describeUnwritten(fallbacks)}`].map((fact) =>
