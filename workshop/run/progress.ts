@@ -50,17 +50,17 @@ export function isStarted(stage: Stage, sourceRoot?: string): boolean {
 
 export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
 
-/**
- * Thrown if the student has not started the given projects, so only the reference solution would run. Exits with 1,
- * since the usage was correct.
- */
-export class NothingWritten extends UsageError {
+/** Thrown if a command needs code that the student has not finished. Exits with 1, since the usage was correct. */
+export class UnfinishedWork extends UsageError {
   override readonly exitCode = 1
+}
 
-  constructor(unwritten: readonly Stage[]) {
+/** Thrown if the student has written nothing that runs in the given projects, so only the reference would run. */
+export class NothingWritten extends UnfinishedWork {
+  constructor(unwritten: readonly Stage[], option: "--subject" | "--tools" = "--subject") {
     const first = String(unwritten[0]?.n ?? 1)
     super(
-      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only the reference solution would run. To run that, use --subject reference. To get started, run npx workshop start ${first}`,
+      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only the reference solution would run. To run that, use ${option} reference. To get started, run npx workshop start ${first}`,
     )
   }
 }
