@@ -67,7 +67,7 @@ function formatDetails(message: Message): string {
 
 export function formatCommand(command: Json): string {
   const isLongText = typeof command === "string" && command.length > maxCommandLength
-  return isLongText ? `a string of ${command.length} characters` : show(command)
+  return isLongText ? `a string of ${command.length} characters` : showOnOneLine(command)
 }
 
 export function formatEvent(event: RaftEvent): string {
