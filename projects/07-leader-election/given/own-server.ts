@@ -36,7 +36,7 @@ export interface Exercise {
 
 // ---- You can stop reading here. ----
 
-const usage = "npx workshop run 7j --id n1 [--fresh] [--port 7001]"
+const usage = "npx workshop run 7j --id n1 [--fresh] [--port 7001]; n2 and n3 take the next two ports"
 
 const ids = ["n1", "n2", "n3"]
 

@@ -23,6 +23,7 @@ import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbac
 import { makeTempFolder } from "../../lib/temp-folders.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
+import { describeClusterPorts, portsOfCluster } from "./cluster-ports.ts"
 
 export interface ClusterOptions {
   readonly servers: number
@@ -36,9 +37,6 @@ export interface ClusterOptions {
 const help = "kill <server|leader>   pause <server|leader>   start <server>   heal   help   quit"
 
 const pollIntervalMs = 250
-
-/** How far a server's port for other servers is below its port for clients. */
-const raftPortOffset = 1_000
 
 /** `workshop cluster`: runs project 10 or 11 servers as processes on this machine, until `quit`. */
 export async function cluster(options: ClusterOptions): Promise<void> {
@@ -87,10 +85,13 @@ function hashCode(server: readonly string[], bundle: string, stage: Stage, { sou
 
 /** Returns each server's ports, and checks that they are free. The ports for clients start at `--port`. */
 async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly Ports[]> {
-  const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - raftPortOffset }))
+  const ports = portsOfCluster(port, servers)
 
   for (const needed of ports.flatMap(({ client, raft }) => [client, raft])) {
-    if (!(await isFree(needed))) throw new UsageError(`port ${needed} is in use: choose another one with --port`)
+    if (await isFree(needed)) continue
+
+    const all = describeClusterPorts(port, servers)
+    throw new UsageError(`port ${needed} is in use: choose another one with --port (the cluster needs ${all})`)
   }
 
   return ports

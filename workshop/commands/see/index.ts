@@ -9,6 +9,9 @@ import {
   whoseOption,
   withPageOptions,
 } from "../options.ts"
+import { describeClusterPorts, raftPortOffset } from "./cluster-ports.ts"
+
+const firstClientPort = 8001
 
 const projectOption = (help: string) => new Option("--project <n>", help).choices(["10", "11"]).default("10")
 
@@ -23,7 +26,8 @@ export function addSeeCommands(program: Command): void {
     .option("--servers <n>", "the number of servers, 2 to 7", integer(2, 7), 3)
     .option(
       "--cluster",
-      "run real project 10 or 11 servers instead: kill them, disconnect them, and see what clients see",
+      "run real project 10 or 11 servers instead: kill them, disconnect them, and see what clients see. " +
+        "The servers, and the proxies between them, take free ports besides the page's",
       false,
     )
     .addOption(projectOption("with --cluster: the project whose servers to run"))
@@ -68,9 +72,10 @@ function addPrograms(program: Command): void {
     .option("--servers <n>", "the number of servers", integer(1, 9), 3)
     .option(
       "--port <port>",
-      "the first server's client port; the others use consecutive ports",
+      `the first server's port for clients; the others use consecutive ports, and each also takes the port ` +
+        `${raftPortOffset} below its own. So three servers take ${describeClusterPorts(firstClientPort, 3)}`,
       integer(2024, 65_000),
-      8001,
+      firstClientPort,
     )
     .addOption(subjectOption().default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))

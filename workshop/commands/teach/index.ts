@@ -21,7 +21,7 @@ export function addTeachCommands(program: Command): void {
   program
     .command("present")
     .summary("show a day's slides")
-    .description("for instructors: show a day's slides in the browser")
+    .description("for instructors: show a day's slides in the browser, on port 8030 or any free one")
     .argument("<what>", "a day from 0 to 4, or handouts")
     .addOption(allowHostOption())
     .addOption(listenOption())
