@@ -183,7 +183,7 @@ def openJournal(path, node):
             end += len(line)
 
     if file.tell() > end:
-        print(f"# {path}: dropped the last {file.tell() - end} bytes, a save that is incomplete or damaged", flush=True)
+        print(f"# {path}: dropped the last {file.tell() - end} bytes, which a crash tore or the disk damaged", flush=True)
         os.truncate(path, end)  # Windows cannot truncate through a handle that appends
     if end == 0:  # rule 42: a new server's journal must not look like one that has been emptied
         save(file, node, {**node, "votedFor": node["id"]})

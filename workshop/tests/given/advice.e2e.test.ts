@@ -3,21 +3,26 @@
  * following the first advice in the message must lose nothing.
  */
 import { once } from "node:events"
-import { readdirSync } from "node:fs"
+import { readdirSync, readFileSync, truncateSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { isFree } from "../../lib/ports.ts"
 import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { backUp, hideFiles, rejoin, stop } from "../../maintenance/soak/recipes.ts"
 import { freePorts, LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { inOrder } from "../helpers/text.ts"
 import {
   afterTest,
+  catchUp,
   expectAllWrites,
   expectRefusal,
   makeLeader,
   programOf,
+  sendToLeader,
   startCluster,
+  waitForLine,
+  waitUntil,
   writeKeys,
 } from "./operator.ts"
 
@@ -105,6 +110,31 @@ test("a restore that forgets the other folders does not lead to two clusters", l
 
   await rejoin(cluster, ["n2", "n3"])
   await stop(cluster, "n1")
+  await expectAllWrites(cluster)
+})
+
+test("after a crash, the damaged end of a log is reported, and the advice loses nothing", longTimeout, async () => {
+  const cluster = await startCluster(11)
+  await makeLeader(cluster, "n2")
+  await catchUp(cluster, "n3")
+  await stop(cluster, "n3")
+  await writeKeys(cluster)
+
+  // Only n1 and n2 have the writes, and n1 loses the last of them.
+  for (const id of ["n1", "n2"]) cluster.kill(id)
+  await waitUntil("n1 to be gone", () => isFree(cluster.port("n1")))
+  const wal = join(cluster.options.folder, "n1", "wal")
+  truncateSync(wal, readFileSync(wal).lastIndexOf("acknowledged"))
+
+  cluster.start("n1") // on its own, so that it cannot help to elect anybody
+  expect(await waitForLine(cluster, "n1", "dropped the last")).toContain("acknowledged writes may be missing")
+  await stop(cluster, "n1")
+
+  for (const id of ["n2", "n3"]) cluster.start(id)
+  expect(await sendToLeader(cluster, ["SET", "any", "key"])).toEqual(["+OK\r\n"])
+  await rejoin(cluster, ["n1"])
+
+  await stop(cluster, "n2")
   await expectAllWrites(cluster)
 })
 

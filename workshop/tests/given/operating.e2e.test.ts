@@ -58,7 +58,7 @@ async function startWithOneBehind(): Promise<LocalCluster> {
 }
 
 test(
-  "a lost or damaged folder: no way of starting the server loses a write, and the documented steps bring it back",
+  "a folder that is lost or damaged after a clean stop: no start loses a write, and the documented steps repair it",
   longTimeout,
   async () => {
     const cluster = await startWithOneBehind()
