@@ -4,6 +4,7 @@
 import fc from "fast-check"
 import { test, forAll, group, holds, matches, refuses, same, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
+import { mixedTexts } from "./mixed-sizes.ts"
 import { array, bulk, bytes, decode, integer, latin1, nothing, project, simple, formatChunk } from "./project.ts"
 
 const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
@@ -18,6 +19,10 @@ const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
   [array(), "*0\r\n"],
   [array(integer(1), array(simple("a"), nothing), array()), "*3\r\n:1\r\n*2\r\n+a\r\n$-1\r\n*0\r\n"],
 ]
+
+/** Bulk strings of all sizes, short and long ones in turn. */
+const mixedBulks = mixedTexts(262_144).map(bulk)
+const mixedDescription = "bulk strings of 1 to 262,144 bytes, short and long ones in turn"
 
 /** Any value a stream can carry. Arrays are nested no deeper than the default limits allow. */
 const { value: anyValue } = fc.letrec<{ value: RespValue; leaf: RespValue }>((tie) => {
@@ -95,6 +100,10 @@ group("1a", "Framing", () => {
 
   test("1a.2", [1], "`encode` writes every kind of message", () => {
     for (const [value, wire] of encodings) same(latin1(project.encode(value)), wire, `encode ${show(value)}`)
+
+    for (const value of [...mixedBulks, array(...mixedBulks)]) {
+      same(latin1(project.encode(value)), wireOf(value), `encode ${mixedDescription}; each alone, then as one array`)
+    }
   })
 
   test("1a.3", [2], "a bulk string's length is measured in bytes, and any byte value is allowed", () => {
@@ -149,6 +158,11 @@ group("1a", "Framing", () => {
     const values = [simple("a"), simple("b"), bulk("c"), integer(4)]
     matches(decode([wire]).values, values, formatChunk(wire))
     matches(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${formatChunk(wire)}, then "\\r\\n"`)
+
+    const many = Array.from({ length: 1_500 }, (_, i) => integer(i))
+    const long = [...mixedBulks, ...many, array(...many)]
+    const scenario = `one chunk with ${mixedDescription}, then 1,500 integers, then an array of 1,500`
+    matches(decode([bytes(long.map(wireOf).join(""))]).values, long, scenario)
   })
 
   test("1a.9", [6], "a stream that arrives byte by byte produces the same messages", () => {
@@ -172,6 +186,14 @@ group("1a", "Framing", () => {
       matches(decode(chunks), { values, error: null }, scenario)
     }
     forAll(example, roundTrip, () => "messages in chunks", 100)
+
+    // A message must be returned with its last byte, since the sender may wait for a reply before it sends more.
+    const decoder = new project.RespDecoder()
+    for (const value of mixedBulks) {
+      const chunks = splitAt(bytes(wireOf(value)), [0.3, 0.6])
+      const values = chunks.flatMap((chunk) => decoder.push(chunk).values)
+      matches(values, [value], `${mixedDescription}, each in three chunks: the values after the third`)
+    }
   })
 
   test("1a.11", [7], "a bulk string may contain line breaks and whole messages", () => {
@@ -329,6 +351,16 @@ group("1a", "Framing", () => {
 
       const scenario = `${show(wire.slice(0, at))} in two chunks, each overwritten after its push; then ${show(wire.slice(at))}`
       matches(decoder.push(bytes(wire.slice(at))).values, [array(bulk("abc"), simple("de"))], scenario)
+    }
+
+    const decoder = new project.RespDecoder()
+    for (const value of mixedBulks) {
+      const values = splitAt(bytes(wireOf(value)), [0.3, 0.6]).flatMap((chunk) => {
+        const decoded = decoder.push(chunk)
+        chunk.fill(0)
+        return decoded.values
+      })
+      matches(values, [value], `${mixedDescription}, each in three chunks that are overwritten after their push`)
     }
   })
 })

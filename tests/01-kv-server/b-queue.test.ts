@@ -117,6 +117,9 @@ group("1b", "An asynchronous queue", () => {
     const got = await Promise.all(takers)
     for (const items of got) same(items, sorted(items), "ten consumers take a hundred items each: one consumer's items")
     same(sorted(got.flat()), upTo(1000), "ten consumers take a hundred items each: all items taken")
+
+    for (const item of upTo(1500)) queue.push(item)
+    same(await take(queue, 1500), upTo(1500), "then 1,500 items are pushed before any is taken: the items")
   })
 
   test("1b.6", [16], "items left in the queue can still be taken after `close`", async () => {

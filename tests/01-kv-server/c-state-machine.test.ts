@@ -4,6 +4,7 @@ import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
+import { mixedSizes } from "./mixed-sizes.ts"
 import { array, bulk, command, integer, nothing, project, lastResultOf } from "./project.ts"
 import { error, isBytes, requireReply, StoreModel } from "./store-model.ts"
 
@@ -237,6 +238,17 @@ group("1c", "The state machine", () => {
         state = applied.state
       }
     })
+
+    // In these commands, # stands for a long text, so that keys and values differ only in their last byte.
+    const lines = ["SET #a #x", "GET #b", "CAS #a #y z", "GET #a", "CAS #a #x z", "DEL #b #a"]
+    const execute = start()
+    const model = new StoreModel()
+    for (const size of mixedSizes(16_384)) {
+      for (const line of lines) {
+        const full = line.replaceAll("#", "-".repeat(size))
+        requireReply(execute(full), model.do(command(full)), `${lines.join("; ")}, where # is ${size} bytes: ${line}`)
+      }
+    }
   })
 
   test("1c.23", [18], "300 keys do not disturb each other", () => {

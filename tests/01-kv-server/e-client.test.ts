@@ -1,6 +1,7 @@
 /** Tests of the key-value client, mostly against a fake server (see `wire.ts`). */
 import type { Socket } from "node:net"
 import { awaiting, test, group, matches, rejects, same, turns, until } from "#suite"
+import { mixedTexts } from "./mixed-sizes.ts"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
 import { listen, secondHost, type Listener } from "./sockets.ts"
 import { connect, fakeServer, request, startServer } from "./wire.ts"
@@ -36,20 +37,19 @@ group("1e", "The client", () => {
   })
 
   test("1e.3", [36], "commands are pipelined, and each gets its own reply", async ({ after }) => {
-    const numbers = Array.from({ length: 50 }, (_, i) => String(i))
-    const expected = numbers.map((number) => request("GET", number)).join("")
+    const words = [...mixedTexts(131_072), ...Array.from({ length: 20 }, (_, i) => String(i))]
+    const expected = words.map((word) => request("ECHO", word)).join("")
     const server = await fakeServer(after, (socket) => {
-      if (server.received() !== expected) return
-      for (const number of numbers) socket.write(`$${number.length}\r\n${number}\r\n`)
+      if (server.received().length < expected.length) return
+      for (const word of words) socket.write(`$${word.length}\r\n${word}\r\n`)
     })
     const client = await connect(server.port, after)
 
-    const all = Promise.all(numbers.map((number) => client.command("GET", number)))
-    const replies = await awaiting(
-      "50 replies from a server that replies only after it has received all 50 commands",
-      all,
-    )
-    matches(replies, numbers.map(bulk), "GET 0 to GET 49, without waiting in between")
+    const all = Promise.all(words.map((word) => client.command("ECHO", word)))
+    const replies = await awaiting("replies from a server that replies only after it has received all commands", all)
+    const scenario = `${words.length} ECHO commands, long and short, without waiting in between`
+    same(server.received(), expected, `${scenario}: what the server received`)
+    matches(replies, words.map(bulk), scenario)
   })
 
   test("1e.4", [36], "replies that arrive in pieces are matched to the right commands", async ({ after }) => {

@@ -8,11 +8,12 @@ import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
+import { mixedSizes, mixedTexts } from "../../01-kv-server/mixed-sizes.ts"
 import { array } from "../../01-kv-server/project.ts"
 import { error, isBytes, requireReply } from "../../01-kv-server/store-model.ts"
 import { ComparedMachine } from "./model.ts"
 import { rows } from "./rows.ts"
-import { bulk, integer, isError, Machine, ok, once, open, plain, project } from "../project.ts"
+import { bulk, integer, isError, longestWord, Machine, ok, once, open, plain, project } from "../project.ts"
 
 /** A machine with one session, `1`. */
 function machineWithSession(): Machine {
@@ -133,6 +134,14 @@ group("10a", "The machine, with sessions", () => {
   test("10a.24", [1, 3, 4], "any words reach the store unchanged, and any reply comes back unchanged", () => {
     const machine = machineWithSession()
     let sequence = 0
+
+    const longWords = mixedTexts(longestWord).map((word) => ({ line: `ECHO ${word}`, reply: bulk(word) }))
+    const manyWords = mixedSizes(1_500).map((count) => ({ line: `EXISTS${" k".repeat(count)}`, reply: integer(0) }))
+    for (const { line, reply } of [...longWords, ...manyWords]) {
+      machine.expectReply(plain(line), reply, `the plain command ${show(line)}`)
+      machine.expectReply(once("1", ++sequence, line), reply, `in a session, ${show(line)}`)
+    }
+
     for (const word of ["", " ", "0", "null", "a B\r\n\u00ff\u0000"]) {
       const cases = [
         { name: "set", args: [word, word], reply: ok },

@@ -5,11 +5,11 @@
  * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
  */
 import { test, forSeeds, group, same } from "#suite"
-import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { sent, sentOfType, server, servers } from "../../raft/build.ts"
-import { lastIndex } from "../../raft/reference.ts"
+import { lastIndex, whyImpossible } from "../../raft/reference.ts"
 import { formatNode } from "../../raft/format.ts"
 import { serverOf } from "../../raft/notation.ts"
 import { addresses, once, open, plain, project, sampledProject } from "../project.ts"
@@ -58,7 +58,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
       "heartbeatTimeout",
       "voteGranted true",
       "success END", // END stands for the last index of the log
-      "RequestVote, term 9, lastLog 9/9",
+      "RequestVote, term 9, lastLog 9/8",
       "AppendEntries, from n3, prevLog 1/1, entries 5 5",
       "n3 leads 8: SET n 5 (commit 1)",
     ]
@@ -83,17 +83,23 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
         const batch = new Batch(before)
         for (const text of pair.flatMap((kind) => kind.split(" and "))) {
           const { node } = batch.replica
-          const isImpossible = node.role === "leader" && text.startsWith("AppendEntries") // a term has one leader
-          if (isImpossible) continue
-
           const input = parseInput(text.replace("END", String(lastIndex(node.log))), node)
-          batch.add(input)
+          if (canArrive(input, node)) batch.add(input)
         }
         batch.handleTogether()
       }
     }
   })
 })
+
+/** Whether a server in this state can receive the input from correct servers. */
+function canArrive(input: Input<string>, node: RaftNode): boolean {
+  if (input.type === "request" || input.type === "giveUp") return true
+
+  // Only a server that has stood for election in a term sends requests in that term.
+  const isUnasked = input.type.endsWith("Response") && node.votedFor !== node.id
+  return !isUnasked && whyImpossible(node, input) === null
+}
 
 function compareWithModel({
   firstSeed,

@@ -11,7 +11,7 @@ import { successReply, appendEntries, leader, logOf, requestVote, sent, sentOfTy
 import { serverOf } from "../../raft/notation.ts"
 import { serviceOf } from "./model.ts"
 import { parseInput, jsonOf, replicaRows } from "./rows.ts"
-import { addresses, type Machine, integer, plain, project } from "../project.ts"
+import { addresses, type Machine, bulk, integer, mixedWords, plain, project } from "../project.ts"
 
 /** The servers that are sent at least one entry. */
 function receiversOfEntries(outputs: readonly Output<unknown>[]): readonly string[] {
@@ -296,6 +296,15 @@ group("10b", "The replica", () => {
     const replies = alone.outputs.filter((output) => output.type === "reply")
     const expected = inputs.map(({ client }) => ({ client, reply: integer(client + 1) }))
     matches(replies, expected, "300 INCRs arrive together at the leader of a single-server cluster: the replies")
+
+    const echoes = mixedWords.map(
+      (word, client) => ({ type: "request", client, request: plain(`ECHO ${word}`) }) as const,
+    )
+    matches(
+      project.handleAll(addresses, alone.replica, echoes).outputs.filter((output) => output.type === "reply"),
+      mixedWords.map((word, client) => ({ client, reply: bulk(word) })),
+      `then ${echoes.length} ECHOs arrive together, short and long ones in turn: the replies`,
+    )
 
     const idleLeader = () => project.startReplica<number>(leader("n1"))
     const { outputs } = project.handleAll(addresses, idleLeader(), inputs.slice(0, 3))

@@ -98,7 +98,7 @@ export const states = statesAfter([
   replace(1, ["INCR größe"]),
   both(newTerm(4, "n1"), replace(1, ["SET ☃ 𝄞", "GET é"])),
   // A later leader may replace entries with ones from an earlier term, as in Figure 8.
-  both(newTerm(5), replace(1, ["a", "b", "c"], 2)),
+  both(newTerm(5), replace(1, ["DEL Zoë", "b", "c"], 2)),
   both(newTerm(6), replace(0, ["SET name Zoë"])),
 ])
 

@@ -6,7 +6,7 @@
  */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, isEqual, matches, same } from "#suite"
-import { plain } from "../project.ts"
+import { mixedWords, plain } from "../project.ts"
 import { performAction, sequences, trySequences, inputTypes } from "./action-sequences.ts"
 import { settle, WatchedEngine, type FakeOutput } from "./watched-engine.ts"
 
@@ -38,6 +38,9 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
         watched.put(`m${i + 2}`, type)
       }
       for (const name of ["duplicate", "duplicate"]) watched.put(name)
+      await watched.settle()
+
+      for (const [i, word] of mixedWords.entries()) watched.request(`r${i}-of-${word.length}-bytes`, { word })
       await watched.settle()
 
       const inputs: object[] = []

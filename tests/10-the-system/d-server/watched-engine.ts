@@ -32,6 +32,12 @@ interface RaftInput {
   readonly name: string
 }
 
+interface RequestOptions {
+  readonly more?: object
+  readonly times?: number
+  readonly word?: string
+}
+
 export type FakeOutput = Output<WaitingClient, FakeReplica["node"], string>
 
 /**
@@ -122,9 +128,9 @@ export class WatchedEngine {
 
   /**
    * Sends the engine a request. `more` is passed on as the engine's argument of that name, and `times` repeats the
-   * request with the same callback.
+   * request with the same callback. `word` is an argument for its command.
    */
-  request(name: string, { more, times = 1 }: { readonly more?: object; readonly times?: number } = {}): void {
+  request(name: string, { more, times = 1, word }: RequestOptions = {}): void {
     const replies = { due: this.#state === "closed" ? "an error" : null, got: new Array<string>(), times }
     this.#replies.set(name, replies)
 
@@ -135,7 +141,7 @@ export class WatchedEngine {
       this.#recordExecuted(`reply ${name} ${word}`)
     }
 
-    const request = plain(name)
+    const request = plain(word === undefined ? name : `${name} ${word}`)
     for (let i = 0; i < times; i++) {
       if (this.#state !== "closed") this.#queuedRequests.push(name)
       this.#call(`request ${name}`, () => this.engine.request(request, answer, more))

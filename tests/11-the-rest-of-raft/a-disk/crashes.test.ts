@@ -69,7 +69,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
 /** A random state that a server might save next. */
 function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Saved): Saved {
   const { base, entries } = log
-  const term = currentTerm + random.below(2)
+  const term = Math.max(1, currentTerm + random.below(2)) // term 0 has no leader, and so no entries
   const vote = term > currentTerm || votedFor === null ? random.pick([null, "n1", "n2", "n3"]) : votedFor
 
   if (entries.length > 2 && random.chance(0.2)) {

@@ -85,9 +85,10 @@ group("11b", "Fast backtracking", () => {
 
     11b.13 [9] a late refusal never makes the next attempt start at a higher index
       log 1 1 2 2 4 4 4 4, elected
-        | success false, conflict 4/null                                                               | prevLogIndex n2 = 3
-        | success false, conflict 9/null or success false, conflict 6/4 or success false, conflict 7/3 | startsNoLater n2
-        | heartbeatTimeout                                                                             | startsNoLater n2
+        | success false, conflict 4/null | prevLogIndex n2 = 3
+        | success false, refusedIndex 8, conflict 8/null or success false, refusedIndex 8, conflict 3/2 or success false, refusedIndex 8, conflict 7/3
+          | startsNoLater n2
+        | heartbeatTimeout               | startsNoLater n2
 
     11b.14 [8 9] a refusal without a conflict still makes the leader backtrack
       log 1 1 2 2 4 4 4 4, elected | success false then heartbeatTimeout | minPrevLogIndex n2 <= 7
@@ -100,7 +101,7 @@ group("11b", "Fast backtracking", () => {
 
     11b.15 [9] a refusal affects only the follower that sent it, and only a leader reacts to it
       log 1 1 2 2 4 4 4 4, elected
-        | success false, from n2 n9, conflict 1/null then heartbeatTimeout | prevLogIndex n3 >= 8, peers n2 n3
+        | success false, from n2 n9, refusedIndex 8, conflict 1/null then heartbeatTimeout | prevLogIndex n3 >= 8, peers n2 n3
       log 1 1 | success false, conflict 1/null | effects none, nextIndex
   `)
 

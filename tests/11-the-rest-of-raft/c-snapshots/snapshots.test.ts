@@ -7,6 +7,12 @@
 import { test, group, same } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { clusterWithLeader } from "../rows/initial-states.ts"
+import { maxChunk } from "../clusters/machines.ts"
+
+/** The chunks of a snapshot of several megabytes, in row notation. */
+const longSnapshot = Array.from({ length: 70 }, (_, i) => `${i * maxChunk}-${(i + 1) * maxChunk}`)
+  .map((range, _, all) => `InstallSnapshot 7/4 ${range} of ${all.length * maxChunk}`)
+  .join(" then ")
 
 group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`
@@ -106,6 +112,7 @@ group("11c", "Installing a snapshot", () => {
       log 1 1, commitIndex 1 | InstallSnapshot 7/4 0-100   | received 100 of 7, unchanged, restore none
                              | InstallSnapshot 7/4 100-250 | received 250 of 7, unchanged, restore none
                              | InstallSnapshot 7/4 250-300 | installed 7, snapshot 7/4, restore 7
+      voters n1 n2 n3        | ${longSnapshot}             | installed 7, snapshot 7/4, restore 7
 
     11c.10 [13 17] the reply to a chunk at the wrong offset says how much the follower has received
       n1 | InstallSnapshot 7/4 100-200              | received 0 of 7

@@ -52,7 +52,7 @@ export class ReadsModel {
   /** Makes a random move. */
   move(random: Random): void {
     const walk = this.#walk
-    const { role, currentTerm: term, nextIndex, log } = walk.node
+    const { role, currentTerm: term, leader, nextIndex, log } = walk.node
     const isLeader = role === "leader"
     const deliver = (text: string) => () => walk.handle(text)
 
@@ -60,7 +60,10 @@ export class ReadsModel {
     const voter = random.pick([...peersOf(walk.node), "n9"])
     const round = (random.chance(0.8) ? this.#rounds.at(-1) : random.pick([1, ...this.#rounds])) ?? 1
     const matchIndex = lastIndex(log) - random.pick([0, 0, 0, 1])
-    const confirm = (inTerm: number) => `Confirm, from ${voter}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
+    const confirm = (inTerm: number) => {
+      const from = inTerm === term ? (leader ?? voter) : voter // a term has only one leader
+      return `Confirm, from ${from}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
+    }
     const confirmationWeight = isLeader ? 20 : 0
     const follower = random.pick([...Object.keys(nextIndex), "n9"])
 

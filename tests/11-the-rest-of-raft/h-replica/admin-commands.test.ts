@@ -120,7 +120,7 @@ group("11h", "Admin commands", () => {
   })
 
   test("11h.86", [67], "a server that only sends requests does not count as responding", () => {
-    for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"]) {
+    for (const request of ["PreVote, from n3, term 1", "RequestVote, from n3, term 1"]) {
       new Leader()
         .adminCommand("members n1 n3")
         .receivesTimes(12, "heartbeatTimeout", "success all, from n2", request)
@@ -269,7 +269,7 @@ group("11h", "Admin commands", () => {
       for (const inputs of [["success all"], first, [between], second]) n1.handleText(inputs)
 
       if (hasSnapshot) n1.handle(snapshot)
-      const commit = hasSnapshot ? `commit ${end + 1}, after ${end}/2` : "commit 2"
+      const commit = hasSnapshot ? `commit ${end + 1}, after ${end}/2` : "commit 3, after 1/1"
       n1.handleText([`n2 leads 2: open; open (${commit})`])
       for (let i = 0; i < 12; i++) n1.handleText(["heartbeatTimeout"])
 

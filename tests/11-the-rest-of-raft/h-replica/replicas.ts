@@ -79,10 +79,11 @@ export class Server {
   handleText(inputs: readonly string[]): readonly FullOutput<string>[] {
     if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
 
-    // "n2 follows": for three heartbeats, n2 acknowledges the whole log and confirms the leader.
+    // "n2 follows": for three heartbeats, n2 acknowledges the whole log and confirms the leader if it was asked to.
+    const wasAsked = () => this.sent.some(({ type }) => type === "Confirm")
     const heartbeatRound = () => [
       ...this.handleText(["heartbeatTimeout"]),
-      ...this.handleText(["success all", "ConfirmResponse"]),
+      ...this.handleText(wasAsked() ? ["success all", "ConfirmResponse"] : ["success all"]),
     ]
     return [...heartbeatRound(), ...heartbeatRound(), ...heartbeatRound()]
   }

@@ -4,9 +4,10 @@
  *
  * The notation of the rows and inputs is explained in `./rows.ts`.
  */
-import { test, group, holds, same, show } from "#suite"
+import { test, group, holds, matches, same, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { mixedTexts } from "../../01-kv-server/mixed-sizes.ts"
 import { addresses, plain } from "../../10-the-system/project.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { successReply, appendEntries, leader, logOf, servers } from "../../raft/build.ts"
@@ -41,7 +42,7 @@ group("11h", "Requests, as in project 10", () => {
             | success false, term 0 and success false, from n9      | matchIndex n2=1 n3=1
             | success false                                         | matchIndex n2=0 n3=1
       leads | a: open and b: open and c: open then success 3, from n2 n3            | matchIndex n2=3 n3=3
-            | success false, conflict 3/null and success false, from n3, conflict 2/1 | matchIndex n2=0 n3=0
+            | success false, conflict 3/null and success false, from n3, conflict 1/null | matchIndex n2=0 n3=0
   `)
 
   replicaRows(startWith(["reads", "transfer"]))(`
@@ -179,5 +180,14 @@ group("11h", "Requests, as in project 10", () => {
         `${right.length} do: ${show(n1.replyTexts.slice(-3))}`,
       )
     }
+
+    const n1 = leaderOfThree({ chapters: ["reads"] })
+    const writes = mixedTexts(1_000_000).map((value) => plain(`SET k ${value}`))
+    const oldLength = n1.node.log.entries.length
+    n1.handle(...writes.map((request, i) => requestInput(String(i), request)))
+
+    const appended = n1.node.log.entries.slice(oldLength).map(({ command }) => command)
+    const scenario = "SETs of 1 to 1,000,000 bytes arrive together, short and long ones in turn"
+    matches(appended, writes, `${scenario}: the new commands in the log`)
   })
 })

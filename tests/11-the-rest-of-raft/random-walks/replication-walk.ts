@@ -1,5 +1,5 @@
 /** The random moves and the models for random walks (see `walk.ts`) that replicate logs and snapshots. */
-import type { Entry, Json, Term } from "../../../projects/03-planning/contract.ts"
+import type { Entry, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
 import { successReply, refusalReply, sent } from "../../raft/build.ts"
@@ -40,7 +40,7 @@ export function addReplicationModels(walk: RandomWalk, chapters: readonly Chapte
 
 /** The data for n1's own snapshots. It has 2.75 times `maxChunk` characters, which makes three chunks. */
 const longData = "0123456789 ".repeat(0.25 * maxChunk)
-const longCommands = [20_000, 40_000, 70_000, 70_000, 250_000].map((length) => "x".repeat(length))
+const longCommands = [300, 4_000, 20_000, 40_000, 70_000, 70_000, 250_000, 250_000].map((length) => "x".repeat(length))
 
 /** The snapshots that n1 receives have three chunks of this many characters. */
 const chunkLength = 20
@@ -144,8 +144,8 @@ class Environment {
   }
 
   #propose(random: Random): void {
-    const command = random.pick(this.#chapters.includes("flow") ? ["small", ...longCommands] : ["small"])
-    const commands = Array.from({ length: random.pick([1, 1, 1, 2, 6]) }, () => command)
+    const choices = this.#chapters.includes("flow") ? ["small", ...longCommands] : ["small"]
+    const commands = Array.from({ length: random.pick([1, 1, 1, 2, 6]) }, () => random.pick(choices))
     this.#walk.handle({ type: "proposeAll", commands })
   }
 
@@ -182,9 +182,10 @@ class Environment {
   #sendEntries(random: Random): void {
     const { node } = this.#walk
     const term = this.#leadersTerm(random)
-    const end = lastIndex(node.log)
-    const isReplaced = (termAt(node.log, end) ?? 0) < term
-    const prevLogIndex = isReplaced ? Math.max(node.commitIndex, end - random.below(5)) : end
+    const isStale = term < node.currentTerm
+    const shared = this.#walk.lastEntryUpTo(term)
+    const isReplaced = shared.term < term && !isStale
+    const prevLogIndex = isReplaced ? Math.max(node.commitIndex, shared.index - random.below(5)) : shared.index
 
     const entries: Entry[] = []
     let last = configurationUpTo(node, prevLogIndex).configuration
@@ -194,7 +195,9 @@ class Environment {
       entries.push({ term, command: isChange ? commandFor(last) : null })
     }
 
-    const leaderCommit = Math.max(0, prevLogIndex + entries.length - random.below(6))
+    // Later leaders may have replaced a stale leader's entries, so it must not call them committed.
+    const mayBeCommitted = isStale ? Math.min(prevLogIndex, node.commitIndex) : prevLogIndex + entries.length
+    const leaderCommit = Math.max(0, mayBeCommitted - random.below(6))
     const fields = { prevLogIndex, prevLogTerm: termAt(node.log, prevLogIndex) ?? 0, entries, leaderCommit }
     this.#walk.handle({ type: "AppendEntries", from: "n2", to: "n1", term, ...fields })
   }
@@ -202,19 +205,11 @@ class Environment {
   /** Sends n1 one of the three chunks of another leader's snapshot. Usually the chunk is the one that n1 needs next. */
   #sendChunk(random: Random): void {
     const { node } = this.#walk
-    const { log, commitIndex } = node
     const term = this.#leadersTerm(random)
+    const { index: lastIncludedIndex, term: lastIncludedTerm } = this.#endOfSnapshot(term, random)
+    if (lastIncludedIndex === 0) return // this leader has nothing to make a snapshot of
 
-    // Snapshots end at multiples of 3, so that successive chunks often belong to the same one.
-    const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
-    const termInLog = termAt(log, lastIncludedIndex) ?? null
-    // Decide whether the snapshot's last entry is the one that n1 has at that index. It must be if n1's entry is
-    // committed, or if the snapshot's sender wrote the end of n1's log. Otherwise, it is for an even index, and for an
-    // odd index the snapshot conflicts with n1's log.
-    const agreesWithLog =
-      lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termAt(log, lastIndex(log)) === term
-    const lastIncludedTerm = termInLog !== null && agreesWithLog ? termInLog : term
-
+    const termInLog = termAt(node.log, lastIncludedIndex)
     const configurationInLog = configurationUpTo(node, lastIncludedIndex).configuration
     const hasOtherVoters = lastIncludedTerm !== termInLog && this.#chapters.includes("membership")
     const configuration = hasOtherVoters
@@ -233,6 +228,25 @@ class Environment {
       done: offset === 2 * chunkLength,
     }
     this.#walk.handle({ type: "InstallSnapshot", from: "n2", to: "n1", term, ...fields })
+  }
+
+  /** Picks the last entry of a snapshot that the leader of `term` can have made. */
+  #endOfSnapshot(term: Term, random: Random): Log["base"] {
+    const { log, commitIndex } = this.#walk.node
+    const shared = this.#walk.lastEntryUpTo(term)
+
+    // Snapshots end at multiples of 3, so that successive chunks often belong to the same one.
+    const picked = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
+    // If n1 has entries from a later term, they must not contradict the snapshot, which therefore ends before them.
+    const hasLaterEntries = shared.index < lastIndex(log)
+    const index = hasLaterEntries ? Math.min(picked, shared.index) : picked
+    if (index < log.base.index) return { index, term: Math.min(term, log.base.term) }
+
+    // Decide whether the snapshot's last entry is the one that n1 has at that index. It must be if n1's entry is
+    // committed, or if the snapshot's sender wrote the end of n1's log. Otherwise, it is for an even index, and for an
+    // odd index the snapshot conflicts with n1's log.
+    const agreesWithLog = index <= commitIndex || hasLaterEntries || shared.term === term || index % 2 === 0
+    return { index, term: agreesWithLog ? (termAt(log, index) ?? term) : term }
   }
 }
 

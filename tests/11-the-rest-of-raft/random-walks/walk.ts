@@ -5,7 +5,7 @@
  */
 import fc from "fast-check"
 import { forAll, holds, lastCall, rethrow, show } from "#suite"
-import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import type { Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type {
   Chapter,
   Configuration,
@@ -16,7 +16,7 @@ import type {
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { compacted, logOf, sentOfType, servers } from "../../raft/build.ts"
-import { lastIndex, termAt } from "../../raft/reference.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { checkInvariants } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
@@ -73,7 +73,8 @@ export class RandomWalk {
   /** Delivers an event, or the events that a text describes. `../rows/rows.ts` explains the notation. */
   handle(event: FullEvent | string): void {
     if (typeof event === "string") {
-      for (const parsed of parseEvents(event, this.#context, "n1")) this.handle(parsed)
+      for (const parsed of parseEvents(event, this.#context, "n1"))
+        if (!this.#isUnfairReply(parsed)) this.handle(parsed)
       return
     }
 
@@ -86,6 +87,33 @@ export class RandomWalk {
 
     checkInvariants({ before, after, effects: effects.flatMap(toMonitorEffects) })
     for (const model of this.models) model.observe(step)
+  }
+
+  /**
+   * Whether an event is a reply that n1 need not handle, above all one to a request that n1 has never sent. A move
+   * picks its text without regard to what n1 has sent, so `handle` leaves such replies out.
+   */
+  #isUnfairReply(event: FullEvent): boolean {
+    const { currentTerm, votedFor } = this.node
+    if (!("term" in event) || event.term !== currentTerm) return false
+
+    // Any refusal may answer a request from an earlier term, and so may the last two kinds of reply.
+    switch (event.type) {
+      case "PreVoteResponse":
+        // A server may keep its pre-vote when late votes make it the leader (rule 40). The spec does not say what
+        // becomes of that pre-vote if the server then removes itself from the cluster.
+        return event.voteGranted && this.hasLed && !mayStartElection(this.node)
+      case "RequestVoteResponse":
+        return event.voteGranted && votedFor !== "n1"
+      case "AppendEntriesResponse":
+        return event.success && !this.hasLed
+      case "ConfirmResponse":
+        return !this.#context.rounds.has(event.round)
+      case "InstallSnapshotResponse":
+        return !this.#history.some(({ effects }) => sentOfType(effects, "InstallSnapshot").length > 0)
+      default:
+        return false
+    }
   }
 
   /** Fires both election timeouts, in their order. */
@@ -109,11 +137,21 @@ export class RandomWalk {
   }
 
   /**
-   * Returns a heartbeat from n2 in the given term, in row notation. Its prevLogIndex and prevLogTerm match n1's log.
+   * Returns the last entry of n1's log that the leader of `term` can have too, which is the last one that is not from a
+   * later term. If n1 has compacted that entry, the result is the start of all logs.
    */
-  heartbeatIn(term: number): string {
-    const { log } = this.node
-    return `AppendEntries, term ${term}, prevLog ${lastIndex(log)}/${termAt(log, lastIndex(log))}`
+  lastEntryUpTo(term: Term): Log["base"] {
+    const { base, entries } = this.node.log
+    const at = entries.findLastIndex((entry) => entry.term <= term)
+    const entry = entries[at]
+    if (entry) return { index: base.index + at + 1, term: entry.term }
+    return base.term <= term ? base : { index: 0, term: 0 }
+  }
+
+  /** Returns a heartbeat from n2 in the given term, in row notation. It matches as much of n1's log as it can. */
+  heartbeatIn(term: Term): string {
+    const previous = this.lastEntryUpTo(term)
+    return `AppendEntries, term ${term}, prevLog ${previous.index}/${previous.term}`
   }
 
   /**
@@ -229,9 +267,11 @@ export function randomVoters({ name }: RandomWalk, random: Random): readonly Ser
  */
 const interferingMoves = {
   snapshots: (walk: RandomWalk, random: Random): void => {
-    const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
+    const { role, currentTerm, leader, log, lastApplied, nextIndex } = walk.node
     const term = currentTerm + (walk.hasLed ? 1 : 0)
-    if (role !== "leader") return walk.handle(`InstallSnapshot ${lastIndex(log) + 5}/${term} 0-100, term ${term}`)
+    const from = walk.hasLed ? "n2" : (leader ?? "n2")
+    const chunk = `InstallSnapshot ${lastIndex(log) + 5}/${term} 0-100, from ${from}, term ${term}`
+    if (role !== "leader") return walk.handle(chunk)
 
     walk.handle({ type: "compact", index: lastApplied, data: "a snapshot" })
     const peer = random.pick([...Object.keys(nextIndex), "n2"])

@@ -286,8 +286,11 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
       lastLogIndex: lastIndex(log) + 1,
       lastLogTerm: term,
     } as const
-    // Requests from the current term and from newer ones.
-    const voteRequests = [0, 1, 7].map((newer) => requestVote("n3", id, term + newer, 9, term))
+    // Requests from the current term and from newer ones. A candidate has no entry from the term of its election.
+    const voteRequests = [
+      requestVote("n3", id, term, term > 1 ? 9 : 0, term - 1),
+      ...[1, 7].map((newer) => requestVote("n3", id, term + newer, 9, term)),
+    ]
     const preVotes = [0, 3].map((newer) => ({ ...preVote, term: term + newer, proposedTerm: term + newer + 1 }))
     const effects = [...voteRequests, ...preVotes].flatMap((event) => cluster.handle(id, event))
 
