@@ -1,6 +1,6 @@
 /**
- * Sizes for tests of code that may treat large data differently from small data, as buffers and batches do. Projects 10
- * and 11 use them too.
+ * Sizes for tests of code that may treat large data differently from small data, as buffers and batches do. Projects 3,
+ * 10 and 11 use them too.
  */
 
 /**

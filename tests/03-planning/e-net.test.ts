@@ -17,6 +17,7 @@ import {
 } from "#suite"
 import type { Cluster, NetOptions } from "../../projects/03-planning/contract.ts"
 import { listen } from "../01-kv-server/sockets.ts"
+import { mixedSizes } from "../01-kv-server/mixed-sizes.ts"
 import { project } from "./project.ts"
 import {
   waitForMessages,
@@ -115,7 +116,8 @@ group("3e", "The network between servers", () => {
     const two = await startNode(after, cluster, "n2")
     const three = await startNode(after, cluster, "n3")
 
-    const paddingOf = (i: number) => "x".repeat(i % 50 === 0 ? 70_000 : i % 7)
+    const sizes = mixedSizes(131_072)
+    const paddingOf = (i: number) => "x".repeat(sizes[i] ?? i % 7)
     const texts = numbered(300).map((text, i) => text + paddingOf(i))
     for (const [i, text] of texts.entries()) one.send(i % 3 === 0 ? "n3" : "n2", text)
 

@@ -73,8 +73,9 @@ export class RandomWalk {
   /** Delivers an event, or the events that a text describes. `../rows/rows.ts` explains the notation. */
   handle(event: FullEvent | string): void {
     if (typeof event === "string") {
-      for (const parsed of parseEvents(event, this.#context, "n1"))
+      for (const parsed of parseEvents(event, this.#context, "n1")) {
         if (!this.#isUnfairReply(parsed)) this.handle(parsed)
+      }
       return
     }
 
