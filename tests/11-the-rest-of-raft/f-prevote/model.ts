@@ -295,7 +295,14 @@ export class TransferModel {
     }
 
     const { to, hasSentTimeoutNow } = transfer
-    const hasWholeLog = Math.max(before.matchIndex[to] ?? 0, after.matchIndex[to] ?? 0) >= lastIndex(before.log)
+    // Look at the reply too, because the step that handles it may remove the successor, and with it its matchIndex.
+    const isItsReply = event.type === "AppendEntriesResponse" && event.from === to && event.term === before.currentTerm
+    const matchIndex = Math.max(
+      before.matchIndex[to] ?? 0,
+      after.matchIndex[to] ?? 0,
+      isItsReply ? event.matchIndex : 0,
+    )
+    const hasWholeLog = matchIndex >= lastIndex(before.log)
     const isDue = event.type === "heartbeatTimeout" && after.role === "leader" && canTakeOver(before, to)
     if (hasSentTimeoutNow) {
       walk.require(timeoutNows.length === 0, `no second TimeoutNow (rule 43)`)
