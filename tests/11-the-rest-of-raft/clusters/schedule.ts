@@ -177,12 +177,20 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
 function catchesUpAndServesRead(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
   let maxRounds = 60
   let lowestSum = Infinity
+  let highestSum = 0
   for (let round = 0; round < maxRounds; round++) {
     // Allow one more round whenever the leader has lowered a nextIndex. The student's project 5 may go back by only one
     // entry for each heartbeat, which is slow but correct.
     const nextIndexSum = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
     if (nextIndexSum < lowestSum) {
       lowestSum = nextIndexSum
+      maxRounds++
+    }
+
+    // Likewise whenever a follower has confirmed more, since project 5 may send only one entry with each heartbeat.
+    const matchIndexSum = Object.values(cluster.node(id).matchIndex).reduce((sum, match) => sum + match, 0)
+    if (matchIndexSum > highestSum) {
+      highestSum = matchIndexSum
       maxRounds++
     }
 

@@ -197,7 +197,9 @@ export class ReadsModel {
 
     // A sole voter needs no messages for a round, so its effects do not show whether a read used a round or a lease.
     // Assume that a round has started and ended, and from now on treat the lease as optional.
-    const hasActed = event.type === "heartbeatTimeout" || effects.some(({ type }) => type === "readable")
+    const isServed = ({ read }: Read) => effects.some((effect) => effect.type === "readable" && effect.read === read)
+    const needingRound = this.#waiting.filter(({ needs }) => needs === "the next round")
+    const hasActed = event.type === "heartbeatTimeout" || needingRound.some(isServed)
     if (!hasActed || !this.#needsRound() || !isAlone(after)) return
 
     this.#startRound()

@@ -95,10 +95,10 @@ export class RandomWalk {
    * picks its text without regard to what n1 has sent, so `handle` leaves such replies out.
    */
   #isUnfairReply(event: FullEvent): boolean {
-    const { currentTerm, votedFor } = this.node
+    const { role, currentTerm, votedFor, log } = this.node
     if (!("term" in event) || event.term !== currentTerm) return false
 
-    // Any refusal may answer a request from an earlier term, and so may the last two kinds of reply.
+    // A refusal may answer a request from an earlier term, and so may the last two kinds of reply.
     switch (event.type) {
       case "PreVoteResponse":
         // A server may keep its pre-vote when late votes make it the leader (rule 40). The spec does not say what
@@ -107,7 +107,8 @@ export class RandomWalk {
       case "RequestVoteResponse":
         return event.voteGranted && votedFor !== "n1"
       case "AppendEntriesResponse":
-        return event.success && !this.hasLed
+        // A move's refusal answers the heartbeat that n1 would send now, and n1 sends none below the base of its log.
+        return event.success ? !this.hasLed : role === "leader" && (event.refusedIndex ?? 0) < log.base.index
       case "ConfirmResponse":
         return !this.#context.rounds.has(event.round)
       case "InstallSnapshotResponse":
