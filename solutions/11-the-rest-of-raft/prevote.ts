@@ -86,6 +86,13 @@ export const prevote: Part<PreVoteEvent> = {
         ? startElection(node)
         : undefined,
 
+    /**
+     * Ends the pre-vote of a candidate that late votes have made the leader. Otherwise, its old grants could start an
+     * election as soon as it steps down, even if it has left the cluster.
+     */
+    endPreVote: ({ role, preVote }) =>
+      role === "leader" && preVote.granted.length > 0 ? { set: { preVote: { term: 0, granted: [] } } } : undefined,
+
     /** Clears `active` on a server that is not the leader, so that old replies do not count if it is elected later. */
     resetActive: (node) => (node.role !== "leader" && node.active.length > 0 ? { set: { active: [] } } : undefined),
   },

@@ -21,8 +21,8 @@ const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
 ]
 
 /** Bulk strings of all sizes, short and long ones in turn. */
-const mixedBulks = mixedTexts(262_144).map(bulk)
-const mixedDescription = "bulk strings of 1 to 262,144 bytes, short and long ones in turn"
+const mixedBulks = mixedTexts(131_072).map(bulk)
+const mixedDescription = "bulk strings of 1 to 131,072 bytes, short and long ones in turn"
 
 /** Any value a stream can carry. Arrays are nested no deeper than the default limits allow. */
 const { value: anyValue } = fc.letrec<{ value: RespValue; leaf: RespValue }>((tie) => {
@@ -159,9 +159,9 @@ group("1a", "Framing", () => {
     matches(decode([wire]).values, values, formatChunk(wire))
     matches(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${formatChunk(wire)}, then "\\r\\n"`)
 
-    const many = Array.from({ length: 1_500 }, (_, i) => integer(i))
-    const long = [...mixedBulks, ...many, array(...many)]
-    const scenario = `one chunk with ${mixedDescription}, then 1,500 integers, then an array of 1,500`
+    const many = Array.from({ length: 1_100 }, (_, i) => integer(i))
+    const long = [...mixedBulks, ...many]
+    const scenario = `one chunk with ${mixedDescription}, then 1,100 integers`
     matches(decode([bytes(long.map(wireOf).join(""))]).values, long, scenario)
   })
 

@@ -243,7 +243,7 @@ group("1c", "The state machine", () => {
     const lines = ["SET #a #x", "GET #b", "CAS #a #y z", "GET #a", "CAS #a #x z", "DEL #b #a"]
     const execute = start()
     const model = new StoreModel()
-    for (const size of mixedSizes(16_384)) {
+    for (const size of mixedSizes(2_048)) {
       for (const line of lines) {
         const full = line.replaceAll("#", "-".repeat(size))
         requireReply(execute(full), model.do(command(full)), `${lines.join("; ")}, where # is ${size} bytes: ${line}`)

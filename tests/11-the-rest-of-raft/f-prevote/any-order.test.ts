@@ -4,13 +4,15 @@
  *
  * The notation of the rows is explained in `../rows/rows.ts`.
  */
-import { test, group } from "#suite"
+import { test, group, rethrow } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { PreVoteModel, TransferModel } from "./model.ts"
 import { moveInElections } from "./moves.ts"
 import { checkInterleavings } from "../rows/interleavings.ts"
 import { rowWith } from "../rows/rows.ts"
-import { runRandomWalks, type InterferingChapter } from "../random-walks/walk.ts"
+import { savedStateWith } from "../rows/initial-states.ts"
+import { project, stepWith } from "../project.ts"
+import { RandomWalk, runRandomWalks, type InterferingChapter } from "../random-walks/walk.ts"
 
 /**
  * Gives one server sequences of random events (random walks), while models compare each step with the spec.
@@ -33,10 +35,33 @@ function compareWithModel(
   })
 }
 
+/**
+ * Plays an order that random walks rarely reach. A candidate begins another pre-vote, wins its election through a late
+ * vote, and steps down again. Then a grant for that pre-vote arrives.
+ */
+function winDuringPreVote(): void {
+  const walk = new RandomWalk(project.startNode("n1", savedStateWith()), stepWith(["prevote"]))
+  walk.models.push(new PreVoteModel(walk))
+
+  try {
+    walk.timeOut()
+    walk.handle("PreVoteResponse, from n2")
+    walk.timeOut()
+    walk.handle("voteGranted, from n2")
+
+    // A new leader may survive its first timeout without replies.
+    for (let i = 0; i < 2 && walk.node.role === "leader"; i++) walk.timeOut()
+    walk.handle("PreVoteResponse, from n3")
+  } catch (failure) {
+    rethrow(failure, walk.trace())
+  }
+}
+
 group("11f", "Events in any order", { timeFactor: 3 }, () => {
   test("11f.61", [36, 37, 38, 39, 40, 41], "random events: pre-vote and check-quorum", () => {
     compareWithModel(["prevote"], { walks: 40 })
     compareWithModel(["prevote", "membership"], { walks: 20 })
+    winDuringPreVote()
   })
 
   test("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {

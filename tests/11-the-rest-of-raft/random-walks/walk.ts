@@ -74,7 +74,7 @@ export class RandomWalk {
   handle(event: FullEvent | string): void {
     if (typeof event === "string") {
       for (const parsed of parseEvents(event, this.#context, "n1")) {
-        if (!this.#isUnfairReply(parsed)) this.handle(parsed)
+        if (!this.#isUnasked(parsed)) this.handle(parsed)
       }
       return
     }
@@ -91,19 +91,15 @@ export class RandomWalk {
   }
 
   /**
-   * Whether an event is a reply that n1 need not handle, above all one to a request that n1 has never sent. A move
-   * picks its text without regard to what n1 has sent, so `handle` leaves such replies out.
+   * Whether an event is a reply in n1's term to a request that n1 has never sent. A move picks its text without regard
+   * to what n1 has sent, so `handle` leaves such replies out.
    */
-  #isUnfairReply(event: FullEvent): boolean {
+  #isUnasked(event: FullEvent): boolean {
     const { role, currentTerm, votedFor, log } = this.node
     if (!("term" in event) || event.term !== currentTerm) return false
 
     // A refusal may answer a request from an earlier term, and so may the last two kinds of reply.
     switch (event.type) {
-      case "PreVoteResponse":
-        // A server may keep its pre-vote when late votes make it the leader (rule 40). The spec does not say what
-        // becomes of that pre-vote if the server then removes itself from the cluster.
-        return event.voteGranted && this.hasLed && !mayStartElection(this.node)
       case "RequestVoteResponse":
         return event.voteGranted && votedFor !== "n1"
       case "AppendEntriesResponse":
