@@ -52,7 +52,7 @@ export class ReadsModel {
   /** Makes a random move. */
   move(random: Random): void {
     const walk = this.#walk
-    const { role, currentTerm: term, nextIndex, log } = walk.node
+    const { role, currentTerm: term, leader, nextIndex, log } = walk.node
     const isLeader = role === "leader"
     const deliver = (text: string) => () => walk.handle(text)
 
@@ -60,7 +60,10 @@ export class ReadsModel {
     const voter = random.pick([...peersOf(walk.node), "n9"])
     const round = (random.chance(0.8) ? this.#rounds.at(-1) : random.pick([1, ...this.#rounds])) ?? 1
     const matchIndex = lastIndex(log) - random.pick([0, 0, 0, 1])
-    const confirm = (inTerm: number) => `Confirm, from ${voter}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
+    const confirm = (inTerm: number) => {
+      const from = inTerm === term ? (leader ?? voter) : voter // a term has only one leader
+      return `Confirm, from ${from}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
+    }
     const confirmationWeight = isLeader ? 20 : 0
     const follower = random.pick([...Object.keys(nextIndex), "n9"])
 
@@ -194,7 +197,9 @@ export class ReadsModel {
 
     // A sole voter needs no messages for a round, so its effects do not show whether a read used a round or a lease.
     // Assume that a round has started and ended, and from now on treat the lease as optional.
-    const hasActed = event.type === "heartbeatTimeout" || effects.some(({ type }) => type === "readable")
+    const isServed = ({ read }: Read) => effects.some((effect) => effect.type === "readable" && effect.read === read)
+    const needingRound = this.#waiting.filter(({ needs }) => needs === "the next round")
+    const hasActed = event.type === "heartbeatTimeout" || needingRound.some(isServed)
     if (!hasActed || !this.#needsRound() || !isAlone(after)) return
 
     this.#startRound()

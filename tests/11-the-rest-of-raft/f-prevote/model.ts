@@ -86,10 +86,10 @@ export class PreVoteModel {
     }
     if (event.type !== "TimeoutNow") this.#checkElectionStart(step)
 
-    if (after.currentTerm !== before.currentTerm) this.#grants = tallyOf()
-    // A server may give up its pre-vote if late votes have made it the leader, or if it has voted for another server.
-    // So its grants no longer oblige it to start an election.
-    if (after.role === "leader" || after.votedFor !== before.votedFor) this.#grants.certain.clear()
+    if (after.currentTerm !== before.currentTerm || after.role === "leader") this.#grants = tallyOf()
+    // A server may give up its pre-vote if it has voted for another server. So its grants no longer oblige it to start
+    // an election.
+    if (after.votedFor !== before.votedFor) this.#grants.certain.clear()
     if (after.role !== "follower" && this.#hearsLeader === true) this.#hearsLeader = "either"
     this.#checkQuorum(step)
   }
@@ -295,7 +295,14 @@ export class TransferModel {
     }
 
     const { to, hasSentTimeoutNow } = transfer
-    const hasWholeLog = Math.max(before.matchIndex[to] ?? 0, after.matchIndex[to] ?? 0) >= lastIndex(before.log)
+    // Look at the reply too, because the step that handles it may remove the successor, and with it its matchIndex.
+    const isItsReply = event.type === "AppendEntriesResponse" && event.from === to && event.term === before.currentTerm
+    const matchIndex = Math.max(
+      before.matchIndex[to] ?? 0,
+      after.matchIndex[to] ?? 0,
+      isItsReply ? event.matchIndex : 0,
+    )
+    const hasWholeLog = matchIndex >= lastIndex(before.log)
     const isDue = event.type === "heartbeatTimeout" && after.role === "leader" && canTakeOver(before, to)
     if (hasSentTimeoutNow) {
       walk.require(timeoutNows.length === 0, `no second TimeoutNow (rule 43)`)
