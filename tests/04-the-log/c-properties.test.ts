@@ -262,7 +262,7 @@ group("4g", "Properties of every log and every message", () => {
   test("4g.10", [1, 2, 3, 4], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
     // Terms get a different offset than indexes, so that code that confuses the two fails.
-    const termOffset = seedShift >> 3
+    const termOffset = 1 + Math.floor(seedShift / 8)
     const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
 
     for (const offsets of [...seededOffsets, ...boundaryOffsets]) {

@@ -35,13 +35,15 @@ function compareWithModel(
   })
 }
 
+/** A membership change takes two entries, so this many rounds of replies are plenty. */
+const maxRoundsToLeave = 10
+
 /**
  * Plays an order that random walks rarely reach. A candidate begins another pre-vote, wins its election through a late
- * vote, and steps down again. Then a grant for that pre-vote arrives.
+ * vote, and removes itself from the cluster. Then the grants for that pre-vote arrive.
  */
-function winDuringPreVote(): void {
-  const walk = new RandomWalk(project.startNode("n1", savedStateWith()), stepWith(["prevote"]))
-  walk.models.push(new PreVoteModel(walk))
+function leaveDuringPreVote(): void {
+  const walk = new RandomWalk(project.startNode("n1", savedStateWith()), stepWith(["prevote", "membership"]))
 
   try {
     walk.timeOut()
@@ -49,9 +51,17 @@ function winDuringPreVote(): void {
     walk.timeOut()
     walk.handle("voteGranted, from n2")
 
-    // A new leader may survive its first timeout without replies.
-    for (let i = 0; i < 2 && walk.node.role === "leader"; i++) walk.timeOut()
-    walk.handle("PreVoteResponse, from n3")
+    const term = walk.node.currentTerm
+    walk.handle({ type: "proposeAll", commands: ["x"] })
+    walk.handle("success all, from n2 n3")
+    walk.handle({ type: "changeMembership", voters: ["n2", "n3"] })
+    for (let round = 0; round < maxRoundsToLeave && walk.node.role === "leader"; round++) {
+      walk.handle("heartbeatTimeout")
+      walk.handle("success all, from n2 n3")
+    }
+
+    walk.handle("PreVoteResponse, from n2 n3")
+    walk.require(walk.node.currentTerm === term, "no election: n1 has left the cluster (rules 27 and 40)")
   } catch (failure) {
     rethrow(failure, walk.trace())
   }
@@ -61,7 +71,7 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   test("11f.61", [36, 37, 38, 39, 40, 41], "random events: pre-vote and check-quorum", () => {
     compareWithModel(["prevote"], { walks: 40 })
     compareWithModel(["prevote", "membership"], { walks: 20 })
-    winDuringPreVote()
+    leaveDuringPreVote()
   })
 
   test("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {

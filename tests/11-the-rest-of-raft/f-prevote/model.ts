@@ -86,10 +86,10 @@ export class PreVoteModel {
     }
     if (event.type !== "TimeoutNow") this.#checkElectionStart(step)
 
-    if (after.currentTerm !== before.currentTerm || after.role === "leader") this.#grants = tallyOf()
-    // A server may give up its pre-vote if it has voted for another server. So its grants no longer oblige it to start
-    // an election.
-    if (after.votedFor !== before.votedFor) this.#grants.certain.clear()
+    if (after.currentTerm !== before.currentTerm) this.#grants = tallyOf()
+    // A server may give up its pre-vote if late votes have made it the leader, or if it has voted for another server.
+    // So its grants no longer oblige it to start an election.
+    if (after.role === "leader" || after.votedFor !== before.votedFor) this.#grants.certain.clear()
     if (after.role !== "follower" && this.#hearsLeader === true) this.#hearsLeader = "either"
     this.#checkQuorum(step)
   }
