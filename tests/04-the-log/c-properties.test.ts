@@ -66,8 +66,8 @@ type Case = (typeof cases)[number]
 type Kind = "refused" | "unchanged" | "appended" | "replaced"
 
 /**
- * Returns the logs of a few successive leaders, as lists of terms. Each leader begins with a part of an earlier leader's
- * log, and appends entries of its own term. That is how all logs come about in Raft.
+ * Returns the logs of a few successive leaders, as lists of terms. Each leader begins with a part of an earlier
+ * leader's log, and appends entries of its own term. That is how all logs come about in Raft.
  */
 function randomLeaderLogs(random: Random): readonly (readonly number[])[] {
   const leaderLogs: (readonly number[])[] = [[]]

@@ -225,7 +225,8 @@ group("6g", "Corner cases in the service", () => {
     const examples = fc.tuple(proposals, anyIndex, anyTerm, fc.constantFrom(...boundaryOffsets))
 
     forAll(examples, ([waiting, appliedIndex, appliedTerm, offsets]) => {
-      // Earlier entries have been applied, so nothing waits for them. Proposals are accepted in the order of their terms,
+      // Earlier entries have been applied, so nothing waits for them. Proposals are accepted in the order of their
+      // terms,
       // and within a term in the order of their indexes.
       const named = waiting
         .map(([index, term], i) => ({ index, term, name: `p${i}` }))

@@ -1,6 +1,6 @@
 /** Formats servers, logs and events for failure messages. */
 import type { Json, Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { show, showOnOneLine } from "#suite"
+import { showOnOneLine } from "#suite"
 import { stepSoFar } from "../../workshop/suite/call-trace.ts"
 import { server } from "./build.ts"
 import * as shapes from "./shapes.ts"

@@ -23,7 +23,7 @@ export interface Variant {
   /** Why a variant is correct, or where a bug comes from. May be empty. */
   readonly why: string
   readonly edits: readonly Edit[]
-  /** Set if a variant relies on Raft's invariants, and may do anything with an input that no correct cluster produces. */
+  /** Set if a variant relies on Raft's invariants, and may do anything with an input that breaks them. */
   readonly isShortcut?: true
   /** The number of the line in the `.diff` file that has the mutant's heading. */
   readonly line?: number

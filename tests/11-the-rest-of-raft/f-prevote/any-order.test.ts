@@ -50,6 +50,7 @@ function leaveDuringPreVote(): void {
     walk.handle("PreVoteResponse, from n2")
     walk.timeOut()
     walk.handle("voteGranted, from n2")
+    if (walk.node.role !== "leader") return // a candidate may give up its election when it begins a pre-vote
 
     const term = walk.node.currentTerm
     walk.handle({ type: "proposeAll", commands: ["x"] })

@@ -110,8 +110,8 @@ export class Choices {
 
   /**
    * Begins the group of choices for the next move, and sometimes starts a repetition of earlier moves.
-   * @returns false if the run is over: it has `maxGroups` groups, or the replayed recording has ended. A repetition that
-   * has begun may exceed `maxGroups`.
+   * @returns false if the run is over: it has `maxGroups` groups, or the replayed recording has ended. A repetition
+   * that has begun may exceed `maxGroups`.
    */
   beginMove(maxGroups: number): boolean {
     this.#repetition.left--

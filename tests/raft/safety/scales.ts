@@ -127,7 +127,7 @@ export function atEveryScale<T>(
 }
 
 /** A long stretch has only this many different entries, each repeated. That makes it quick to build and to compare. */
-const maxDifferentEntries = 150
+const maxDifferentEntries = 1_100
 
 /**
  * Returns `count` entries that begin at index `first`.

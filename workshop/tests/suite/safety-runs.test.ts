@@ -1,6 +1,6 @@
 /**
- * Tests the generators and scripts of the runs that the safety tests use. Those tests silently end a run that throws, so
- * a faulty generator would fail nothing, and only make them find less.
+ * Tests the generators and scripts of the runs that the safety tests use. Those tests silently end a run that throws,
+ * so a faulty generator would fail nothing, and only make them find less.
  */
 import { join } from "node:path"
 import { expect, test } from "vitest"
