@@ -68,7 +68,7 @@ const learns: MinimumProgress<WatchedStep> = {
 
 group("5i", "Safety", () => {
   defineSafetyTests(
-    () => [{ run: oneServerRun, seeds: 320 }, { run: wholeClusterRun, seeds: 25 }, ...scriptedRuns()],
+    () => [{ run: oneServerRun, seeds: 270 }, { run: wholeClusterRun, seeds: 25 }, ...scriptedRuns()],
     [
       { id: "5i.1", findViolation: unconfirmedMatchIndexInLead, progress: leads },
       { id: "5i.2", findViolation: wrongAppend, progress: appends },

@@ -22,15 +22,30 @@ function freezeAll<T>(value: T): void {
 
   Object.freeze(value)
   if (Array.isArray(value)) {
-    // The tests' long logs repeat their entries, and comparing is much faster than `Object.isFrozen`.
-    let previous: unknown
-    for (const part of value) {
-      if (part !== previous) freezeAll(part)
-      previous = part
-    }
+    freezeItems(value)
   } else {
     for (const key in value) freezeAll(value[key]) // faster than `Object.values`
   }
+}
+
+/** The last long array whose items were frozen. */
+let lastLongArray: readonly unknown[] = []
+
+const longArrayLength = 100
+
+/**
+ * A long array is usually a copy of the last log with a few more entries, or repeats its entries. Recognizing such an
+ * entry by identity is much faster than asking whether it is frozen.
+ */
+function freezeItems(items: readonly unknown[]): void {
+  const known = lastLongArray
+  for (let i = 0; i < items.length; i++) {
+    const item = items[i]
+    const isKnown = (i < known.length && item === known[i]) || (i > 0 && item === items[i - 1])
+    if (!isKnown) freezeAll(item)
+  }
+
+  if (items.length >= longArrayLength) lastLongArray = items
 }
 
 function isPlain(value: object): boolean {

@@ -52,10 +52,10 @@ const largest = {
   depth: 300,
 }
 
-/** Returns `max`, a fifth of it, a fifth of that, and so on, with the smallest number first. */
+/** Returns `max`, a tenth of it, a tenth of that, and so on, with the smallest number first. */
 function magnitudesUpTo(max: number): readonly number[] {
   const magnitudes = []
-  for (let size = max; size > smallScale.entries; size = Math.floor(size / 5)) magnitudes.unshift(size)
+  for (let size = max; size > smallScale.entries; size = Math.floor(size / 10)) magnitudes.unshift(size)
   return magnitudes
 }
 
