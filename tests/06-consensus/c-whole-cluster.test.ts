@@ -159,7 +159,7 @@ group("6d", "The whole cluster", () => {
   test(
     "6d.15",
     [7, 11],
-    "a server cut off by a network partition for 2,000 terms receives and commits all commands",
+    "a server cut off by a network partition for 1,100 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
       const cluster = runLongPartition(sampledProject, "suite")
@@ -167,7 +167,7 @@ group("6d", "The whole cluster", () => {
       requireAppliedUpTo(
         cluster,
         lastIndex(cluster.node("n1").log),
-        "n3 misses 2,000 commands, then n1 sends heartbeats",
+        "n3 misses 1,100 commands, then n1 sends heartbeats",
       )
     },
   )

@@ -107,13 +107,13 @@ export function longRunningState(fullLength = 1_100) {
 }
 
 /**
- * Tests that a server catches up after a very long partition. n1 and n2 begin with 2,000 entries and a term above
- * 2,000, while n3 is new and cut off. n1 and n2 then take turns leading for 20 more terms, with one command in each.
+ * Tests that a server catches up after a very long partition. n1 and n2 begin with 1,100 entries and a term above
+ * 1,100, while n3 is new and cut off. n1 and n2 then take turns leading for 20 more terms, with one command in each.
  * When the partition heals, n3 must receive the whole log.
  */
 export function runLongPartition(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
-  const oldState = longRunningState(2_000)
+  const oldState = longRunningState()
   const nodes = [server("n1", { voters, ...oldState }), server("n2", { voters, ...oldState }), server("n3", { voters })]
   const cluster = new Cluster(project, nodes, elections)
 

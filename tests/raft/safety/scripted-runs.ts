@@ -60,8 +60,8 @@ function* followerScript(scale: Scale, trace: Trace): Generator<WatchedStep> {
 }
 
 /**
- * n1 leads, and has committed nothing yet. One follower lacks the whole log. The others first confirm the entries of
- * earlier terms, and then an entry of n1's own term, one server at a time.
+ * n1 leads, and has committed nothing yet. One follower, the laggard, lacks the whole log. The followers first confirm
+ * the entries of earlier terms, and then an entry of n1's own term, one server at a time.
  */
 function* leaderScript(scale: Scale, trace: Trace): Generator<WatchedStep> {
   const { shared, newLog: log, newTerm: term } = divergedLogs(scale)
@@ -90,6 +90,9 @@ function* leaderScript(scale: Scale, trace: Trace): Generator<WatchedStep> {
   for (const peer of peers) {
     if (peer !== laggard) yield* confirm(peer, lastIndex(shared))
   }
+  yield* confirm(laggard, lastIndex(shared))
+  yield* server.receive(build.refusalReply(laggard, id, term))
+
   for (const peer of peers) {
     if (server.node.commitIndex === commitIndex) yield* confirm(peer, lastIndex(shared) + 1)
   }
