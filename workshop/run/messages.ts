@@ -38,6 +38,8 @@ export type SuiteReport =
       readonly remark: string | undefined
       /** The guards, handlers and triggers that acted in the test. */
       readonly acted: readonly string[]
+      /** The probes that ran in the test: see `coverage/`. */
+      readonly probes: readonly number[]
       readonly ms: number
       /** How many calls of `console.log` and the like were not forwarded. */
       readonly leftOut: number

@@ -13,6 +13,8 @@ export interface TestOutcome extends TestInfo {
   readonly remark?: string | undefined
   /** The guards, handlers and triggers that acted in it, by their names in `because`. */
   readonly acted?: readonly string[]
+  /** The probes that ran in it: see `coverage/`. */
+  readonly probes?: readonly number[]
   /** Whether it is known to fail only after other tests: see `alone.ts`. */
   readonly passesAlone?: boolean
 }

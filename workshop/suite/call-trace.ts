@@ -3,7 +3,7 @@
  * where the mistake is: see `run/diagnosis/`.
  */
 import { fieldOf } from "./field-of.ts"
-import type { CallTrace } from "./protocol.ts"
+import { probeName, type CallTrace } from "./protocol.ts"
 
 /** The guards, handlers and triggers that have acted in this test, which means that a step listed them in `because`. */
 const actedInTest = new Set<string>()
@@ -14,9 +14,37 @@ const recent = { called: new Set<string>(), events: new Set<string>(), acted: ne
 /** The most recent call of the student's code. */
 let last: { readonly name: string; readonly event: string | undefined; because: readonly string[] } | undefined
 
+/** A logical clock, which ticks whenever a probe runs for the first time in a call. */
+let clock = 0
+
+/** The clock's values when the test began, when the call trace was last reset, and when the latest call began. */
+const began = { test: 0, recent: 0, call: 0 }
+
+/** For each probe, when it first ran in the latest call that reached it. */
+const probeTimes: number[] = []
+
+/** More probes than any project has. Anybody can call a global function, and the list above must stay small. */
+const maxProbes = 100_000
+
+/** Defines the global function that the probes in the student's code call: see `run/coverage/probes.ts`. */
+export function listenToProbes(): void {
+  Reflect.defineProperty(globalThis, probeName, { value: recordProbe })
+}
+
+function recordProbe(probe: number): void {
+  const isNew = (probeTimes[probe] ?? 0) <= began.call
+  if (isNew && probe < maxProbes) probeTimes[probe] = ++clock
+}
+
+function probesSince(start: number): readonly number[] {
+  const probes = probeTimes.flatMap((time, probe) => (time > start ? [{ time, probe }] : []))
+  return probes.toSorted((a, b) => a.time - b.time).map(({ probe }) => probe)
+}
+
 /** Forgets everything that was recorded. Called at the start of each test. */
 export function startCallTrace(): void {
   actedInTest.clear()
+  began.test = clock
   resetCallTrace()
 }
 
@@ -27,6 +55,8 @@ export function startCallTrace(): void {
 export function resetCallTrace(): void {
   for (const names of Object.values(recent)) names.clear()
   last = undefined
+  began.recent = clock
+  began.call = clock
 }
 
 /**
@@ -38,6 +68,7 @@ export function recordCall(name: string, [, second]: readonly unknown[] = []): v
   const event = typeof type === "string" ? type : undefined
 
   last = { name, event, because: [] }
+  began.call = clock
   recent.called.delete(name) // so that the latest call comes last
   recent.called.add(name)
   if (event !== undefined) recent.events.add(event)
@@ -68,6 +99,7 @@ export const currentCallTrace = (): CallTrace => ({
   called: [...recent.called],
   events: [...recent.events],
   acted: [...recent.acted],
+  probes: probesSince(began.recent),
 })
 
 /** The call trace of the latest call alone, for a test that knows that this call was wrong. */
@@ -75,7 +107,14 @@ export function lastCall(): CallTrace {
   if (!last) return currentCallTrace()
 
   const { name, event, because } = last
-  return { called: [name], events: event === undefined ? [] : [event], acted: [...new Set(because)] }
+  return {
+    called: [name],
+    events: event === undefined ? [] : [event],
+    acted: [...new Set(because)],
+    probes: probesSince(began.call),
+  }
 }
 
 export const partsThatActed = (): readonly string[] => [...actedInTest]
+
+export const probesThatRan = (): readonly number[] => probesSince(began.test)

@@ -9,7 +9,7 @@ import { withCrashRecovery, withinLimits } from "./bundler-process.ts"
 import type { Fallback } from "./fallbacks.ts"
 import { Imports } from "./imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
-import { readFilesPlugin, type FormatPath } from "./read-files.ts"
+import { readFilesPlugin, type FormatPath, type ProbedTexts } from "./read-files.ts"
 import { findUnmatched } from "./brackets.ts"
 import { StudentFiles } from "./student-files.ts"
 
@@ -27,6 +27,7 @@ export const bundleDefaults = {
 export interface CompileOptions extends esbuild.BuildOptions {
   /** How `import.meta.dirname` and `import.meta.filename` are written in the output. Default: as strings. */
   readonly formatPath?: FormatPath
+  readonly probed?: ProbedTexts | undefined
   /** Whether to limit the bundler's time and memory, as a submission requires. */
   readonly hasLimits?: boolean
   /** Plugins that see every import first, and may refuse it. */
@@ -49,7 +50,7 @@ const enqueue = createQueue()
  * @throws esbuild's BuildFailure: see `toLoadFailure`
  */
 export function compile(source: CodeSource, options: CompileOptions): Promise<CompileResult> {
-  const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
+  const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, probed, ...rest } = options
 
   return enqueue(async () => {
     const { build } = await import("esbuild") // most processes that import this module bundle nothing
@@ -58,7 +59,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       ...bundleDefaults,
       ...rest,
       absWorkingDir: source.sourceRoot,
-      plugins: [...guardPlugins, imports.plugin, readFilesPlugin(source, formatPath), ...plugins],
+      plugins: [...guardPlugins, imports.plugin, readFilesPlugin(source, formatPath, probed), ...plugins],
       metafile: true,
       write: false,
     })

@@ -1,8 +1,6 @@
-/**
- * Parses one file into an outline: what it imports, declares and exports. This is the only module that reads a
- * student's code.
- */
+/** Parses one file into an outline: what it imports, declares and exports. */
 import type { AnyNode, ImportDeclaration, Program } from "acorn"
+import { childrenOf, nameOf } from "./syntax-tree.ts"
 
 export interface Outline {
   /** The local name behind each exported name. */
@@ -178,29 +176,4 @@ function scan(top: AnyNode, imports: Map<string, Import>): Declaration {
 
   visit(top)
   return found
-}
-
-/** The nodes directly below a node, except the names of properties. */
-function childrenOf(node: AnyNode): readonly AnyNode[] {
-  const isNamed = "computed" in node && !node.computed
-  const children: AnyNode[] = []
-
-  for (const key in node) {
-    const value: unknown = Reflect.get(node, key)
-    const isPropertyName = isNamed && (key === "key" || key === "property")
-    if (Array.isArray(value)) {
-      for (const child of value.filter(isNode)) children.push(child)
-    } else if (isNode(value) && !isPropertyName) {
-      children.push(value)
-    }
-  }
-
-  return children
-}
-
-const isNode = (value: unknown): value is AnyNode => typeof value === "object" && value !== null && "type" in value
-
-function nameOf(node: AnyNode): string {
-  if (node.type === "Identifier") return node.name
-  return node.type === "Literal" ? String(node.value) : ""
 }

@@ -1,8 +1,8 @@
 /** Says where a student should look for a mistake. A wrong line is worse than none, so a line needs evidence. */
-import { workingFolderOf } from "../../course/project-files.ts"
+import { isGiven, workingFolderOf } from "../../course/project-files.ts"
 import { root } from "../../lib/root.ts"
 import type { TestOutcome, SuiteOutcome } from "../outcome.ts"
-import { isGiven, StudentCode } from "./student-code.ts"
+import { StudentCode } from "./student-code.ts"
 import { stateInModules } from "./module-state.ts"
 import { findSuspects } from "./suspects.ts"
 import type { Location } from "../../lib/location.ts"

@@ -2,7 +2,7 @@
  * Finds a function in a project's files by its name. This reads lines and not syntax, so that it works in every
  * language.
  */
-import { nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
+import { isGiven, nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { readFiles } from "../../lib/files.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
@@ -26,8 +26,6 @@ export interface Part {
   readonly line: Line
   readonly table: Line["table"]
 }
-
-export const isGiven = (file: string): boolean => /\/given\/|\/(contract|not-implemented)\.ts|\.md$/.test(file)
 
 const topLevelDeclaration = /^(?:export )?(?:async )?(?:function|def|func|const|class)\b\W*(\w+)/
 

@@ -10,7 +10,7 @@ import { Evidence } from "./evidence.ts"
 import type { StudentCode, Line } from "./student-code.ts"
 import type { SkeletonFunction } from "./skeleton-functions.ts"
 
-const emptyCallTrace: CallTrace = { called: [], events: [], acted: [] }
+const emptyCallTrace: CallTrace = { called: [], events: [], acted: [], probes: [] }
 
 /** The functions that a failure may come from, and the file to name if they are not exactly one. */
 export interface Suspects {

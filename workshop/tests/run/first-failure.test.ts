@@ -74,7 +74,7 @@ const win = (node) => undefined`
 
   /** The line that is named for a failure of `rule`, in a step with this event in which these parts acted. */
   function lineFor(rule: number, event: string, ...parts: readonly string[]): string | undefined {
-    const callTrace = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`) }
+    const callTrace = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`), probes: [] }
     const failed = testOf("7h.1", [rule], { callTrace })
     const { file: named, line } = locationToFix(outcomeOf([...passing, failed]), failed, sourceRoot)
 

@@ -1,0 +1,33 @@
+/** Walks the syntax trees that acorn produces. */
+import type { AnyNode } from "acorn"
+
+/** The nodes directly below a node, except the names of properties. */
+export function childrenOf(node: AnyNode): readonly AnyNode[] {
+  const isNamed = "computed" in node && !node.computed
+  const children: AnyNode[] = []
+
+  for (const key in node) {
+    const value: unknown = Reflect.get(node, key)
+    const isPropertyName = isNamed && (key === "key" || key === "property")
+    if (Array.isArray(value)) {
+      for (const child of value.filter(isNode)) children.push(child)
+    } else if (isNode(value) && !isPropertyName) {
+      children.push(value)
+    }
+  }
+
+  return children
+}
+
+/** All nodes below a node, each before its children. */
+export function descendantsOf(node: AnyNode): readonly AnyNode[] {
+  return childrenOf(node).flatMap((child) => [child, ...descendantsOf(child)])
+}
+
+const isNode = (value: unknown): value is AnyNode => typeof value === "object" && value !== null && "type" in value
+
+/** The text of an identifier or a literal, and an empty string for any other node. */
+export function nameOf(node: AnyNode): string {
+  if (node.type === "Identifier") return node.name
+  return node.type === "Literal" ? String(node.value) : ""
+}
