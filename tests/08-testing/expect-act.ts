@@ -22,7 +22,7 @@ export function worldOf(
 
 export function formatWorld({ nodes, inFlight }: World): string {
   const messages = inFlight.length === 0 ? "nothing" : inFlight.map(formatMessage).join("; ")
-  return `${nodes.map(formatNode).join("\n")}\nin flight: ${messages}`
+  return `${nodes.map((node) => formatNode(node)).join("\n")}\nin flight: ${messages}`
 }
 
 /** Performs an action, failing the test if the action is impossible. */

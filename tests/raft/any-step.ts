@@ -2,10 +2,12 @@
  * Property-based tests of `step` in projects 5 to 7: generates random servers and events, and compares each step with
  * Figure 2 of the Raft paper.
  */
-import { TestFailure, forSeeds, lastCall, rethrow, settings } from "#suite"
+import { TestFailure, forSeeds, lastCall, rethrowInStep, settings } from "#suite"
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
-import { formatActed, formatStateAtThrow, formatStep } from "./format.ts"
+import type { Reaction } from "./changes.ts"
+import { formatEventAt, formatNode } from "./format.ts"
+import { describeStep } from "./trace.ts"
 import { findSpecViolation } from "./spec-violations.ts"
 import { withOffsets, boundaryOffsets } from "./offsets.ts"
 import { hasWorkLeft, someSituation, twoLeaders, whyImpossible } from "./reference.ts"
@@ -31,18 +33,17 @@ function mayBeTested(server: RaftNode, event: RaftEvent): boolean {
 function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNode {
   if (!mayBeTested(before, event)) return before
 
-  let acted: readonly string[] | undefined
+  let reaction: Reaction | undefined
   try {
-    const { state, effects, because } = project.step(before, event)
-    acted = because
+    const { state, effects } = project.step(before, event)
+    reaction = { after: state, effects }
 
     const violation = findSpecViolation({ before, event, after: state, effects })
     if (violation) throw new TestFailure(violation)
     return state
   } catch (failure) {
-    return rethrow(failure, formatStep(before, event) + formatActed(acted) + formatStateAtThrow(failure), {
-      callTrace: lastCall(),
-    })
+    const step = { before, formatEvent: () => formatEventAt(before, event), reaction }
+    return rethrowInStep(failure, { ...describeStep(step, formatNode), callTrace: lastCall() })
   }
 }
 

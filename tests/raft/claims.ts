@@ -20,7 +20,6 @@ export interface RowOutcome {
   /** The guards, handlers and triggers that acted in the last step. */
   readonly because?: readonly string[]
   /** Describes the server and the events, for a failure message. */
-  readonly scenario: string
 }
 
 /** One assertion of a row. It is checked with `matches`, so `got` may have fields that `expected` does not mention. */

@@ -1,13 +1,11 @@
 /** Formats servers, logs and events for failure messages. */
 import type { Json, Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { showOnOneLine } from "#suite"
-import { stepSoFar } from "../../workshop/suite/call-trace.ts"
 import { server } from "./build.ts"
-import * as shapes from "./shapes.ts"
+import { abridged, formatBriefly } from "./changes.ts"
 import { termsOf } from "./reference.ts"
 
 const maxCommandLength = 60
-const maxPartsShown = 12
 
 export function formatLog(log: Log): string {
   const { base, entries } = log
@@ -21,28 +19,31 @@ export const hasDefaultVoters = ({ voters }: RaftNode): boolean => voters.join()
 /**
  * Describes a server on one line. Fields that have their default value are left out. All others are shown, since any of
  * them may be the cause of a failure.
+ * @param more  further facts. They come before a leader's indexes, which a small screen may cut off
  */
-export function formatNode(node: RaftNode): string {
+export function formatNode(node: RaftNode, more: readonly string[] = []): string {
   const { id, role, currentTerm, votedFor, log, commitIndex, lastApplied, leader } = node
   const { voters, oldVoters, votesGranted, nextIndex, matchIndex } = node
   const hasIndexes = role === "leader" || Object.keys({ ...nextIndex, ...matchIndex }).length > 0
   const hasVotes = role === "candidate" || (role === "follower" && votesGranted.length > 0)
+  const defaultVote = role === "leader" ? id : null
   const defaultLeader = role === "leader" ? id : null
 
   const facts = [`${role} in term ${currentTerm}`, formatLog(log)]
   if (!hasDefaultVoters(node)) facts.push(`voters ${formatIds(voters)}`)
   if (oldVoters.length > 0) facts.push(`oldVoters ${formatIds(oldVoters)}`)
-  if (votedFor !== null) facts.push(`voted for ${votedFor}`)
+  if (votedFor !== defaultVote) facts.push(`voted for ${votedFor ?? "no one"}`)
   if (leader !== defaultLeader) facts.push(`led by ${leader ?? "no one"}`)
   if (commitIndex > 0) facts.push(`commitIndex ${commitIndex}`)
   if (lastApplied !== commitIndex) facts.push(`lastApplied ${lastApplied}`)
-  if (hasIndexes) facts.push(`nextIndex ${showOnOneLine(nextIndex)}, matchIndex ${showOnOneLine(matchIndex)}`)
+  facts.push(...more)
+  if (hasIndexes) facts.push(`nextIndex ${formatBriefly(nextIndex)}, matchIndex ${formatBriefly(matchIndex)}`)
   if (hasVotes) facts.push(`votes from ${formatIds(votesGranted)}`)
 
   return `${id}: ${facts.join(", ")}`
 }
 
-const formatIds = (ids: readonly string[]): string => ids.join(" ") || "none"
+const formatIds = (ids: readonly string[]): string => abridged(ids, String, " ") || "none"
 
 export function formatMessage(message: Message): string {
   return `${message.type} from ${message.from} to ${message.to} (term ${message.term}, ${formatDetails(message)})`
@@ -111,34 +112,4 @@ export function formatStep(node: RaftNode, event: RaftEvent): string {
 export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent): string {
   const isUnknownSender = "from" in event && ![...voters, ...oldVoters].includes(event.from)
   return formatEvent(event) + (isUnknownSender ? `; ${event.from} is not in its voters, ${formatIds(voters)}` : "")
-}
-
-/**
- * Lists the guards, handlers and triggers that acted in a step, to help locate a bug or a missing rule. The list may
- * include parts of earlier projects that have fallen back to the reference solution.
- * @param because  the `because` field of the step's result
- * @param event  if given, the text also says when no handler acted on this event
- */
-export function formatActed(because: unknown, event?: RaftEvent): string {
-  if (!Array.isArray(because) || because.length === 0) return ""
-
-  // A guard may have stopped the event before it reached a handler.
-  const isHandled = !event || because.some((part) => String(part).endsWith(`.${event.type}`))
-  const withoutRepeats = because.filter((part, i) => part !== because[i - 1])
-  const parts = withoutRepeats.slice(0, maxPartsShown)
-  if (withoutRepeats.length > maxPartsShown) parts.push("…")
-
-  const list = `; these parts acted, in this order: ${parts.join(", ")}`
-  return isHandled ? list : `${list}; no handler did`
-}
-
-/**
- * For a step that has thrown, describes the state that its guards, handlers and triggers had produced until then. This
- * helps when the code that threw is right, and an earlier part gave it a wrong state.
- */
-export function formatStateAtThrow(failure: unknown): string {
-  const { state, because } = stepSoFar(failure instanceof Error ? failure.cause : undefined) ?? {}
-  const { data: node } = shapes.node.safeParse(state)
-  const acted = formatActed(because)
-  return node && acted !== "" ? `${acted}\nthe state when the error was thrown: ${formatNode(node)}` : ""
 }

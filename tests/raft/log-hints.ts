@@ -16,12 +16,15 @@ const needlessSnapshot: Hint = ({ state, effects }) => {
   if (state.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return undefined
   return (
     "it returns needSnapshot, although no entry was discarded. " +
-    "termAt also returns null for an index that is negative, past the end, or not a number: is nextIndex set by then?"
+    "termAt returns 0 for index 0, and null for an index that is negative, past the end, or not a number"
   )
 }
 
-/** The entries in an AppendEntries do not begin right after its prevLogIndex. */
-const shiftedEntries: Hint = ({ state: { log }, effects }) => {
+/**
+ * The entries in an AppendEntries do not begin right after its prevLogIndex. Either of the two may be the wrong one,
+ * and the receiver's nextIndex tells which.
+ */
+const shiftedEntries: Hint = ({ state: { log, nextIndex }, effects }) => {
   for (const { to, prevLogIndex, entries } of sentOfType(effects, "AppendEntries")) {
     const [first] = entries
     if (!first || sameEntry(first, entryAt(log, prevLogIndex + 1))) continue
@@ -30,7 +33,9 @@ const shiftedEntries: Hint = ({ state: { log }, effects }) => {
     if (offset === -1) continue
 
     const index = log.base.index + 1 + offset
-    return `the entries for ${to} start with entry ${index}, not ${prevLogIndex + 1}. ${checkEntriesFrom}`
+    const facts = `for ${to}, prevLogIndex is ${prevLogIndex}, but the entries start with entry ${index}`
+    if (index === nextIndex[to]) return `${facts}, its nextIndex. prevLogIndex is the index just before them`
+    return prevLogIndex + 1 === nextIndex[to] ? `${facts}. ${checkEntriesFrom}` : facts
   }
   return undefined
 }
@@ -61,11 +66,8 @@ const hintsByClaim: Readonly<Record<string, readonly Hint[]>> = {
   apply: [nothingApplied],
 }
 
-/** Returns a line to add to the failure message of a claim, or an empty string. */
-export function formatLogHint(claim: string, outcome: RowOutcome): string {
-  for (const hint of hintsByClaim[claim] ?? []) {
-    const text = hint(outcome)
-    if (text !== undefined) return `\n${text}`
-  }
-  return ""
+/** Returns the likely cause of a claim's failure, if there is one. */
+export function findLogHint(claim: string, outcome: RowOutcome): string | undefined {
+  const hints = hintsByClaim[claim] ?? []
+  return hints.map((hint) => hint(outcome)).find((text) => text !== undefined)
 }

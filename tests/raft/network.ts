@@ -2,15 +2,13 @@
 import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { SafetyMonitor } from "./safety-monitor.ts"
+import { formatTogether, Trace } from "./trace.ts"
 
 /**
  * After this many deliveries, `settle` concludes that the servers never stop sending. The limit is high because a
  * follower that is thousands of entries behind may refuse one message for each missing entry.
  */
 const maxDeliveries = 20_000
-
-/** How many of the latest events a failure message shows: by default, and when the user has asked for the whole run. */
-const eventsShown = { usually: 16, inFull: 10_000 }
 
 /**
  * Servers and the messages in flight between them. A test controls them one event at a time: no message is delivered,
@@ -21,9 +19,9 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   readonly monitor = new SafetyMonitor()
   /** Messages in flight, oldest first. */
   inFlight: readonly Message[] = []
+  /** What has happened so far, for failure messages. */
+  readonly history = new Trace<Node>({ format: (node) => this.describe(node) })
   readonly #nodes = new Map<ServerId, Node>()
-  /** The lines of the trace. They are formatted only if a test fails, since there may be a million steps. */
-  readonly #trace: (() => string)[] = []
   readonly #delivered: Message[] = []
   /** The servers on one side of the network partition. The list is empty if there is no partition. */
   #cutOff: readonly ServerId[] = []
@@ -37,7 +35,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   protected begin(node: Node): void {
     this.#nodes.set(node.id, node)
     this.monitor.begin(node)
-    this.#trace.push(() => this.describe(node))
+    this.history.begin(node)
   }
 
   protected set(node: Node): void {
@@ -46,14 +44,9 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
 
   /** Replaces a server with its state after a restart. Messages in flight stay in flight. */
   protected restartAs(node: Node): void {
-    this.note(() => `${node.id} crashes and restarts`)
+    this.history.note(() => `${node.id} crashes and restarts`)
     this.set(node)
     this.monitor.begin(node)
-  }
-
-  /** Adds a line to the trace, which a failure message shows. */
-  protected note(formatLine: () => string): void {
-    this.#trace.push(formatLine)
   }
 
   /**
@@ -63,8 +56,8 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   beginTrace(): void {
     if (inFull()) return
 
-    this.#trace.length = 0
-    for (const node of this.nodes) this.#trace.push(() => this.describe(node))
+    this.history.clear()
+    for (const node of this.nodes) this.history.begin(node)
   }
 
   get ids(): readonly ServerId[] {
@@ -86,19 +79,14 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return this.nodes.filter(({ role }) => role === "leader").toSorted((a, b) => b.currentTerm - a.currentTerm)[0]
   }
 
-  /** Describes what has happened so far: the servers' initial states, followed by the last `lines` events. */
-  trace(lines = inFull() ? eventsShown.inFull : eventsShown.usually): string {
-    const start = this.#trace.slice(0, this.#nodes.size)
-    const events = this.#trace.slice(this.#nodes.size)
-
-    const omission = events.length > lines ? [`… ${events.length - lines} steps …`] : []
-    const format = (line: () => string): string => line()
-    return [...start.map(format), ...omission, ...events.slice(-lines).map(format)].join("\n")
+  /** Describes what has happened so far: the servers' initial states, followed by the last few steps. */
+  trace(steps?: number): string {
+    return this.history.format(steps)
   }
 
   /** Formats the current state of all servers. */
   format(): string {
-    return this.nodes.map((node) => this.describe(node)).join("\n")
+    return formatTogether(this.nodes.map((node) => this.describe(node))).join("\n")
   }
 
   /**
@@ -152,7 +140,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
    * Partitions the network so that the given servers can reach only each other. With no arguments, heals the network.
    */
   partition(...servers: readonly ServerId[]): void {
-    this.note(() =>
+    this.history.note(() =>
       servers.length === 0 ? "the partition heals" : `a network partition cuts off ${servers.join(", ")}`,
     )
     this.#cutOff = servers

@@ -1,11 +1,12 @@
 /** A simulated cluster whose servers run the project's `step`. A test drives it one event at a time. */
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { TestFailure, fail, inFull, lastCall, rethrow, show } from "#suite"
+import { TestFailure, fail, inFull, lastCall, rethrow, rethrowInStep, show } from "#suite"
 import type { Stepper } from "./any-step.ts"
 import { successReply, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
-import { differing, formatActed, formatEvent, formatNode, formatStateAtThrow, formatStep } from "./format.ts"
+import { differing, formatEventAt, formatNode } from "./format.ts"
+import { describeStep } from "./trace.ts"
 import { findSpecViolation } from "./spec-violations.ts"
 
 export type { Stepper }
@@ -35,15 +36,14 @@ export class Cluster extends Network<RaftNode, Message> {
 
   /** Passes one event to one server. */
   handle(id: ServerId, event: RaftEvent): readonly Effect[] {
-    this.note(() => `${id} receives ${formatEvent(event)}`)
     const before = this.node(id)
+    const step = this.history.step(before, () => formatEventAt(before, event))
 
-    let acted: readonly string[] | undefined
     // A failure is either about this step alone, or about a safety property of the whole cluster.
     let isStepAtFault = true
     try {
-      const { state, effects, because } = this.#project.step(before, event)
-      acted = because
+      const { state, effects } = this.#project.step(before, event)
+      step.reaction = { after: state, effects }
       this.set(state)
 
       const violation = findSpecViolation({ before, event, after: state, effects })
@@ -56,15 +56,17 @@ export class Cluster extends Network<RaftNode, Message> {
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      // If this step alone is wrong, the message shows only this step, since all earlier ones were checked.
-      const trace = isStepAtFault && !inFull() ? formatStep(before, event) : this.trace()
-      return rethrow(failure, trace + formatActed(acted) + formatStateAtThrow(failure), { callTrace: lastCall() })
+      const callTrace = lastCall()
+      if (!isStepAtFault || inFull()) return rethrow(failure, this.trace(), { callTrace })
+
+      // The message shows only this step, since all earlier ones were checked.
+      return rethrowInStep(failure, { ...describeStep(step, formatNode), callTrace })
     }
   }
 
   /** Sets a server's state directly, bypassing the project's code. */
   replaceState(id: ServerId, description: string, node: RaftNode, effects: readonly Effect[] = []): void {
-    this.note(() => `${id} ${description}`)
+    this.history.note(() => `${id} ${description}`)
     const before = this.node(id)
     this.set(node)
 

@@ -3,7 +3,8 @@ import { groupOf, pointsOf, splitRequired, type RequiredAndOptional } from "../c
 import { inPageOrder, lessonStepOf, waitsFor, type OrderedTest } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
-import { type TestInfo, type Failure, isUndecided } from "../suite/protocol.ts"
+import { type TestInfo, type Failure, isUndecided, situationOf } from "../suite/protocol.ts"
+import type { StudentFunction } from "./coverage/instrumented-project.ts"
 import { prefer } from "../lib/prefer.ts"
 import { exerciseTestedBy } from "../course/exercises.ts"
 
@@ -13,8 +14,8 @@ export interface TestOutcome extends TestInfo {
   readonly remark?: string | undefined
   /** The guards, handlers and triggers that acted in it, by their names in `because`. */
   readonly acted?: readonly string[]
-  /** The probes that ran in it: see `coverage/`. */
-  readonly probes?: readonly number[]
+  /** If the run measures coverage: all of the student's functions, and the probes that ran in this test. */
+  readonly coverage?: { readonly functions: readonly StudentFunction[]; readonly probes: readonly number[] } | undefined
   /** Whether it is known to fail only after other tests: see `alone.ts`. */
   readonly passesAlone?: boolean
 }
@@ -217,7 +218,8 @@ function testToJson({ id, title, points, failure, passesAlone }: TestOutcome, is
   if (isUndecided(failure)) json.undecided = true
   if (passesAlone) json.passesAlone = true
   if (failure) {
-    json.message = failure.scenario === undefined ? failure.summary : `${failure.scenario}: ${failure.summary}`
+    const situation = situationOf(failure)
+    json.message = situation === undefined ? failure.summary : `${situation}: ${failure.summary}`
   }
   return json
 }

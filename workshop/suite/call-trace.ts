@@ -11,8 +11,16 @@ const actedInTest = new Set<string>()
 /** The functions, events and parts that have run since the test began, or since the last `resetCallTrace`. */
 const recent = { called: new Set<string>(), events: new Set<string>(), acted: new Set<string>() }
 
+interface RecordedCall {
+  readonly name: string
+  readonly firstArgument: unknown
+  readonly event: string | undefined
+  because: readonly string[]
+  result?: unknown
+}
+
 /** The most recent call of the student's code. */
-let last: { readonly name: string; readonly event: string | undefined; because: readonly string[] } | undefined
+let last: RecordedCall | undefined
 
 /** A logical clock, which ticks whenever a probe runs for the first time in a call. */
 let clock = 0
@@ -20,10 +28,13 @@ let clock = 0
 /** The clock's values when the test began, when the call trace was last reset, and when the latest call began. */
 const began = { test: 0, recent: 0, call: 0 }
 
-/** For each probe, when it first ran in the latest call that reached it. */
+/** For each probe: when it first ran in the latest call that reached it, and how often it ran in that call. */
 const probeTimes: number[] = []
+const probeRuns: number[] = []
 
-/** More probes than any project has. Anybody can call a global function, and the list above must stay small. */
+let limit = { runs: Infinity, onReached: (): void => undefined }
+
+/** More probes than any project has. Anybody can call a global function, and the lists above must stay small. */
 const maxProbes = 100_000
 
 /** Defines the global function that the probes in the student's code call: see `run/coverage/probes.ts`. */
@@ -32,9 +43,23 @@ export function listenToProbes(): void {
 }
 
 function recordProbe(probe: number): void {
+  if (!(probe < maxProbes)) return
+
   const isNew = (probeTimes[probe] ?? 0) <= began.call
-  if (isNew && probe < maxProbes) probeTimes[probe] = ++clock
+  if (isNew) probeTimes[probe] = ++clock
+
+  const runs = isNew ? 1 : (probeRuns[probe] ?? 0) + 1
+  probeRuns[probe] = runs
+  if (runs >= limit.runs) limit.onReached()
 }
+
+/** From now on, calls `onReached` from every probe that has run at least `runs` times in one call. */
+export function limitProbes(runs: number, onReached: () => void): void {
+  limit = { runs, onReached }
+}
+
+/** How often the busiest probe has run in the latest call. */
+export const mostProbeRuns = (): number => Math.max(0, ...probesSince(began.call).map((probe) => probeRuns[probe] ?? 0))
 
 function probesSince(start: number): readonly number[] {
   const probes = probeTimes.flatMap((time, probe) => (time > start ? [{ time, probe }] : []))
@@ -63,11 +88,11 @@ export function resetCallTrace(): void {
  * Records a call of an export or a method. If the second argument has a `type`, as in `step(state, event)`, it is
  * recorded as an event.
  */
-export function recordCall(name: string, [, second]: readonly unknown[] = []): void {
+export function recordCall(name: string, [firstArgument, second]: readonly unknown[] = []): void {
   const type = fieldOf(second, "type")
   const event = typeof type === "string" ? type : undefined
 
-  last = { name, event, because: [] }
+  last = { name, firstArgument, event, because: [] }
   began.call = clock
   recent.called.delete(name) // so that the latest call comes last
   recent.called.add(name)
@@ -79,6 +104,7 @@ export function recordResult(result: unknown): void {
   const because = fieldOf(result, "because")
   if (!last || !Array.isArray(because)) return
 
+  last.result = result
   last.because = because.filter((part) => typeof part === "string")
   for (const part of last.because) {
     recent.acted.add(part)
@@ -94,6 +120,10 @@ export function stepSoFar(thrown: unknown): { readonly state: unknown; readonly 
   const soFar = fieldOf(thrown, "soFar")
   return soFar === undefined ? undefined : { state: fieldOf(soFar, "state"), because: fieldOf(soFar, "because") }
 }
+
+/** What the most recent call returned, if it was a step that began in the state `before`. */
+export const resultOfStepFrom = (before: unknown): unknown =>
+  last?.firstArgument === before ? last?.result : undefined
 
 export const currentCallTrace = (): CallTrace => ({
   called: [...recent.called],

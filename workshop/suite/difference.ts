@@ -9,12 +9,16 @@ import { strictFields } from "../course/contract-fields.ts"
 
 /**
  * The longest texts that are shown unabridged, in characters. A `whole` value must fit in two lines of a report, and a
- * `part` of a value must fit in one line after its path.
+ * `part` of a value must fit in one line after its path. The whole value follows as `context`, unless nobody would read
+ * that much.
  */
-const room = { whole: 100, part: 60 }
+const room = { whole: 100, part: 60, context: 270 }
 
 /** How many equal characters are shown before the first that differs. */
 const context = 15
+
+/** Nobody can count their way to a difference in a longer array. */
+const maxItems = 20
 
 // A longer path or excerpt is truncated to this many characters.
 const maxPathLength = 40
@@ -22,7 +26,7 @@ const maxExcerptLength = 200
 
 /**
  * Returns the texts for `wanted` and `got`. For long values, each text begins with the path to the first difference and
- * the value there, and has the whole value in a second line.
+ * the value there, and may have the whole value in a second line.
  * @param isPattern  whether `got` may have more fields than `wanted`: see `matches`
  */
 export function describeDifference(
@@ -43,14 +47,17 @@ export function describeDifference(
   for (const key of firstDifference(got, wanted, isPattern ? strictFields : undefined)) {
     path += Array.isArray(parts[0]) ? `[${key}]` : `.${key}`
     parts = parts.map((part) => childOf(part, key))
-    if (parts.every(isShort)) break
+    // A table such as project 1's store may look short because its empty buckets are abridged.
+    if (parts.every(isShort) && !parts.some(isLongArray)) break
   }
 
   const [expectedPart = "", actualPart = ""] = parts.every(isShort) ? parts.map(describePart) : excerpts(parts)
   if (path === "") return [expectedPart, actualPart]
 
   const shownPath = path.length > maxPathLength ? `…${path.slice(-maxPathLength)}` : path.replace(/^\./, "")
-  return [`${shownPath}: ${expectedPart}\nin ${expected}`, `${shownPath}: ${actualPart}\nin ${actual}`]
+  const showsWhole = Math.max(expected.length, actual.length) <= room.context
+  const describe = (part: string, whole: string): string => `${shownPath}: ${part}${showsWhole ? `\nin ${whole}` : ""}`
+  return [describe(expectedPart, expected), describe(actualPart, actual)]
 }
 
 /** Stands for an item or a field that only the other value has. */
@@ -62,6 +69,8 @@ const childOf = (value: unknown, key: string): unknown =>
 const describePart = (part: unknown): string => (part === missing ? "missing" : showOnOneLine(part))
 
 const isShort = (part: unknown): boolean => describePart(part).length <= room.part
+
+const isLongArray = (part: unknown): boolean => Array.isArray(part) && part.length > maxItems
 
 /** Returns the part of each long string, buffer, map or the like that begins shortly before their first difference. */
 function excerpts(parts: readonly unknown[]): readonly string[] {

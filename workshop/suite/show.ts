@@ -1,17 +1,20 @@
 /** Formats values for failure messages. */
-import { inspect, types } from "node:util"
+import { inspect, types, type InspectOptions } from "node:util"
 import { withoutOurFrames } from "../lib/text/stack.ts"
 
 const options = { depth: 8, breakLength: 100, maxArrayLength: 40, maxStringLength: 200, sorted: true }
 const maxCharacters = 1200
 
 /** Formats a value as source code, on one line if it fits. */
-export function show(value: unknown): string {
-  const text = withoutOurFrames(inspect(withText(value, options.depth), options))
+export const show = (value: unknown): string => format(value, options)
+
+export const showOnOneLine = (value: unknown): string =>
+  format(value, { ...options, compact: true, breakLength: Infinity }).replaceAll(/\s*\n\s*/g, " ")
+
+function format(value: unknown, how: InspectOptions): string {
+  const text = withoutOurFrames(inspect(withText(value, options.depth), how))
   return text.length > maxCharacters ? text.slice(0, maxCharacters) + " …" : text
 }
-
-export const showOnOneLine = (value: unknown): string => show(value).replaceAll(/\s*\n\s*/g, " ")
 
 /**
  * Returns a copy of a value in which byte arrays print as text: `bytes "$2\r\nhi\r\n"` is more readable than a list of
@@ -26,7 +29,31 @@ function withText(value: unknown, depth: number): unknown {
   }
 
   if (depth === 0 || typeof value !== "object" || value === null) return value
-  if (Array.isArray(value)) return value.map((item) => withText(item, depth - 1))
+  if (Array.isArray(value)) return withoutEmptyRuns(value.map((item) => withText(item, depth - 1)))
   if (Object.getPrototypeOf(value) !== Object.prototype) return value
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withText(item, depth - 1)]))
+}
+
+/** A run of empty arrays is abridged if it has at least this many. */
+const minRunLength = 4
+
+/**
+ * Replaces each run of empty arrays by a text such as `<60 × []>`. Most buckets of project 1's store are empty, and
+ * they would hide the few that are not.
+ */
+function withoutEmptyRuns(items: readonly unknown[]): readonly unknown[] {
+  const isEmpty = (item: unknown): boolean => Array.isArray(item) && item.length === 0
+  if (!items.some(isEmpty)) return items
+
+  const abridged: unknown[] = []
+  let at = 0
+  while (at < items.length) {
+    let length = 0
+    while (isEmpty(items[at + length])) length++
+
+    const isRun = length >= minRunLength
+    abridged.push(isRun ? { [inspect.custom]: () => `<${length} × []>` } : items[at])
+    at += isRun ? length : 1
+  }
+  return abridged
 }

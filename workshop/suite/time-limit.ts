@@ -2,6 +2,7 @@
 import { types } from "node:util"
 import { createContext, Script, type RunningScriptOptions } from "node:vm"
 import { now, running } from "./calls.ts"
+import { explainEndlessCall } from "./endless-call.ts"
 import { TestFailure } from "./failure.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
@@ -121,7 +122,12 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   }
 
   const failure = cpuTimeoutFailure()
-  throw new TestFailure(hadLessTime ? markCutShort(failure) : failure)
+  if (hadLessTime) throw new TestFailure(markCutShort(failure))
+
+  const { calls } = running
+  const explained = isInOneCall() && explainEndlessCall(failure, () => runWithin(body, scale * computing)?.value)
+  running.calls = calls // without an explanation, the call's arguments serve as the scenario
+  throw explained || new TestFailure(failure)
 }
 
 function cpuTimeoutFailure(): Failure {
@@ -172,6 +178,7 @@ export function runWithin<T>(body: () => T, usualLimit: number): { readonly valu
 function runUntil<T>(stop: RunningScriptOptions, limit: number, body: () => T): { readonly value: T } | null {
   currentBody = body
   running.calls = []
+  running.callCount = 0
   started = now()
 
   try {

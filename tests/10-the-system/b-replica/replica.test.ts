@@ -29,6 +29,10 @@ class Server {
     this.#replica = project.startReplica<string>(node)
   }
 
+  get replica(): Replica<string> {
+    return this.#replica
+  }
+
   get node(): RaftNode {
     return this.#replica.node
   }

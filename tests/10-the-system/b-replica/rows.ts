@@ -33,7 +33,9 @@ import { appendEntries, leader } from "../../raft/build.ts"
 import { formatValue } from "../../01-kv-server/machine-rows.ts"
 import { eventOf, natural, phrasesOf, indexAndTermOf } from "../../raft/notation.ts"
 import { claimOf } from "../../raft/claims.ts"
+import { formatNode } from "../../raft/format.ts"
 import { testsOf, withCells } from "../../raft/rows.ts"
+import { Trace } from "../../raft/trace.ts"
 import { once, open, plain } from "../project.ts"
 
 /** Returns a function that defines tests from rows. `start` creates the server in a row's first cell. */
@@ -41,11 +43,17 @@ export const replicaRows = (start: (text: string) => RowServer) =>
   testsOf(
     withCells(([text = "", ...cells]) => {
       const server = start(text)
-      let scenario = text
+      const trace = new Trace({ format: formatNode })
+      trace.begin(stateOf(server))
+
       for (let at = 0; at < cells.length; at += 2) {
         const [inputs = "", expected = ""] = cells.slice(at, at + 2)
-        scenario += `\n${inputs === "" ? "no input" : inputs}`
-        checkResult(handleCell(server, inputs), expected, scenario)
+        try {
+          checkResult(handleCell(server, inputs, trace), expected)
+        } catch (failure) {
+          if (failure instanceof SyntaxError) throw failure // a mistake in the row
+          trace.rethrowAbout(server.node.id, failure)
+        }
       }
     }),
   )
@@ -53,9 +61,16 @@ export const replicaRows = (start: (text: string) => RowServer) =>
 interface RowServer {
   readonly node: RaftNode
   readonly machine: unknown
+  readonly replica: { readonly node: RaftNode; readonly service: object }
   readonly replies: readonly Reply[]
   /** Handles inputs, given as text, that arrive together. */
   handleText(inputs: readonly string[]): readonly Output[]
+}
+
+/** A replica as a trace sees it: its node, with the replica's other fields added. */
+function stateOf({ replica }: RowServer): RaftNode {
+  const { node, service, ...others } = replica
+  return { ...node, ...service, ...others }
 }
 
 interface Reply {
@@ -82,67 +97,89 @@ interface Batch {
   readonly outputs: readonly Output[]
 }
 
-function handleCell(server: RowServer, cell: string): CellResult {
+function handleCell(server: RowServer, cell: string, trace: Trace<RaftNode>): CellResult {
   const earlierReplies = server.replies.length
   const old = { node: server.node, machine: server.machine }
 
   const batches = cell.split(" then ").map((batch) => {
     const before = server.node
+    const step = trace.step(stateOf(server), () => formatBatch(batch))
     const outputs = server.handleText(batch.split(" and ").filter((input) => input !== ""))
+
+    step.reaction = { after: stateOf(server), effects: outputs }
     return { before, after: server.node, outputs }
   })
   return { server, old, batches, replies: server.replies.slice(earlierReplies) }
 }
 
+/** Puts the shortest phrases of the notation into words. The others are readable as they are. */
+function formatBatch(batch: string): string {
+  if (batch === "") return "no input"
+
+  const inputs = batch.split(" and ").map((input) =>
+    input
+      .replace(/^(\S): (\d+)\.(\d+) (.+)/, "$1: $4 (session $2, sequence number $3)")
+      .replace(/^(\S): (.+)/, "a request of client $1: $2")
+      .replace(/^(\S+) gives up$/, "giveUp for client $1")
+      .replace(/^success (\d+)/, "AppendEntriesResponse, success, matchIndex $1")
+      .replace(/^(n\d) leads (\d+)/, "AppendEntries from $1 in term $2"),
+  )
+  return inputs.join(" and ")
+}
+
 /** Matches a phrase that is a reply, such as `a OK`, but not `a waits`. */
 const replyPhrase = /^\S (?!waits$)/
 
-function checkResult(result: CellResult, expected: string, scenario: string): void {
+function checkResult(result: CellResult, expected: string): void {
   const phrases = expected.split(", ").filter((phrase) => phrase !== "")
   const answers = phrases.filter((phrase) => replyPhrase.test(phrase))
 
   const got = result.replies.map(formatReply)
   const isOrdered = phrases.includes("in order")
   if (answers.length > 0 || phrases.includes("no replies")) {
-    same(isOrdered ? got : got.toSorted(), isOrdered ? answers : answers.toSorted(), `${scenario}\nthe replies`)
+    same(isOrdered ? got : got.toSorted(), isOrdered ? answers : answers.toSorted(), "the replies")
   }
 
-  for (const phrase of phrases) if (!answers.includes(phrase)) checkPhrase(result, phrase, scenario)
+  for (const phrase of phrases) if (!answers.includes(phrase)) checkPhrase(result, phrase)
 }
 
-function checkPhrase({ server, old, batches }: CellResult, phrase: string, scenario: string): void {
+function checkPhrase({ server, old, batches }: CellResult, phrase: string): void {
   const [name = "", ...words] = phrase.split(" ")
   const state = server.node
   if (phrase === "in order" || phrase === "no replies") return
 
   if (phrase === "saved") {
-    for (const batch of batches) requireSaved(batch, scenario)
+    for (const batch of batches) requireSaved(batch)
   } else if (phrase === "not saved") {
     const zeros = batches.map(() => 0)
-    same(batches.map(savesIn), zeros, `${scenario}\nthe number of saves`)
+    same(batches.map(savesIn), zeros, "the number of saves")
   } else if (phrase === "same machine") {
-    same(server.machine, old.machine, `${scenario}\nthe machine`)
+    same(server.machine, old.machine, "the machine")
   } else if (name === "appended") {
     const appended = state.log.entries.slice(old.node.log.entries.length).map(({ command }) => command)
-    matches(appended, words.join(" ").split("; ").map(parseRequest), `${scenario}\nthe new commands in the log`)
+    matches(appended, words.join(" ").split("; ").map(parseRequest), "the new commands in the log")
   } else if (words[0] === "waits") {
     const replies = server.replies.filter(({ client }) => client === name)
-    same(replies, [], `${scenario}\nthe replies to ${name}`)
+    same(replies, [], `the replies to ${name}`)
   } else {
     for (const field of phrasesOf(phrase)) {
-      const { label, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [], scenario })
-      matches(got, wanted, `${scenario}\n${label}`)
+      const { label, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [] })
+      matches(got, wanted, label)
     }
   }
 }
 
 const savesIn = ({ outputs }: Batch): number => outputs.filter(({ type }) => type === "save").length
 
-function requireSaved(batch: Batch, scenario: string): void {
+function requireSaved(batch: Batch): void {
   const { before, after, outputs } = batch
-  const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
-  same(savesIn(batch), 1, `${label}\nthe number of saves`)
-  matches(outputs[0], { type: "save", before: exactly(before), after: exactly(after) }, `${label}\nthe first output`)
+  const types = outputs.map(({ type }) => type).join(", ") || "none"
+  same(savesIn(batch), 1, `the number of saves among the outputs (${types})`)
+  matches(
+    outputs[0],
+    { type: "save", before: exactly(before), after: exactly(after) },
+    `the first of the outputs (${types})`,
+  )
 }
 
 /** Parses any input of a row. */

@@ -19,7 +19,10 @@ import type {
   RunningEngine,
   WaitingClient,
 } from "../../../projects/10-the-system/contract.ts"
+import { abridged } from "../../raft/changes.ts"
 import { ok, plain, project } from "../project.ts"
+
+const eventLoopRuns = "the event loop runs"
 
 /** A test double for the replica. It only counts the calls of `handleAll`. */
 interface FakeReplica {
@@ -69,6 +72,8 @@ export class WatchedEngine {
   /** Whether the test is inside a call of one of the engine's methods. */
   #isInCall = false
   #calls = 0
+  /** What the engine did after each of the test's actions, by the action's index. */
+  readonly #reactions = new Map<number, string[]>()
   /** The first thing that the engine did wrong. */
   #problem: { readonly expected: string; readonly got: string } | undefined
   /**
@@ -113,10 +118,23 @@ export class WatchedEngine {
     this.#call("new ServerEngine", () => undefined)
   }
 
+  /** What the test has done, with a line for each time that the event loop has run, and what the engine did then. */
   get scenario(): string {
-    const { actions } = this
-    const shown = actions.length > 14 ? [...actions.slice(0, 5), "…", ...actions.slice(-8)] : actions
-    return shown.join("; ")
+    const lines: string[] = []
+    let start = 0
+
+    for (const [at, action] of this.actions.entries()) {
+      const isLast = at === this.actions.length - 1
+      const reactions = this.#reactions.get(at) ?? []
+      if (action !== eventLoopRuns && reactions.length === 0 && !isLast) continue
+
+      const actions = abridged(this.actions.slice(start, at + 1), String, "; ")
+      const idle = action === eventLoopRuns ? " → nothing happens" : ""
+      lines.push(actions + (reactions.length > 0 ? ` → ${abridged(reactions, String)}` : idle))
+      start = at + 1
+    }
+
+    return lines.join("\n")
   }
 
   put(name: string, type: RaftInput["type"] = "message"): void {
@@ -228,8 +246,16 @@ export class WatchedEngine {
     this.#noteProblem(`options.timers to be ${expected} after \`${this.actions.at(-1)}\``, got)
   }
 
+  #recordReaction(reaction: string): void {
+    const at = this.actions.length - 1
+    const reactions = this.#reactions.get(at) ?? []
+    reactions.push(reaction)
+    this.#reactions.set(at, reactions)
+  }
+
   #recordExecuted(event: string): void {
     this.executed.push(event)
+    this.#recordReaction(event)
     this.#callbackDepth++
     try {
       this.onEvent(event)
@@ -240,6 +266,9 @@ export class WatchedEngine {
 
   #handleAll(replica: FakeReplica, inputs: readonly (RaftInput | ClientInput)[]) {
     if (inputs.length === 0) return { replica, outputs: [] }
+
+    const names = inputs.map((input) => (input.type === "giveUp" ? "giveUp" : nameOf(input)))
+    this.#recordReaction(`handleAll(${abridged(names, String)})`)
 
     if (this.#state !== "running") this.#noteProblem(`no input for a ${this.#state} replica`, "a call of handleAll")
     if (this.#isInCall) {
@@ -308,7 +337,7 @@ const maxEvents = 100_000
  */
 export async function settle(all: readonly WatchedEngine[]): Promise<void> {
   const progress = (): number => all.reduce((sum, { handled, executed }) => sum + handled.length + executed.length, 0)
-  for (const watched of all) watched.actions.push("the event loop runs")
+  for (const watched of all) watched.actions.push(eventLoopRuns)
 
   let before = -1
   while (before < progress() && before < maxEvents) {

@@ -2,9 +2,11 @@
  * The crash scenarios that the tests of the journal (project 10) and of the storage (project 11) share. "The store" is
  * whichever of the two is under test. Saves are numbered from 1: save 3 writes `states[3]`.
  */
-import { describeDifference, holds, rethrow, show } from "#suite"
+import { describeDifference, holds, rethrowInStep, show } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"
+import { changedFields } from "../../raft/changes.ts"
 import { Disk, type Files, type CrashOutcome } from "./disk.ts"
+import { formatFiles } from "./format-files.ts"
 import {
   formatSaves,
   tryIfDiskFails,
@@ -60,8 +62,9 @@ export class Crashes<S extends TermAndVote> {
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */
   checkDurable(disk: Disk, allowed: readonly S[], scenario: string): void {
+    const changes = `the last calls that changed the folder: ${disk.recentChanges.join(", ") || "none"}`
     for (const { files, description } of disk.outcomes()) {
-      this.#reopen(this.disk(files), allowed, `${scenario}: ${description}`)
+      this.#reopen(this.disk(files), allowed, `${scenario}: ${description}\n${changes}`)
     }
   }
 
@@ -122,7 +125,8 @@ export class Crashes<S extends TermAndVote> {
     const opened = this.#store.open(disk)
     for (const { before, after, saveNumber } of this.saves) {
       opened.save(copy(before), copy(after))
-      const scenario = `${formatSaves(saveNumber)}; save has returned, then`
+      const changes = changedFields(before, after).join(", ") || "nothing"
+      const scenario = `${formatSaves(saveNumber)}; the last sets ${changes}\nsave has returned, then`
       if (how === "killed") this.#reopen(this.disk(disk.files), [after], `${scenario} the process is killed`)
       else this.checkDurable(disk, [after], `${scenario} ${how}`)
     }
@@ -316,14 +320,14 @@ export class Crashes<S extends TermAndVote> {
 
   /** Opens the disk, and fails unless a state in `allowed` is restored. */
   #reopen(disk: Disk, allowed: readonly S[], scenario: string): OpenStore<S> {
-    let opened: OpenStore<S>
+    const { files } = disk // opening may repair them
     try {
-      opened = this.#store.open(disk)
+      const opened = this.#store.open(disk)
+      this.checkRestored(opened.saved, allowed, "the restored state")
+      return opened
     } catch (failure) {
-      return rethrow(failure, scenario)
+      return rethrowInStep(failure, { scenario, files: formatFiles(files) })
     }
-    this.checkRestored(opened.saved, allowed, scenario)
-    return opened
   }
 
   /** Checks that an open store still works: saves a newer term, which must survive a power failure. */

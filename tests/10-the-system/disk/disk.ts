@@ -34,6 +34,8 @@ type Names = ReadonlyMap<string, Inode>
 
 const noBytes = new Uint8Array()
 
+const maxRecentChanges = 4
+
 /**
  * An in-memory folder that loses unsynced data, as a disk does when the power fails. It may lose recent changes to
  * any file (or just part of a change) and recent changes to file names. A test can stop a process just before any
@@ -43,6 +45,8 @@ export class Disk {
   /** The number of changes made and bytes written so far. */
   changes = 0
   written = 0
+  /** The latest changes, such as `fsync n1.journal`, for failure messages. */
+  recentChanges: readonly string[] = []
   /** The largest number of bytes written between two fsyncs. */
   mostUnsynced = 0
   #unsynced = 0
@@ -97,33 +101,33 @@ export class Disk {
         return bytes
       },
       write: (name, bytes) => {
-        this.#changeByWriting(bytes, (written) => {
+        this.#changeByWriting(`write ${name}`, bytes, (written) => {
           this.#updateFile(name, () => noBytes)
           this.#append(name, written)
         })
       },
       append: (name, bytes) => {
-        this.#changeByWriting(bytes, (written) => this.#append(name, written))
+        this.#changeByWriting(`append ${name}`, bytes, (written) => this.#append(name, written))
       },
       truncate: (name, length) => {
-        this.#change(() => {
+        this.#change(`truncate ${name} ${length}`, () => {
           this.#updateFile(name, (bytes) => resized(bytes, length))
         })
       },
       rename: (from, to) => {
-        this.#change(() => {
+        this.#change(`rename ${from} ${to}`, () => {
           const inode = this.#find(from)
           this.#setNames(this.#namesWithout(from, to).set(to, inode))
         })
       },
       remove: (name) => {
-        this.#change(() => {
+        this.#change(`remove ${name}`, () => {
           if (this.#currentNames.has(name)) this.#setNames(this.#namesWithout(name))
         })
       },
       fsync: (name) => {
         this.#unsynced = 0
-        this.#change(() => {
+        this.#change(`fsync ${name}`, () => {
           const inode = this.#findOrCreate(name)
           inode.states = [last(inode.states)]
         })
@@ -131,7 +135,7 @@ export class Disk {
         this.onFsync()
       },
       fsyncFolder: () => {
-        this.#change(() => {
+        this.#change("fsyncFolder", () => {
           this.#nameVersions = [this.#currentNames]
         })
       },
@@ -199,14 +203,16 @@ export class Disk {
 
   /**
    * Makes a change by calling `make`, unless the power or this change is set to fail.
+   * @param call  the call of the folder, as a failure shows it
    * @param makeHalf  does the part of the change that still happens if the change fails
    */
-  #change(make: () => void, makeHalf?: () => void): void {
+  #change(call: string, make: () => void, makeHalf?: () => void): void {
     if (this.changes === this.crashAt) this.isDown = true
     this.#requirePower()
 
     const fails = this.changes === this.failAt || this.isFull
     this.changes++
+    this.recentChanges = [...this.recentChanges, call].slice(-maxRecentChanges)
     if (!fails) return make()
 
     this.hasFailed = true
@@ -214,8 +220,9 @@ export class Disk {
     throw systemError("ENOSPC", "no space left on device")
   }
 
-  #changeByWriting(bytes: Uint8Array, make: (written: Uint8Array) => void): void {
+  #changeByWriting(call: string, bytes: Uint8Array, make: (written: Uint8Array) => void): void {
     this.#change(
+      call,
       () => make(bytes),
       () => make(bytes.subarray(0, Math.floor(bytes.length / 2))),
     )

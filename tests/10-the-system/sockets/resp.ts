@@ -1,6 +1,7 @@
 /** Helpers that speak raw RESP without using any of the student's code. */
 import type { Socket } from "node:net"
-import type { After } from "#suite"
+import { recordTraffic, type After } from "#suite"
+import { clip } from "../../../workshop/lib/text/style.ts"
 import { listen, type Listener } from "../../01-kv-server/sockets.ts"
 import { replyEnd } from "../../../workshop/lib/replies.ts"
 
@@ -32,6 +33,15 @@ function wordsOf(message: string): readonly string[] {
  * So `(words) => (words[0] === "PING" ? "+PONG\r\n" : "silence")` is a server that answers only PING.
  */
 export type Script = (words: readonly string[]) => string
+
+function formatAnswer(answer: string): string {
+  if (answer === "hang up") return "the connection breaks"
+  if (answer === "silence") return "no reply"
+  return answer
+    .replace(/^\$\d+\r\n/, "")
+    .replaceAll(lineBreak, " ")
+    .trim()
+}
 
 /** A fake server that follows a script and records the commands it receives. */
 export class ScriptedServer {
@@ -76,6 +86,8 @@ export class ScriptedServer {
   #answer(socket: Socket, words: readonly string[]): void {
     this.received.push(words)
     const answer = this.script(words)
+    recordTraffic(`to port ${this.address.port}: ${clip(words.join(" "), 40)} → ${clip(formatAnswer(answer), 40)}`)
+
     if (answer === "hang up") socket.destroy()
     else if (answer !== "silence") socket.write(answer, "latin1")
   }

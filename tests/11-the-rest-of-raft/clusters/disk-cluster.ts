@@ -142,14 +142,14 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       this.begin(replica.node)
     } catch (failure) {
       if (!disk.isDown) rethrow(failure, this.trace())
-      this.note(() => `${id} loses power again while starting`)
+      this.history.note(() => `${id} loses power again while starting`)
       this.#down.set(id, this.#filesAfterCrash(disk))
     }
   }
 
   crash(id: ServerId): void {
     const { disk } = this.process(id)
-    this.note(() => `${id} crashes`)
+    this.history.note(() => `${id} crashes`)
     this.#up.delete(id)
     this.#down.set(id, this.#filesAfterCrash(disk))
     this.onCrash(id)
@@ -157,7 +157,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
 
   /** Delivers a batch of inputs to a server. */
   handle(id: ServerId, ...inputs: readonly FullInput<string>[]): void {
-    this.note(() => `${id} receives ${inputs.map(formatInput).join("; ")}`)
+    this.history.note(() => `${id} receives ${inputs.map(formatInput).join("; ")}`)
     const server = this.process(id)
     this.#steps = []
 

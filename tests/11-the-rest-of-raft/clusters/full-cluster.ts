@@ -1,5 +1,5 @@
 /** The simulated cluster that the rows and random schedules of chapters 2 to 7 run on. */
-import { fail, lastCall, rethrow, same } from "#suite"
+import { fail, lastCall, same } from "#suite"
 import type { Index, Json, RaftEvent, ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
   FullEffect,
@@ -11,12 +11,11 @@ import type {
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { entryAt, type Stepped } from "../../raft/reference.ts"
 import { sent } from "../../raft/build.ts"
-import { formatActed, formatStateAtThrow } from "../../raft/format.ts"
 import { Network } from "../../raft/network.ts"
 import type { DiskCluster } from "./disk-cluster.ts"
 import { Machines } from "./machines.ts"
 import { project, stepWith } from "../project.ts"
-import { isBasicEvent, formatFullEvent, formatFullNode } from "../rows/format.ts"
+import { isBasicEvent, isRoutine, formatFullEvent, formatFullNode } from "../rows/format.ts"
 
 export interface ClusterOptions {
   readonly step?: FullStep
@@ -38,8 +37,6 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   readonly rounds = new Set<number>()
   /** The number of reads so far, which is also the id of the latest read. */
   reads = 0
-  /** For each server, the guards, handlers and triggers that acted in its last step. */
-  readonly #acted = new Map<ServerId, readonly string[]>()
   readonly #step: FullStep
   readonly #snapshotLength: number
 
@@ -65,13 +62,13 @@ export class FullCluster extends Network<FullNode, FullMessage> {
 
   /** Delivers one event to one server. */
   handle(id: ServerId, event: FullEvent): readonly FullEffect[] {
-    this.note(() => `${id} receives ${formatFullEvent(event)}`)
     const before = this.node(id)
-    this.#acted.delete(id)
+    const step = this.history.step(before, () => formatFullEvent(event))
 
     try {
       const { state, effects, because } = this.#step(before, event)
-      this.#acted.set(id, because)
+      step.reaction = { after: state, effects }
+      step.isRoutine = () => isRoutine({ before, event, after: state }, because)
       this.set(state)
 
       if (isBasicEvent(event)) checkProposalReplies(event, state, effects)
@@ -83,15 +80,8 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      const trace = this.trace() + formatActed(this.#acted.get(id)) + formatStateAtThrow(failure)
-      return rethrow(failure, trace, { callTrace: lastCall() })
+      return this.history.rethrowAbout(id, failure, { callTrace: lastCall() })
     }
-  }
-
-  /** Describes a server's state, and the guards, handlers and triggers that acted in its last step. */
-  describeNow(id: ServerId): string {
-    const acted = formatActed(this.#acted.get(id)).replace("; ", "; in its last step, ")
-    return `now ${this.describe(this.node(id))}${acted}`
   }
 
   protected override handleMessage(message: FullMessage): void {

@@ -64,7 +64,7 @@ function leaveDuringPreVote(): void {
     walk.handle("PreVoteResponse, from n2 n3")
     walk.require(walk.node.currentTerm === term, "no election: n1 has left the cluster (rules 27 and 40)")
   } catch (failure) {
-    rethrow(failure, walk.trace())
+    walk.rethrow(failure)
   }
 }
 

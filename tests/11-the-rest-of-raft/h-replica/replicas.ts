@@ -48,6 +48,10 @@ export class Server {
     this.#replica = project.startFullReplica<string>(project.startNode(id, saved ?? project.firstSaved(voters)))
   }
 
+  get replica(): FullReplica<string> {
+    return this.#replica
+  }
+
   get node(): FullNode {
     return this.#replica.node
   }

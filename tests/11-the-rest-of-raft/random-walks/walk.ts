@@ -4,7 +4,7 @@
  * choice of the test, which delivers one or several events. A walk that fails is shrunk to as few moves as possible.
  */
 import fc from "fast-check"
-import { forAll, holds, lastCall, rethrow, show } from "#suite"
+import { fail, forAll, lastCall, show } from "#suite"
 import type { Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type {
   Chapter,
@@ -19,7 +19,9 @@ import { compacted, logOf, sentOfType, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { checkInvariants } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
-import { formatFullEvent, formatFullNode } from "../rows/format.ts"
+import { formatReaction } from "../../raft/changes.ts"
+import { Trace } from "../../raft/trace.ts"
+import { formatFullEvent, formatFullNode, isRoutine } from "../rows/format.ts"
 import { toMonitorEffects } from "../clusters/full-cluster.ts"
 import { uniqueText } from "../clusters/machines.ts"
 import { parseEvents } from "../rows/notation.ts"
@@ -60,6 +62,7 @@ export class RandomWalk {
   /** The models that see every step. */
   readonly models: { observe(step: ObservedStep): void }[] = []
   readonly #step: FullStep
+  readonly #trace = new Trace({ format: formatFullNode })
   readonly #history: ObservedStep[] = []
   /** A minimal fake of the cluster that `parseEvents` expects. */
   readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { externalSnapshotData } }
@@ -68,6 +71,7 @@ export class RandomWalk {
     this.name = name
     this.node = node
     this.#step = step
+    this.#trace.begin(node)
   }
 
   /** Delivers an event, or the events that a text describes. `../rows/rows.ts` explains the notation. */
@@ -80,8 +84,12 @@ export class RandomWalk {
     }
 
     const before = this.node
-    const { state: after, effects } = this.#step(before, event)
+    const traced = this.#trace.step(before, () => formatFullEvent(event))
+    const { state: after, effects, because } = this.#step(before, event)
     const step = { before, event, after, effects }
+    traced.reaction = step
+    traced.isRoutine = () => isRoutine(step, because)
+
     this.node = after
     this.#history.push(step)
     for (const { round } of sentOfType(effects, "Confirm")) this.#context.rounds.add(round)
@@ -161,40 +169,26 @@ export class RandomWalk {
 
   /**
    * Fails unless the last step did what `expected` says.
-   * @param got  what it did instead. Default: its effects
+   * @param got  what it did instead. Default: its changes and effects
    */
   require(isTrue: boolean, expected: string, got?: string): void {
     if (isTrue) return
-    const effects = this.#history.at(-1)?.effects ?? []
-    holds(false, `now ${formatFullNode(this.node)}`, expected, got ?? (formatEffects(effects) || "no effects"))
+
+    const last = this.#history.at(-1)
+    const instead = got ?? (last ? `it ${formatReaction(last.before, last)}` : "no step")
+    fail("wrong-result", `expected ${expected}, got: ${instead}`, { expected, got: instead })
   }
 
-  trace(): string {
-    const lines = this.#history.map(({ event, before, after, effects }) => {
-      const role = before.role === after.role ? "" : `; now a ${after.role}`
-      const lists = formatLists(before) === formatLists(after) ? "" : `; now ${formatLists(after)}`
-      const reaction = effects.length > 0 ? `: ${formatEffects(effects)}` : ""
-      return `n1 receives ${formatFullEvent(event)}${reaction}${role}${lists}`
-    })
-    return [formatFullNode(this.#history[0]?.before ?? this.node), ...lines].join("\n")
+  /** Adds a line to the trace that says what the test is about to do. */
+  note(text: string): void {
+    this.#trace.note(() => text)
   }
-}
 
-function formatLists({ voters, oldVoters }: Configuration): string {
-  const text = `voters ${voters.join(" ")}`
-  return oldVoters.length > 0 ? `${text}, oldVoters ${oldVoters.join(" ")}` : text
-}
-
-const formatEffects = (effects: readonly FullEffect[]): string => effects.map(formatEffect).join(", ")
-
-function formatEffect(effect: FullEffect): string {
-  if (effect.type === "apply") return `apply ${effect.index}`
-  if (effect.type !== "send") return Object.values(effect).map(String).join(" ")
-
-  const { message } = effect
-  if ("round" in message) return `${message.type} (round ${message.round}) to ${message.to}`
-  if ("voteGranted" in message) return `${message.type} (${message.voteGranted}) to ${message.to}`
-  return `${message.type} to ${message.to}`
+  /** Rethrows a failure with the walk's trace, as a failure of its last step. */
+  rethrow(thrown: unknown): never {
+    // Even the walks of `interleavings.ts` are generated, although not at random.
+    return this.#trace.rethrowAbout(this.node.id, thrown, { callTrace: lastCall(), isGenerated: true })
+  }
 }
 
 /** The other servers in `voters` or `oldVoters`. */
@@ -338,7 +332,7 @@ export function runRandomWalks({
           if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
       } catch (failure) {
-        rethrow(failure, walk.trace(), { callTrace: lastCall() })
+        walk.rethrow(failure)
       }
     },
     () => `one server with the chapters ${show(chapters)}${leaseText}`,

@@ -2,7 +2,7 @@
  * The phrases that project 11 adds to the results of a row. Each phrase stands for an assertion, here called a claim.
  * `rows.ts` explains the notation.
  */
-import { exactly, matches, rethrow } from "#suite"
+import { exactly, matches } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { requestVote, sent, sentOfType } from "../../raft/build.ts"
@@ -50,8 +50,7 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
     try {
       matches(got, expected, `${id}: ${label}`)
     } catch (failure) {
-      // The trace is formatted only after a failure, because formatting is slow.
-      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`)
+      cluster.history.rethrowAbout(id, failure)
     }
   }
 }
@@ -67,10 +66,7 @@ function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
   if (isMessageType) return sentClaim(subject, name, parseFields(values, cluster))
 
   const event = lastEvent && isBasicEvent(lastEvent) ? { event: lastEvent } : {}
-  return claimOf(
-    { name, values },
-    { before: stateBefore, state, effects: effects.filter(isShared), scenario: "", ...event },
-  )
+  return claimOf({ name, values }, { before: stateBefore, state, effects: effects.filter(isShared), ...event })
 }
 
 /** Whether this effect type also exists in projects 3 to 7. */

@@ -216,14 +216,14 @@ export function checkInterleavings(name: keyof typeof activities, addModels: Add
 
       try {
         becomeLeader(walk, followers)
-        for (const { play } of phases) {
+        for (const { description, play } of phases) {
+          walk.note(`with the chapters ${show(chapters)}, the next phase is: ${description}`)
           play(walk, followers)
           walk.handle({ type: "heartbeatTimeout" }) // many rules let a leader wait for the next heartbeat
           afterPhase?.()
         }
       } catch (failure) {
-        const plan = phases.map(({ description }) => description).join("; ")
-        rethrow(failure, `with the chapters ${show(chapters)}, in this order: ${plan}\n${walk.trace()}`)
+        walk.rethrow(failure)
       }
     }
   }

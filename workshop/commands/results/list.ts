@@ -3,7 +3,7 @@ import { groupOf, isOptional, testsOnlyProvidedCode } from "../../course/require
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, icon, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, countsIfWrong, isWrong, type TestOutcome } from "../../run/outcome.ts"
-import { type TestInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
+import { type TestInfo, type Failure, isUndecided, situationOf } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 import { describeFallback } from "./whose-code.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
@@ -106,8 +106,9 @@ function formatLine({ id, title, failure }: TestOutcome, note: string, wrong: re
 }
 
 /** Formats a failure on one line. The end of the line may be truncated, so the summary comes first. */
-function formatOneLine({ scenario, summary }: Failure): string {
-  return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
+function formatOneLine(failure: Failure): string {
+  const situation = situationOf(failure)
+  return situation === undefined ? failure.summary : `${failure.summary} (${situation.replaceAll("\n", "; ")})`
 }
 
 /**

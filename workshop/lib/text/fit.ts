@@ -9,7 +9,7 @@ export interface Block {
   readonly minLines: number
   /** A block with twice the weight keeps twice as many lines. */
   readonly weight: number
-  /** Returns exactly `size` lines. */
+  /** Returns at most `size` lines. */
   shortenedTo(size: number): readonly string[]
 }
 
@@ -17,32 +17,49 @@ export interface Block {
 export function block(lines: readonly string[], { minLines = lines.length, weight = 1 } = {}): Block {
   const shortenedTo = (size: number): readonly string[] => {
     const kept = lines.slice(0, size)
-    const last = kept.at(-1)
-    return size < lines.length && last !== undefined ? kept.with(-1, withEllipsis(last)) : kept
+    return size < lines.length ? withEllipsisAtEnd(kept) : kept
   }
   return { size: lines.length, minLines, weight, shortenedTo }
 }
 
-/** A block that loses lines in the middle, such as a list of steps: the start and the last steps matter most. */
-export function middleTruncatedBlock(lines: readonly string[], { indent = 0, weight = 1 }): Block {
-  const shortenedTo = (size: number): readonly string[] => {
-    if (size === lines.length) return lines
+/**
+ * A block for a list of steps, each of which may take several lines. It loses whole steps: first the oldest ones after
+ * the start, and then lines of the start. The last step is what led to the failure, so it is only truncated.
+ */
+export function stepsBlock(steps: readonly (readonly string[])[], { indent = 0, minLines = 3, weight = 1 }): Block {
+  const omission = (omitted: number): string => " ".repeat(indent) + dim(`… ${count(omitted, "more line")} …`)
+  const [first = [], ...later] = steps
+  const all = steps.flat()
 
-    const kept = size - 1 // one line says how many are left out
-    const head = Math.ceil(kept / 3)
-    const tail = kept - head
-    const omission = " ".repeat(indent) + dim(`… ${count(lines.length - kept, "line")} …`)
-    return [...lines.slice(0, head), omission, ...lines.slice(lines.length - tail)]
+  const shortenedTo = (size: number): readonly string[] => {
+    if (size >= all.length) return all
+
+    // Keep as many of the latest steps as fit below the start and the line that says what is left out.
+    const latest: (readonly string[])[] = []
+    for (const step of later.toReversed()) {
+      if (first.length + 1 + step.length + latest.flat().length > size) break
+      latest.unshift(step)
+    }
+    if (latest.length > 0) return [...first, omission(later.length - latest.length), ...latest.flat()]
+
+    // The first line has the block's label, so it stays.
+    const last = later.at(-1) ?? []
+    const start = block(first).shortenedTo(Math.max(Math.min(1, size), size - last.length))
+    const marked = later.length > 1 && start.length === first.length ? withEllipsisAtEnd(start) : start
+    return [...marked, ...block(last).shortenedTo(size - start.length)]
   }
-  return { size: lines.length, minLines: 3, weight, shortenedTo }
+  return { size: all.length, minLines, weight, shortenedTo }
 }
 
 /** An empty line. It is dropped when the other blocks are down to two or three lines. */
 export const gap: Block = block([""], { minLines: 0, weight: 0.7 })
 
-function withEllipsis(line: string): string {
-  const plain = stripVTControlCharacters(line)
-  return plain.length + 2 <= columns() ? `${line} ${dim("…")}` : `${plain.slice(0, columns() - 2)} …`
+function withEllipsisAtEnd(lines: readonly string[]): readonly string[] {
+  const last = lines.at(-1)
+  if (last === undefined) return lines
+
+  const plain = stripVTControlCharacters(last)
+  return lines.with(-1, plain.length + 2 <= columns() ? `${last} ${dim("…")}` : `${plain.slice(0, columns() - 2)} …`)
 }
 
 /**
@@ -58,7 +75,7 @@ export function fit(blocks: readonly Block[], height: number): { lines: readonly
       .filter(({ block, size }) => size > block.minLines)
       .toSorted((a, b) => b.size / b.block.weight - a.size / a.block.weight)
     if (!longest) break
-    longest.size--
+    longest.size = longest.block.shortenedTo(longest.size - 1).length
   }
 
   const lines = shown.flatMap(({ block, size }) => block.shortenedTo(size)).slice(0, height)

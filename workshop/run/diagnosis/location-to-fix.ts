@@ -37,3 +37,7 @@ export function locationToFix(outcome: SuiteOutcome, test: TestOutcome, sourceRo
   const isStudentsFile = file !== undefined && code.lines.some((line) => line.file === file)
   return { file: isStudentsFile ? file : folder }
 }
+
+export function unusedSuspectOf(outcome: SuiteOutcome, test: TestOutcome) {
+  return test.coverage?.functions.find(({ isUnused }) => isUnused)
+}

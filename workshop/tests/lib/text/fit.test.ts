@@ -1,11 +1,19 @@
 /** Tests how blocks of text are shortened to fit a screen. */
 import { stripVTControlCharacters } from "node:util"
 import { expect, test } from "vitest"
-import { block, fit, gap, middleTruncatedBlock, linesOf } from "../../../lib/text/fit.ts"
+import { block, fit, gap, linesOf, stepsBlock } from "../../../lib/text/fit.ts"
 
 test("the longest block is shortened first, and a list of steps keeps its start and end", () => {
   const steps = Array.from({ length: 40 }, (_, i) => `step ${i + 1}`)
-  const blocks = [block(["title"]), gap, middleTruncatedBlock(steps, { weight: 3 }), block(["a", "b"], { minLines: 1 })]
+  const blocks = [
+    block(["title"]),
+    gap,
+    stepsBlock(
+      steps.map((step) => [step]),
+      { weight: 3 },
+    ),
+    block(["a", "b"], { minLines: 1 }),
+  ]
   const { lines, isShortened } = fit(blocks, 10)
 
   expect(lines.map((line) => stripVTControlCharacters(line))).toEqual([

@@ -1,0 +1,118 @@
+/**
+ * Describes what a step did: the fields that it changed, and its effects. This works on any kind of state, so it also
+ * shows the fields that a chapter of project 11 adds, and those that a student has added.
+ */
+import { isEqual, showOnOneLine } from "#suite"
+import * as shapes from "./shapes.ts"
+import { termsOf } from "./reference.ts"
+
+/** Longer values are abridged, so that a state fits in a few lines. */
+const limits = { characters: 24, items: 7, depth: 3 }
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+
+/** Formats a value briefly, for example as `{ voters: [n1, n2], data: <300 characters> }`. */
+export function formatBriefly(value: unknown, depth = limits.depth): string {
+  if (typeof value === "string") {
+    if (value.length > limits.characters) return `<${value.length} characters>`
+    return /^[a-z]\w*$/i.test(value) ? value : showOnOneLine(value)
+  }
+  if (typeof value !== "object" || value === null) return showOnOneLine(value)
+  if (depth === 0) return "…"
+
+  if (Array.isArray(value)) return `[${abridged(value, (item) => formatBriefly(item, depth - 1))}]`
+  const fields = abridged(Object.entries(value), ([key, item]) => `${key}: ${formatBriefly(item, depth - 1)}`)
+  return fields === "" ? "{}" : `{ ${fields} }`
+}
+
+/** Lists all items of a short list, and both ends of a long one. */
+export function abridged<T>(items: readonly T[], format: (item: T) => string, separator = ", "): string {
+  if (items.length <= limits.items) return items.map(format).join(separator)
+
+  const first = items.slice(0, 3).map(format)
+  const last = items.slice(-2).map(format)
+  return [...first, `… ${items.length - first.length - last.length} more …`, ...last].join(separator)
+}
+
+/** Lists the fields in which `after` differs from `before`, with their values in `after`: `reading.round 2`. */
+export function changedFields(before: unknown, after: unknown, path = ""): readonly string[] {
+  if (isEqual(before, after)) return []
+
+  const { data: log } = shapes.log.safeParse(after)
+  if (log) {
+    const base = log.base.index === 0 ? "" : ` after a base at ${log.base.index}`
+    return [`${path} ${log.entries.length === 0 ? "empty" : `with terms ${termsOf(log)}`}${base}`]
+  }
+
+  // A long array that keeps its length is a table, such as the buckets of project 1's store.
+  if (Array.isArray(before) && Array.isArray(after) && before.length === after.length && after.length > limits.items) {
+    return after.flatMap((item, i) => changedFields(before[i], item, `${path}[${i}]`))
+  }
+
+  if (!isRecord(before) || !isRecord(after)) return [`${path} ${formatBriefly(after)}`]
+
+  const keys = [...new Set([...Object.keys(after), ...Object.keys(before)])]
+  const changed = keys.filter((key) => !isEqual(before[key], after[key]))
+
+  // A record such as `nextIndex` is shorter as a whole if several of its fields have changed.
+  const isFlat = Object.values(after).every((value) => typeof value === "number")
+  if (path !== "" && isFlat && changed.length > 1) return [`${path} ${formatBriefly(after)}`]
+
+  return changed.flatMap((key) => {
+    const inner = path === "" ? key : `${path}.${key}`
+    return Object.hasOwn(after, key) ? changedFields(before[key], after[key], inner) : [`${inner} removed`]
+  })
+}
+
+/** An effect of a step, or an output of a replica. */
+interface Typed {
+  readonly type: string
+}
+
+/** What a step has returned. */
+export interface Reaction {
+  readonly after: unknown
+  readonly effects: readonly Typed[]
+}
+
+/** Describes a step's result, such as `sets commitIndex 3; returns apply 3; sends AppendEntries to n2 n3`. */
+export function formatReaction(before: unknown, { after, effects }: Reaction): string {
+  const changes = changedFields(before, after)
+  const messages = effects.flatMap((effect) =>
+    "message" in effect && isRecord(effect.message) ? [effect.message] : [],
+  )
+  const others = effects.filter((effect) => !("message" in effect))
+
+  const clauses = [changes.length === 0 ? "changes no field" : `sets ${abridged(changes, String)}`]
+  if (others.length > 0) clauses.push(`returns ${abridged(others, formatEffect)}`)
+  if (messages.length > 0) clauses.push(`sends ${formatMessages(messages)}`)
+  return effects.length === 0 && changes.length === 0 ? "does nothing" : clauses.join("; ")
+}
+
+/** The fields that tell two effects of one type apart. The others are too long for a summary. */
+const identifyingFields = ["index", "read", "to", "client", "leader"]
+
+function formatEffect(effect: Typed): string {
+  const values = Object.entries(effect).flatMap(([key, value]) => (identifyingFields.includes(key) ? [value] : []))
+  const reply = "reply" in effect && isRecord(effect.reply) ? [effect.reply["value"]] : []
+
+  // The first word of an error reply, such as UNKNOWN, says what kind of error it is.
+  const shortReply = reply.map((value) => (typeof value === "string" ? value.replace(/^([A-Z]+) .*/, "$1") : value))
+  return [effect.type, ...[...values, ...shortReply].map((value) => formatBriefly(value))].join(" ")
+}
+
+/** The fields of a message that are short, and that the receiver's reaction depends on most. */
+const decisiveFields = ["success", "voteGranted", "round", "offset", "done", "received", "installed"]
+
+/** Lists messages, with those that differ only in their receivers together: `Confirm (round 2) to n2 n3`. */
+function formatMessages(messages: readonly Readonly<Record<string, unknown>>[]): string {
+  const receivers = new Map<string, unknown[]>()
+  for (const message of messages) {
+    const details = decisiveFields.filter((key) => key in message).map((key) => `${key} ${formatBriefly(message[key])}`)
+    const text = String(message["type"]) + (details.length === 0 ? "" : ` (${details.join(", ")})`)
+    receivers.set(text, [...(receivers.get(text) ?? []), message["to"]])
+  }
+
+  return abridged([...receivers], ([text, ids]) => `${text} to ${abridged(ids, String, " ")}`)
+}
