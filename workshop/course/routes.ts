@@ -1,12 +1,13 @@
 /**
- * A route is an order in which a student takes the projects. This file defines the routes, and stores the student's
- * choice.
+ * A route is an order in which a student takes the projects. This file defines the routes, stores the student's choice,
+ * and works out which projects they have skipped.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../lib/files.ts"
 import { isInAnotherLanguage } from "./project-files.ts"
-import { stagesOf, raftStages, type Stage } from "./stages.ts"
+import { changedFiles } from "./skeletons.ts"
+import { fullStage, stages, stagesOf, raftStages, type Stage } from "./stages.ts"
 import { root } from "../lib/root.ts"
 
 /**
@@ -57,10 +58,30 @@ export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[
   return order.flatMap((n) => stagesOf([n]))
 }
 
-const finalProject = 11
+/** The projects that the student's route puts after the final project. No one is expected to write them. */
+export function projectsLeftOut(): readonly Stage[] {
+  const route = stagesOnRoute()
+  return route.slice(route.indexOf(fullStage) + 1)
+}
 
-/** The projects that the student's route puts after the final project. No one is expected to have written them. */
-export function skippedProjects(): readonly number[] {
-  const order: readonly number[] = orders[chosenRoute() ?? "whole"]
-  return order.slice(order.indexOf(finalProject) + 1)
+/**
+ * The projects that the student has not begun, and is not expected to: those that they have passed over on their way to
+ * a later one, and those that their route leaves out. We tell that from their files alone, so it does not matter which
+ * commands they have typed, and a fresh clone knows it too. A project stops being skipped when they write in it.
+ */
+export function skippedProjects(sourceRoot = root): readonly Stage[] {
+  const route = stagesOnRoute()
+  const leftOut = projectsLeftOut()
+  const begun = route.filter((stage) => changedFiles(stage, sourceRoot).length > 0)
+
+  const furthest = begun.findLast((stage) => !leftOut.includes(stage))
+  const passedOver = furthest ? route.slice(0, route.indexOf(furthest)) : []
+
+  return stages.filter((stage) => (passedOver.includes(stage) || leftOut.includes(stage)) && !begun.includes(stage))
+}
+
+/** Whether the student has gone on to a later project without writing any part of Raft. */
+export function hasSkippedRaft(): boolean {
+  const skipped = skippedProjects()
+  return raftStages.every((stage) => skipped.includes(stage))
 }

@@ -3,7 +3,7 @@
  * means a student's code for it.
  */
 import { UsageError } from "../lib/usage-error.ts"
-import { formatNumbered } from "../lib/text/list.ts"
+import { formatList } from "../lib/text/list.ts"
 
 /** A file found only at the root of a kit: see `sealed/kit-info.ts`. */
 export const kitFile = "kit.json"
@@ -195,4 +195,20 @@ export function folder(kind: "projects" | "solutions" | "tests", stage: Stage): 
 
 export const titleOf = ({ n, title }: Stage): string => `Project ${n} · ${title}`
 
-export const formatProjects = (projects: readonly Stage[]): string => formatNumbered("project", projects)
+/** Fewer consecutive projects than this are easier to read one by one. */
+const shortestRange = 4
+
+/** Lists projects, as in `project 4`, `projects 5 and 6` or `projects 1 and 3 to 7`. */
+export function formatProjects(projects: readonly Stage[]): string {
+  const runs: number[][] = []
+  for (const { n } of projects) {
+    const run = runs.at(-1)
+    if (run?.at(-1) === n - 1) run.push(n)
+    else runs.push([n])
+  }
+
+  const items = runs.flatMap((run) =>
+    run.length < shortestRange ? run.map(String) : [`${Math.min(...run)} to ${Math.max(...run)}`],
+  )
+  return `${projects.length === 1 ? "project" : "projects"} ${formatList(items)}`
+}

@@ -3,7 +3,7 @@ import { passingMilestones, savedResult } from "./saved-results.ts"
 import { isComplete, splitRequired } from "../course/required.ts"
 import { modifiedAt } from "../lib/files.ts"
 import { nonTypeScriptSourceOf, ownFiles } from "../course/project-files.ts"
-import { skippedProjects, stagesOnRoute } from "../course/routes.ts"
+import { projectsLeftOut, skippedProjects, stagesOnRoute } from "../course/routes.ts"
 import { readSpec } from "../course/spec.ts"
 import { changedFiles } from "../course/skeletons.ts"
 import { parseStage, stages, type Stage, formatProjects } from "../course/stages.ts"
@@ -55,14 +55,24 @@ export class UnfinishedWork extends UsageError {
   override readonly exitCode = 1
 }
 
-/** Thrown if the student has written nothing that runs in the given projects, so only the reference would run. */
+/** Thrown if the student has written nothing that runs in the given projects, so the reference would run instead. */
 export class NothingWritten extends UnfinishedWork {
   constructor(unwritten: readonly Stage[], option: "--subject" | "--tools" = "--subject") {
-    const first = String(unwritten[0]?.n ?? 1)
-    super(
-      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only the reference solution would run. To run that, use ${option} reference. To get started, run npx workshop start ${first}`,
-    )
+    super(describeNothingWritten(unwritten, option))
   }
+}
+
+/** A student is not sent back to a project that they have skipped. */
+function describeNothingWritten(unwritten: readonly Stage[], option: string): string {
+  const skipped = skippedProjects()
+  const toWrite = unwritten.filter((stage) => !skipped.includes(stage))
+  const consequence = `so the reference solution would run instead. To run that, use ${option} reference`
+
+  const [first] = toWrite
+  if (!first) return `you have skipped ${formatProjects(unwritten)}, ${consequence}`
+
+  const are = toWrite.length === 1 ? "is" : "are"
+  return `your ${formatProjects(toWrite)} ${are} not written yet, ${consequence}. To get started, run npx workshop start ${first.n}`
 }
 
 /**
@@ -91,16 +101,22 @@ export function currentStage(): Stage | undefined {
 
 /**
  * Returns the project to work on after one that is done. That is a later project that is in progress, or else the next
- * unfinished project on the route, or else an earlier project that the student has skipped.
+ * unfinished project on the route, or else any other that the student has left unfinished. It never leads back to a
+ * project that they have skipped.
  */
 export function stageAfter(done: Stage | undefined): Stage | undefined {
   const route = stagesOnRoute()
-  const later = done ? route.slice(route.indexOf(done) + 1) : route
+  const leftOut = projectsLeftOut()
+  const rest = done ? route.slice(route.indexOf(done) + 1) : route
 
-  // On the route "Raft first", a student may begin project 3 only for its exercise. That must not make project 3 the
-  // next project.
-  const inProgress = later.filter(({ n }) => !skippedProjects().includes(n)).find(isInProgress)
-  return inProgress ?? [...later, ...route].find((stage) => stage !== done && !isDone(stage))
+  // The projects that a route leaves out lead only to each other. On "Raft first", for example, a student may begin
+  // project 3 only for its exercise, and that must not make it the next project.
+  const hasLeftRoute = done !== undefined && leftOut.includes(done)
+  const later = hasLeftRoute ? rest : rest.filter((stage) => !leftOut.includes(stage))
+
+  const skipped = skippedProjects()
+  const others = route.filter((stage) => stage !== done && !skipped.includes(stage))
+  return later.find(isInProgress) ?? [...later, ...others].find((stage) => !isDone(stage))
 }
 
 /** The only project that a path, the name of a file, or the id of a test belongs to. */

@@ -11,6 +11,7 @@ import { folder, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import type { CodeSource } from "./code-source.ts"
 import { optionalPartsOf } from "./compile/optional-parts.ts"
+import { isStarted } from "./progress.ts"
 import { passingMilestones } from "./saved-results.ts"
 import type { Milestone } from "./milestones.ts"
 
@@ -34,10 +35,13 @@ export function laterProjects(
   return importedStages(stage, sourceRoot).filter((project) => later.includes(project) && !isDone(project))
 }
 
-/** The other projects that `stage` imports: those in which a mistake of the student's can fail its tests. */
+/**
+ * The other projects that `stage` imports, if the student has begun them: those in which a mistake of theirs can fail
+ * its tests.
+ */
 export function projectsInUse(stage: Stage): readonly Stage[] {
   const later = laterProjects(stage)
-  return importedStages(stage).filter((project) => !later.includes(project))
+  return importedStages(stage).filter((project) => !later.includes(project) && isStarted(project))
 }
 
 /**

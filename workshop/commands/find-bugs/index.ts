@@ -15,7 +15,7 @@ import {
  * Adds the options that choose a Raft.
  * @param usual  the Raft that is used by default, for the help text
  */
-const withRaftOptions = (command: Command, usual = "mine"): Command =>
+const withRaftOptions = (command: Command, usual = "mine, unless you have skipped projects 4 to 7"): Command =>
   command
     .addOption(
       subjectOption(`whose Raft to use: mine, reference, a folder, or n1=mine,n2=reference (default: ${usual})`),

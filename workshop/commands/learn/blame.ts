@@ -2,7 +2,7 @@
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { importedStages, languageOf } from "../../course/project-files.ts"
 import { requireReference, requireSuites } from "../../course/sealed/kit-info.ts"
-import { folder, stages, type Stage, titleOf } from "../../course/stages.ts"
+import { folder, formatProjects, stages, type Stage, titleOf } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, green, icon, wrap, formatSome } from "../../lib/text/style.ts"
 import type { CodeOwner } from "../../course/whose.ts"
@@ -67,13 +67,15 @@ async function reportPass(stage: Stage): Promise<boolean> {
   const replaced = await begunButReplaced(source, stage, new StudentFiles(root))
   const fallbacks = replaced.filter(({ isOptional }) => !isOptional)
 
-  const toFinish = await describeWorkToFinish({ source, stages: [...projectsInUse(stage), stage], fallbacks })
+  const toFinish = await describeWorkToFinish({ source, stages: [...importedStages(stage), stage], fallbacks })
   if (toFinish !== undefined) {
     print(wrap(`\nProject ${stage.n} passes, but your earlier projects were not all tested. ${toFinish}.`, 0))
     return false
   }
 
-  print(green(`\nNo bug found: project ${stage.n} passes with your own earlier projects.`))
+  const earlier = projectsInUse(stage)
+  const withOwn = earlier.length === 0 ? "" : ` with your own ${formatProjects(earlier)}`
+  print(green(`\nNo bug found: project ${stage.n} passes${withOwn}.`))
   print("As in `test`, the reference solution is used for what you have not written.")
   return true
 }

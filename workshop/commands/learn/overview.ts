@@ -2,7 +2,7 @@
  * The overview, which `workshop` prints without a command: the student's progress in each project, and their next step.
  */
 import { isComplete, splitRequired, formatProgress } from "../../course/required.ts"
-import { chosenRoute, stagesOnRoute } from "../../course/routes.ts"
+import { chosenRoute, skippedProjects, stagesOnRoute } from "../../course/routes.ts"
 import { readSpec } from "../../course/spec.ts"
 import { savedResult } from "../../run/saved-results.ts"
 import { currentStage, isDone, isStarted, stageAfter } from "../../run/progress.ts"
@@ -10,6 +10,7 @@ import { stages, type Stage } from "../../course/stages.ts"
 import { workingFolderOf } from "../../course/project-files.ts"
 import { languageFor } from "../../run/language.ts"
 import { formatChallengesWon } from "../results/challenges.ts"
+import { formatCourseEnd } from "../results/course-end.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, formatList, green, icon, wrap, yellow } from "../../lib/text/style.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
@@ -21,7 +22,8 @@ const labelWidth = 25
 /** `workshop` without a command: shows the saved results and the next step. It does not run a suite. */
 export function overview(): string {
   const current = currentStage()
-  const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current))
+  const skipped = skippedProjects().filter((stage) => stage !== current)
+  const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current, skipped.includes(stage)))
   const started = current !== undefined && isStarted(current)
   const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
   const footer = ["", formatNextStep(current, started), "", ...formatSuggestions()]
@@ -33,10 +35,11 @@ export function overview(): string {
   return ["", title, "", ...withoutUnstarted(rows, current), ...footer].join("\n")
 }
 
-function formatRow(stage: Stage, isCurrent: boolean): string {
+function formatRow(stage: Stage, isCurrent: boolean, isSkipped: boolean): string {
   const number = String(stage.n).padStart(2)
   const title = stage.title.padEnd(18)
-  const state = [formatState(stage, isStarted(stage)), formatChallengesWon(stage)].filter(Boolean).join("  ")
+  const progress = isSkipped ? dim("skipped") : formatState(stage, isStarted(stage))
+  const state = [progress, formatChallengesWon(stage)].filter(Boolean).join("  ")
   return `${iconFor(stage, isCurrent)} ${number}  ${isCurrent ? bold(title) : title} ${wrap(state, labelWidth)}`.trimEnd()
 }
 
@@ -98,10 +101,7 @@ function formatState(stage: Stage, started: boolean): string {
 }
 
 function formatNextStep(stage: Stage | undefined, started: boolean): string {
-  if (!stage) {
-    return `${green("Every project in this version is done.")} Where to go from here: ${cyan("docs/learn/after.md")}`
-  }
-
+  if (!stage) return wrap(formatCourseEnd(), 0)
   if (isOwnServerDue(stage)) return formatOwnServerOffer(stage)
 
   const { n } = stage

@@ -2,7 +2,7 @@
  * Tells a student whose code a project's tests use besides the project itself. `run/project-fallbacks.ts` decides that.
  */
 import { isExerciseFile } from "../../course/exercises.ts"
-import { skippedProjects } from "../../course/routes.ts"
+import { projectsLeftOut } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
 import { type Stage, formatProjects } from "../../course/stages.ts"
@@ -13,7 +13,7 @@ import { canBuildOn, isStarted, wasDone } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/project-fallbacks.ts"
 import { describeBegun, toReplace } from "../../run/compile/fallbacks.ts"
 import { StudentFiles, type StudentExport } from "../../run/compile/student-files.ts"
-import { languageOf } from "../../course/project-files.ts"
+import { importedStages, languageOf } from "../../course/project-files.ts"
 
 /** Returns wrapped lines: first the warnings, then the notes that need no action. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
@@ -27,7 +27,12 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
     describeMissing(stage),
     describeUnfinished(stage),
   ].flat()
-  const notes = [describeLater(stage), describeNotYetPassing(replaced), await describeParts(stage, files)].flat()
+  const notes = [
+    describeNotBegun(stage),
+    describeLater(stage),
+    describeNotYetPassing(replaced),
+    await describeParts(stage, files),
+  ].flat()
 
   return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
 }
@@ -52,8 +57,14 @@ async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise
   ]
 }
 
+/** The projects that `stage` imports, but of which it uses none of the student's code. */
+function projectsFromReference(stage: Stage): readonly Stage[] {
+  const inUse = projectsInUse(stage)
+  return importedStages(stage).filter((project) => !inUse.includes(project))
+}
+
 function describeMissing(stage: Stage): readonly string[] {
-  const missing = laterProjects(stage).filter((project) => !hasReference(project))
+  const missing = projectsFromReference(stage).filter((project) => !hasReference(project))
   if (missing.length === 0) return []
 
   const them = missing.length === 1 ? "it" : "them"
@@ -62,7 +73,7 @@ function describeMissing(stage: Stage): readonly string[] {
   ]
 }
 
-/** Warns about the imported projects that are not done. */
+/** Warns about the imported projects that the student has begun, but that are not done. */
 function describeUnfinished(stage: Stage): readonly string[] {
   const unfinished = projectsInUse(stage).filter((project) => !canBuildOn(project))
   if (unfinished.length === 0) return []
@@ -84,8 +95,17 @@ function describeUnfinished(stage: Stage): readonly string[] {
   ]
 }
 
+/** A student may begin at a later project, so an earlier one that they have not begun is no cause for a warning. */
+function describeNotBegun(stage: Stage): readonly string[] {
+  const later = laterProjects(stage)
+  const notBegun = projectsFromReference(stage).filter((project) => hasReference(project) && !later.includes(project))
+  if (notBegun.length === 0) return []
+
+  return [`This project builds on the reference solution to ${formatProjects(notBegun)}.`]
+}
+
 function describeLater(stage: Stage): readonly string[] {
-  const isWorthMentioning = (project: Stage): boolean => isStarted(project) || !skippedProjects().includes(project.n)
+  const isWorthMentioning = (project: Stage): boolean => isStarted(project) || !projectsLeftOut().includes(project)
   const referenceProjects = laterProjects(stage).filter(hasReference).filter(isWorthMentioning)
   return referenceProjects.length === 0 ? [] : [describeReferenceInUse(referenceProjects)]
 }
@@ -108,10 +128,9 @@ export async function begunButReplaced(
   stage: Stage,
   files: StudentFiles,
 ): Promise<readonly ReplacedExport[]> {
-  const started = projectsInUse(stage).filter((project) => isStarted(project))
   const replaced: ReplacedExport[] = []
 
-  for (const project of started) {
+  for (const project of projectsInUse(stage)) {
     const studentExports = await files.studentExports(project)
     for (const studentExport of toReplace(source, project, studentExports)) {
       if (studentExport.isBegun && studentExport.stubs.length > 0) {

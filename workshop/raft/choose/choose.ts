@@ -7,7 +7,7 @@ import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, referenceSource } from "../../run/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
-import { planningStage, logStage, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
+import { formatProjects, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { describeUnwritten, type Fallback } from "../../run/compile/fallbacks.ts"
@@ -22,7 +22,7 @@ import { parseRaftOptions } from "../loader/raft-name.ts"
 
 /** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
 export interface RaftOptions extends ProgramChoice {
-  /** `mine` (the default), `reference`, a folder, or several: `n1=mine,n2=reference`. */
+  /** `mine`, `reference`, a folder, or several: `n1=mine,n2=reference`. `parseRaftOptions` has the default. */
   readonly subject: string | undefined
   /**
    * Which version of the earlier projects to use with project 7. Default: the subject's own, which falls back to the
@@ -113,8 +113,10 @@ async function load(choice: RaftOptions): Promise<LoadedChoice> {
     }
     case "written": {
       const written = await loadSubject(selected.subject, on)
-      const subjectOption = subject === undefined ? "" : ` --subject ${subject}`
-      return { ...written, repeatOptions: subjectOption + onOption }
+      const isDefault = subject === undefined
+      const why = isDefault && selected.subject === "reference" ? ", since you have skipped projects 4 to 7" : ""
+      const subjectOption = isDefault && selected.subject === "mine" ? "" : ` --subject ${selected.subject}`
+      return { ...written, label: written.label + why, repeatOptions: subjectOption + onOption }
     }
   }
 }
@@ -189,10 +191,9 @@ interface LoadedSubject extends Pick<ChosenRaft, "raft" | "label"> {
 }
 
 async function loadSubject(name: string, on: CodeOwner | undefined): Promise<LoadedSubject> {
-  // On the route "Raft first", the student's own code begins with project 4.
-  const skipsPlanning = skippedProjects().includes(planningStage.n) && !isStarted(planningStage)
-  const first = skipsPlanning ? logStage : planningStage
-  const yours = on === "reference" ? "your project 7" : `your projects ${first.n} to 7`
+  const skipped = skippedProjects()
+  const ownStages = on === "reference" ? [electionStage] : stagesOfWholeRaft.filter((stage) => !skipped.includes(stage))
+  const yours = `your ${formatProjects(ownStages)}`
   const label = { reference: "the reference solution", mine: yours }[name] ?? name
   const onReference = on === "reference" && name !== "reference" ? ", built on the reference" : ""
 
@@ -232,9 +233,11 @@ export function chooseTools(
     }
   }
 
-  const when = isStarted(stage)
-    ? " (yours once it passes the required tests, or with --tools mine)"
-    : " (until you write it)"
-  const why = whose === undefined ? when : ""
+  const why = whose === undefined ? describeWhyNotYours(stage) : ""
   return { source: referenceSource, label: `the reference solution to project ${stage.n}${why}` }
+}
+
+function describeWhyNotYours(tools: Stage): string {
+  if (isStarted(tools)) return " (yours once it passes the required tests, or with --tools mine)"
+  return skippedProjects().includes(tools) ? "" : " (until you write it)"
 }

@@ -1,5 +1,6 @@
 /** Parses the two ways to name a Raft: by a command's options, and by one word in a scene, a link or the game. */
 import { isMineOrReference } from "../../course/whose.ts"
+import { hasSkippedRaft } from "../../course/routes.ts"
 import { refuseRenamedSubject } from "../../course/renamed.ts"
 
 /** The reference Raft with one change: see `changed-rafts.ts`. */
@@ -24,13 +25,15 @@ interface MixedClusterName {
   readonly subjects: string
 }
 
-/** Parses `--bug` and `--subject`. */
+/** Parses `--bug` and `--subject`. The default is the student's Raft, or the reference if they have skipped all of it. */
 export function parseRaftOptions(options: {
   readonly bug: string | undefined
   readonly subject: string | undefined
 }): ChangedRaftName | UnchangedRaftName | MixedClusterName {
-  const { bug, subject = "mine" } = options
+  const { bug } = options
   if (bug !== undefined) return { kind: "changed", id: bug }
+
+  const subject = options.subject ?? (hasSkippedRaft() ? "reference" : "mine")
   if (subject.includes("=")) return { kind: "mixed", subjects: subject }
   return { kind: "written", subject, isFull: false }
 }

@@ -3,9 +3,17 @@
  * ADR 9 has the reasons.
  */
 import { isInAnotherLanguage } from "../../course/project-files.ts"
-import { skippedProjects } from "../../course/routes.ts"
+import { projectsLeftOut } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
-import { folder, logStage, testingStage, systemStage, type Stage } from "../../course/stages.ts"
+import {
+  folder,
+  formatProjects,
+  stagesOf,
+  logStage,
+  testingStage,
+  systemStage,
+  type Stage,
+} from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { DeclaredExport } from "./declared-exports.ts"
 import type { StudentExport } from "./student-files.ts"
@@ -18,6 +26,8 @@ export interface Fallback extends DeclaredExport, Pick<StudentExport, "isBegun">
   readonly project: number
   /** Whether the file that declares the student's version is still the skeleton. */
   readonly isUntouched: boolean
+  /** Whether the student has skipped the whole project: see `skippedProjects`. */
+  readonly isSkipped: boolean
   /** The project's language, if it is not TypeScript. */
   readonly language: string | undefined
 }
@@ -85,16 +95,18 @@ export function formatReplacedWork(all: readonly Fallback[]): readonly string[] 
 
 /**
  * Returns a trailing clause that lists what fell back to the reference because the student has not written it in
- * TypeScript, or an empty string. Projects that the student's route skips are left out.
+ * TypeScript, or an empty string. It does not mention the projects that the student's route leaves out.
  */
 export function describeUnwritten(all: readonly Fallback[]): string {
-  const skipped = skippedProjects()
-  const fallbacks = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
+  const leftOut = projectsLeftOut().map(({ n }) => n)
+  const fallbacks = all.filter(({ project, isUntouched }) => !isUntouched || !leftOut.includes(project))
 
+  const skipped = stagesOf(fallbacks.filter(({ isSkipped }) => isSkipped).map(({ project }) => project))
   const inOtherLanguages = fallbacks.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
-  const unwritten = fallbacks.filter((item) => !inOtherLanguages.includes(item) && !item.isBegun)
+  const unwritten = fallbacks.filter((item) => !inOtherLanguages.includes(item) && !item.isBegun && !item.isSkipped)
 
   let text = ""
+  if (skipped.length > 0) text += `; with the reference solution to ${formatProjects(skipped)}`
   if (unwritten.length > 0) {
     text += `; not written yet, so taken from the reference solution: ${describeByProject(unwritten)}`
   }

@@ -11,6 +11,7 @@ import { languageOf } from "../../course/project-files.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
+import { skippedProjects } from "../../course/routes.ts"
 import { isShipped } from "../../course/skeletons.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -97,6 +98,8 @@ export class Imports {
       inputs.filter(([, input]) => input.bytesInOutput > 0).map(([path]) => resolve(sourceRoot, path)),
     )
 
+    const skipped = this.#taken.size === 0 ? [] : skippedProjects(sourceRoot)
+
     const all: Fallback[] = []
     for (const [studentExport, stage] of this.#taken) {
       const { name, file, stubs, isOptional, isBegun } = studentExport
@@ -104,8 +107,9 @@ export class Imports {
 
       const text = studentExport.state === "missing" ? "" : this.#files.text(studentExport.at.path)
       const isUntouched = isShipped(`${folder("projects", stage)}/${file}`, text)
+      const isSkipped = skipped.includes(stage)
       const language = languageOf(stage, sourceRoot)
-      all.push({ name, file, stubs, isOptional, isBegun, project: stage.n, isUntouched, language })
+      all.push({ name, file, stubs, isOptional, isBegun, project: stage.n, isUntouched, isSkipped, language })
     }
 
     return all.toSorted((a, b) => a.project - b.project || a.name.localeCompare(b.name, "en"))
