@@ -79,9 +79,3 @@ export function skippedProjects(sourceRoot = root): readonly Stage[] {
 
   return stages.filter((stage) => (passedOver.includes(stage) || leftOut.includes(stage)) && !begun.includes(stage))
 }
-
-/** Whether the student has gone on to a later project without writing any part of Raft. */
-export function hasSkippedRaft(): boolean {
-  const skipped = skippedProjects()
-  return raftStages.every((stage) => skipped.includes(stage))
-}

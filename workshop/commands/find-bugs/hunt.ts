@@ -13,6 +13,7 @@ import { bold, cyan, dim, green, icon, red, wrap, wrapForTerminal } from "../../
 import { NemesisError } from "../../raft/simulation/hunt/fair-play.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
+import { defaultRaftSubject } from "../../raft/loader/raft-name.ts"
 import { ticketNames, type TicketName } from "../../raft/loader/ticket.ts"
 import {
   formatCounts,
@@ -164,9 +165,12 @@ async function attackTicketRaft(name: TicketName, setup: HuntSetup, options: Hun
   })
 
   const won = green(`Ticket ${name} is won.`)
-  const command = `npx workshop hunt ${name} --subject mine`
   print(`\n${icon.pass} ` + wrap(`${won} ${ticket.cause}`, 2))
-  print(`${dim("Does your Raft survive?")} ${cyan(command)}`)
+
+  const subject = defaultRaftSubject()
+  const whoseRaft = subject === "mine" ? "your Raft" : "the reference Raft"
+  const command = `npx workshop hunt ${name} --subject ${subject}`
+  print(`${dim(`Does ${whoseRaft} survive?`)} ${cyan(command)}`)
   return true
 }
 

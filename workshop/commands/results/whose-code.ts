@@ -5,7 +5,7 @@ import { isExerciseFile } from "../../course/exercises.ts"
 import { projectsLeftOut } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
-import { type Stage, formatProjects } from "../../course/stages.ts"
+import { type Stage, formatProjects, raftStages } from "../../course/stages.ts"
 import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { optionalPartsOf } from "../../run/compile/optional-parts.ts"
@@ -13,7 +13,7 @@ import { canBuildOn, isStarted, wasDone } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/project-fallbacks.ts"
 import { describeBegun, toReplace } from "../../run/compile/fallbacks.ts"
 import { StudentFiles, type StudentExport } from "../../run/compile/student-files.ts"
-import { importedStages, languageOf } from "../../course/project-files.ts"
+import { importedStages, isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
 
 /** Returns wrapped lines: first the warnings, then the notes that need no action. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
@@ -25,6 +25,7 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
     stubbed.length > 0 ? [`${describeBegun(stubbed)}.`] : [],
     await describeLeftoverStubs(stage, files),
     describeMissing(stage),
+    describeGapsInProgram(stage),
     describeUnfinished(stage),
   ].flat()
   const notes = [
@@ -59,6 +60,8 @@ async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise
 
 /** The projects that `stage` imports, but of which it uses none of the student's code. */
 function projectsFromReference(stage: Stage): readonly Stage[] {
+  if (isInAnotherLanguage(stage)) return []
+
   const inUse = projectsInUse(stage)
   return importedStages(stage).filter((project) => !inUse.includes(project))
 }
@@ -70,6 +73,19 @@ function describeMissing(stage: Stage): readonly string[] {
   const them = missing.length === 1 ? "it" : "them"
   return [
     `This project needs ${formatProjects(missing)}, and this kit does not have the reference solution for ${them}. Finish ${them} first, or ask your instructor to release the solution.`,
+  ]
+}
+
+/** A Raft in another language is a single program, so none of its earlier projects can be skipped. */
+function describeGapsInProgram(stage: Stage): readonly string[] {
+  const language = languageOf(stage)
+  if (language === undefined || stage.kind !== "raft") return []
+
+  const notBegun = raftStages.filter((project) => project.n < stage.n && !isStarted(project))
+  if (notBegun.length === 0) return []
+
+  return [
+    `A program in ${language} cannot fall back to the reference solution. Write ${formatProjects(notBegun)} first.`,
   ]
 }
 

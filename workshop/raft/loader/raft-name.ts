@@ -1,6 +1,7 @@
 /** Parses the two ways to name a Raft: by a command's options, and by one word in a scene, a link or the game. */
-import { isMineOrReference } from "../../course/whose.ts"
-import { hasSkippedRaft } from "../../course/routes.ts"
+import { isMineOrReference, type CodeOwner } from "../../course/whose.ts"
+import { skippedProjects } from "../../course/routes.ts"
+import { raftStages } from "../../course/stages.ts"
 import { refuseRenamedSubject } from "../../course/renamed.ts"
 
 /** The reference Raft with one change: see `changed-rafts.ts`. */
@@ -25,7 +26,13 @@ interface MixedClusterName {
   readonly subjects: string
 }
 
-/** Parses `--bug` and `--subject`. The default is the student's Raft, or the reference if they have skipped all of it. */
+/** Whose Raft a tool examines without `--subject`. A student who has skipped all of Raft has none of their own. */
+export function defaultRaftSubject(): CodeOwner {
+  const skipped = skippedProjects()
+  return raftStages.every((stage) => skipped.includes(stage)) ? "reference" : "mine"
+}
+
+/** Parses `--bug` and `--subject`. */
 export function parseRaftOptions(options: {
   readonly bug: string | undefined
   readonly subject: string | undefined
@@ -33,7 +40,7 @@ export function parseRaftOptions(options: {
   const { bug } = options
   if (bug !== undefined) return { kind: "changed", id: bug }
 
-  const subject = options.subject ?? (hasSkippedRaft() ? "reference" : "mine")
+  const subject = options.subject ?? defaultRaftSubject()
   if (subject.includes("=")) return { kind: "mixed", subjects: subject }
   return { kind: "written", subject, isFull: false }
 }

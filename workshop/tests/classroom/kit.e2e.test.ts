@@ -362,7 +362,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   await student.expectUsageError("search --bug commit-old-term", "no planted bugs")
   await student.expectUsageError(
     "simulate --subject reference",
-    "not in this kit: the reference solution to projects 3, 4, 5, 6 and 7",
+    "not in this kit: the reference solution to projects 3 to 7",
   )
   await student.expectSuccess("solution 2 --yes", "")
 })

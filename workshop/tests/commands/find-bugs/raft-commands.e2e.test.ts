@@ -135,7 +135,7 @@ test("search gives no verdict if it would run none of the student's functions", 
   const node = "projects/03-planning/node.ts"
   clone.write(node, clone.read(node).replace(/return notImplemented\("describe".*/, "return node.id"))
 
-  await clone.expectFailure("search", /only the reference solution would run.* use --subject reference/)
+  await clone.expectFailure("search", /the reference solution would run instead.* use --subject reference/)
   await clone.expectFailure("search --subject reference --tools mine", /project 8 is not written.* --tools reference/)
 })
 

@@ -137,3 +137,34 @@ test("a student can begin at project 8, and is told how long their search took t
   clone.solve("08-testing")
   await clone.expectSuccess("test 8c.15", /Your search needed \d+ schedules to find Figure 8/)
 })
+
+test("a student who has skipped Raft turns their tools on the reference Raft, under its own name", async () => {
+  solveFile("09-simulation/clock.ts")
+
+  const ownTools = /Raft: the reference solution, since you have skipped .* Tools: your project 9.* --subject reference/
+  await clone.expectSuccess("simulate --seconds 5 --faults none --tools mine", ownTools)
+  await clone.expectFailure("simulate --subject mine", /you have skipped projects 3 to 7, .* --subject reference $/)
+  await clone.expectFailure("cluster", /your project 10 is not written yet, .* start 10 $/)
+
+  solveFile("04-the-log/index.ts")
+  const ownLog = "Raft: your project 4; with the reference solution to projects 3, 5, 6 and 7"
+  await clone.expectSuccess("search --schedules 20", ownLog)
+})
+
+test.each(["whole", "raft-first"])(
+  "on the route %s, the end leads back to an unfinished project, but not to a skipped one",
+  async (route) => {
+    await clone.expectSuccess(`start --route ${route}`, "")
+    solveFile("11-the-rest-of-raft/backtracking.ts")
+    expect(await clone.expectSuccess("test 11b", "builds on the reference solution to")).not.toMatch(/^!/m)
+    await clone.expectSuccess("", /10 The system skipped ✔ 11 .* end of the course\. .* You skipped projects 1 to 10,/)
+
+    solveFile("10-the-system/machine.ts")
+    await clone.expectSuccess("", /9 Simulation skipped ▶ 10 .* Next: npx workshop test 10/)
+  },
+)
+
+test("a Raft in another language cannot skip a project", async () => {
+  const out = await clone.expectSuccess("start 6 --language python", "Write projects 4 and 5 first.")
+  expect(out).not.toContain("builds on the reference")
+})
