@@ -98,7 +98,7 @@ test("unwritten functions are taken from the reference solution and listed; --on
   clone.solve("04-the-log")
 
   const listed =
-    /your projects 3 to 7; .* from the reference solution: .*isQuorum in project 3, 3 functions in project 5/
+    /your projects 4 to 7; with the reference solution to project 3; .* from the reference solution: 3 functions in project 5/
   await clone.expectSuccess("search --schedules 20", listed)
 
   const alone = await clone.workshop("search", "--on", "mine")
