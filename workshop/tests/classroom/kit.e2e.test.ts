@@ -352,7 +352,10 @@ test("a kit without suites or solutions explains that the instructor has them", 
   expect(student.read("README.md")).toMatch(/runs them on what you push/)
   expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
 
-  await student.expectSuccess("start 5", /your instructor runs it on what you push.*your projects 3 and 4\. $/)
+  await student.expectSuccess(
+    "start 5",
+    /your instructor runs it on what you push.*needs projects 3 and 4, and this kit does not have/,
+  )
   await student.expectUsageError(
     "start --route raft-first",
     "not in this kit: the reference solution to projects 3, 5 and 6",
