@@ -2,10 +2,10 @@
  * Tells a student whose code a project's tests use besides the project itself. `run/project-fallbacks.ts` decides that.
  */
 import { isExerciseFile } from "../../course/exercises.ts"
-import { skippedProjects } from "../../course/routes.ts"
+import { projectsLeftOut } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
-import { type Stage, formatProjects } from "../../course/stages.ts"
+import { type Stage, formatProjects, raftStages } from "../../course/stages.ts"
 import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { optionalPartsOf } from "../../run/compile/optional-parts.ts"
@@ -13,7 +13,7 @@ import { canBuildOn, isStarted, wasDone } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/project-fallbacks.ts"
 import { describeBegun, toReplace } from "../../run/compile/fallbacks.ts"
 import { StudentFiles, type StudentExport } from "../../run/compile/student-files.ts"
-import { languageOf } from "../../course/project-files.ts"
+import { importedStages, isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
 
 /** Returns wrapped lines: first the warnings, then the notes that need no action. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
@@ -25,9 +25,15 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
     stubbed.length > 0 ? [`${describeBegun(stubbed)}.`] : [],
     await describeLeftoverStubs(stage, files),
     describeMissing(stage),
+    describeGapsInProgram(stage),
     describeUnfinished(stage),
   ].flat()
-  const notes = [describeLater(stage), describeNotYetPassing(replaced), await describeParts(stage, files)].flat()
+  const notes = [
+    describeNotBegun(stage),
+    describeLater(stage),
+    describeNotYetPassing(replaced),
+    await describeParts(stage, files),
+  ].flat()
 
   return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
 }
@@ -52,8 +58,16 @@ async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise
   ]
 }
 
+/** The projects that `stage` imports, but of which it uses none of the student's code. */
+function projectsFromReference(stage: Stage): readonly Stage[] {
+  if (isInAnotherLanguage(stage)) return []
+
+  const inUse = projectsInUse(stage)
+  return importedStages(stage).filter((project) => !inUse.includes(project))
+}
+
 function describeMissing(stage: Stage): readonly string[] {
-  const missing = laterProjects(stage).filter((project) => !hasReference(project))
+  const missing = projectsFromReference(stage).filter((project) => !hasReference(project))
   if (missing.length === 0) return []
 
   const them = missing.length === 1 ? "it" : "them"
@@ -62,7 +76,20 @@ function describeMissing(stage: Stage): readonly string[] {
   ]
 }
 
-/** Warns about the imported projects that are not done. */
+/** A Raft in another language is a single program, so none of its earlier projects can be skipped. */
+function describeGapsInProgram(stage: Stage): readonly string[] {
+  const language = languageOf(stage)
+  if (language === undefined || stage.kind !== "raft") return []
+
+  const notBegun = raftStages.filter((project) => project.n < stage.n && !isStarted(project))
+  if (notBegun.length === 0) return []
+
+  return [
+    `A program in ${language} cannot fall back to the reference solution. Write ${formatProjects(notBegun)} first.`,
+  ]
+}
+
+/** Warns about the imported projects that the student has begun, but that are not done. */
 function describeUnfinished(stage: Stage): readonly string[] {
   const unfinished = projectsInUse(stage).filter((project) => !canBuildOn(project))
   if (unfinished.length === 0) return []
@@ -84,8 +111,17 @@ function describeUnfinished(stage: Stage): readonly string[] {
   ]
 }
 
+/** A student may begin at a later project, so an earlier one that they have not begun is no cause for a warning. */
+function describeNotBegun(stage: Stage): readonly string[] {
+  const later = laterProjects(stage)
+  const notBegun = projectsFromReference(stage).filter((project) => hasReference(project) && !later.includes(project))
+  if (notBegun.length === 0) return []
+
+  return [`This project builds on the reference solution to ${formatProjects(notBegun)}.`]
+}
+
 function describeLater(stage: Stage): readonly string[] {
-  const isWorthMentioning = (project: Stage): boolean => isStarted(project) || !skippedProjects().includes(project.n)
+  const isWorthMentioning = (project: Stage): boolean => isStarted(project) || !projectsLeftOut().includes(project)
   const referenceProjects = laterProjects(stage).filter(hasReference).filter(isWorthMentioning)
   return referenceProjects.length === 0 ? [] : [describeReferenceInUse(referenceProjects)]
 }
@@ -108,10 +144,9 @@ export async function begunButReplaced(
   stage: Stage,
   files: StudentFiles,
 ): Promise<readonly ReplacedExport[]> {
-  const started = projectsInUse(stage).filter((project) => isStarted(project))
   const replaced: ReplacedExport[] = []
 
-  for (const project of started) {
+  for (const project of projectsInUse(stage)) {
     const studentExports = await files.studentExports(project)
     for (const studentExport of toReplace(source, project, studentExports)) {
       if (studentExport.isBegun && studentExport.stubs.length > 0) {
