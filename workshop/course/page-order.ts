@@ -2,7 +2,8 @@
  * The order in which a student who follows the spec can make tests pass. `verify/lesson-steps.ts` checks it. A lesson
  * step is a section of the spec that has rules, and a group is the tests whose ids begin alike, such as `4c`.
  */
-import { groupOf } from "./required.ts"
+import { groupOf, isOptional } from "./required.ts"
+import { memoize } from "../lib/memoize.ts"
 import type { Hint, Spec } from "./spec.ts"
 
 export interface OrderedTest {
@@ -70,6 +71,34 @@ export function waitsFor<T extends OrderedTest>(spec: Rules, test: OrderedTest, 
   const lessonStep = lessonStepOf(spec, test)
   if (lessonStep === firstLessonStepOf(spec, groupOf(test))) return undefined
   return inPageOrder(spec, others).find((other) => lessonStepOf(spec, other) < lessonStep)
+}
+
+/**
+ * Returns a function that finds, for one of `tests`, the others that a student who follows the spec makes pass in
+ * earlier steps. Optional parts and chapters can be done in any order, or not at all. So an optional part comes before
+ * nothing else, and the steps of a chapter come only before the later steps of that chapter.
+ */
+export function earlierTestsAmong<T extends OrderedTest>(
+  spec: Pick<Spec, "rules" | "hasChapters">,
+  tests: readonly T[],
+): (test: T) => readonly T[] {
+  const positionOf = memoize((test: T) => ({
+    lessonStep: lessonStepOf(spec, test),
+    isOptional: isOptional(spec, test),
+    page: spec.rules.find(({ group }) => group === groupOf(test))?.path,
+  }))
+
+  const comesBefore = (a: T, b: T): boolean => {
+    const first = positionOf(a)
+    const second = positionOf(b)
+    if (first.lessonStep >= second.lessonStep) return false
+    if (!spec.hasChapters) return !first.isOptional
+
+    // A chapter is a page, which may have several groups, and may be optional as a whole.
+    return first.page === second.page && (second.isOptional || !first.isOptional)
+  }
+
+  return (test) => tests.filter((other) => comesBefore(other, test))
 }
 
 /**

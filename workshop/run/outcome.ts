@@ -28,6 +28,9 @@ export interface SuiteOutcome {
 export const isWrong = ({ failure }: TestOutcome): boolean =>
   failure !== undefined && failure.kind !== "not-written" && !isUndecided(failure)
 
+/** Whether a slow test was skipped because a test of an earlier step fails. It has neither passed nor failed. */
+export const isSkipped = ({ failure }: TestOutcome): boolean => failure?.kind === "skipped"
+
 /** Whether no test could run. */
 export const doesNotLoad = ({ tests }: SuiteOutcome): boolean =>
   tests.length > 0 && tests.every(({ failure }) => failure?.kind === "load")

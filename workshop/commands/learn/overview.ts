@@ -10,6 +10,7 @@ import { stages, type Stage } from "../../course/stages.ts"
 import { workingFolderOf } from "../../course/project-files.ts"
 import { languageFor } from "../../run/language.ts"
 import { formatChallengesWon } from "../results/challenges.ts"
+import { scopeOf } from "../results/scope.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, formatList, green, icon, wrap, yellow } from "../../lib/text/style.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
@@ -119,11 +120,10 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.shownFailure
   const test = bold(clip(`${id} ${title}`, 90))
   const task = doesNotLoad ? "make your files load" : `make this test pass: ${test}`
-  const exercise = exerciseTestedBy({ id })
-  const isOptional = exercise?.isRequired === false
-  const command = cyan(`npx workshop test ${isOptional ? exercise.group : n} --watch`)
+  const command = cyan(`npx workshop test ${scopeOf(stage, { id })} --watch`)
   const lines = [wrap(`Next: ${task}`, 6), `      in ${location}`, `      with ${command}`]
 
+  const isOptional = exerciseTestedBy({ id })?.isRequired === false
   const nextStage = isOptional ? stageAfter(stage) : undefined
   if (nextStage) lines.push(formatHowToSkip(nextStage))
   return lines.join("\n")

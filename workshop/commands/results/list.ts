@@ -2,7 +2,7 @@
 import { groupOf, isOptional, testsOnlyProvidedCode } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, icon, wrap } from "../../lib/text/style.ts"
-import { doesNotLoad, countsIfWrong, isWrong, type TestOutcome } from "../../run/outcome.ts"
+import { doesNotLoad, countsIfWrong, isSkipped, isWrong, type TestOutcome } from "../../run/outcome.ts"
 import { type TestInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 import { describeFallback } from "./whose-code.ts"
@@ -29,29 +29,39 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
   }
   const wrong = complete.flat().filter((test) => isWrong(test) && !isLeftForLater(test))
 
-  return complete.slice(from).map((group) => {
-    const isOptional = group.every(showsOptional)
-    const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (optional)" : ""}`
+  const formatResults = (group: readonly TestOutcome[], isOptional: boolean): readonly string[] => {
+    if (group.length === 0) return []
 
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
       const fallback = group.some(exerciseTestedBy)
         ? "for when the required tests pass"
         : describeFallback(session.stage)
       const status = isOptional ? `optional: ${fallback}` : "not written yet"
-      return `${heading}\n  ${icon.todo} ${count(group.length, "test")}: ${status}`
+      return [`  ${icon.todo} ${count(group.length, "test")}: ${status}`]
     }
 
     const given = group.filter(
       (test) => groups.length > 1 && !test.failure && testsOnlyProvidedCode(readSpec(session.stage), test),
     )
-    if (given.length === group.length) return `${heading}\n  ${icon.pass} ${count(group.length, "test")}`
+    if (given.length === group.length) return [`  ${icon.pass} ${count(group.length, "test")}`]
 
     const lines = group
       .filter((test) => !isLeftForLater(test) && !given.includes(test))
       .map((test) => formatLine(test, !isOptional && showsOptional(test) ? " (optional)" : "", wrong))
     if (given.length > 0) lines.push(`  ${icon.pass} ${count(given.length, "test")} of provided code`)
 
-    return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
+    return [...lines, ...formatLeftForLater(group.filter(isLeftForLater))]
+  }
+
+  return complete.slice(from).map((group) => {
+    const isOptional = group.every(showsOptional)
+    const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (optional)" : ""}`
+
+    const ran = group.filter((test) => !isSkipped(test))
+    const lines = [heading, ...formatResults(ran, isOptional)]
+    if (ran.length < group.length)
+      lines.push(`  ${icon.todo} ${count(group.length - ran.length, "slow test")}: skipped`)
+    return lines.join("\n")
   })
 }
 

@@ -1,6 +1,6 @@
 /** Collects the events of one run of a suite, so that `workshop test` can show them while the run goes on. */
 import { withoutOurFrames } from "../../lib/text/stack.ts"
-import { byId, type TestOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
+import { byId, isSkipped, type TestOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
 import type { RunListener, TestSelection, TestSession } from "../../run/test-session.ts"
 import type { TypeProblem } from "../../run/type-check.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
@@ -61,6 +61,9 @@ export class RunRecord {
         this.running.set(test, performance.now())
         this.printed.delete(test.id) // it may be a second try
       },
+      onEnd: (test) => {
+        this.running.delete(test)
+      },
       onOutput: (text, id) => {
         if (this.selection.inspect && inspectorMessage.test(text)) return
 
@@ -72,9 +75,6 @@ export class RunRecord {
         this.#printedIn(id).leftOut += lines
       },
       onTest: (test, milliseconds) => {
-        for (const running of this.running.keys()) {
-          if (running.id === test.id) this.running.delete(running)
-        }
         this.decided.set(test.id, test)
         listener.onTest?.(test, milliseconds)
 
@@ -85,6 +85,7 @@ export class RunRecord {
 
     const { tests } = await this.session.run(recording, this.selection)
     for (const test of tests) this.decided.set(test.id, test) // now with `passesAlone`
+    for (const { id } of tests.filter(isSkipped)) this.printed.delete(id) // it may have begun before it was skipped
 
     await this.#checkTypesOnce()
     this.isOver = true

@@ -20,7 +20,7 @@ import {
 } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, splitOutcome, type TestOutcome } from "../../run/outcome.ts"
 import { type TypeProblem, explains } from "../../run/type-check.ts"
-import { formatShare, formatSummary } from "./report.ts"
+import { formatShare, formatSkipped, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { TestOutput, RunRecord } from "./run-record.ts"
 import { stateInModules } from "../../run/diagnosis/module-state.ts"
@@ -48,8 +48,8 @@ export function summaryBlocks(record: RunRecord, maxPrinted: number, types: Type
   if (doesNotLoad(outcome)) return failureSection
 
   const warnings = [...sharedStateBlocks(record), ...typeBlocks(record, types)]
-  const progress = record.isOver ? formatProgressBar(record) : formatRunning(record)
-  return [...withGap(changeBlocks(record)), ...failureSection, ...withGap(warnings), block([progress])]
+  const progress = record.isOver ? [...formatSkipped(record), formatProgressBar(record)] : [formatRunning(record)]
+  return [...withGap(changeBlocks(record)), ...failureSection, ...withGap(warnings), block(progress)]
 }
 
 const withGap = (section: readonly Block[]): readonly Block[] => (section.length > 0 ? [...section, gap] : [])

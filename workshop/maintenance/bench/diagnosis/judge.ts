@@ -46,6 +46,7 @@ export async function runRequiredTests(
   const tests = await runner.test(stage, codeSourceFor(work.subject, stage, "reference"), {
     select: (all) => inRunningOrder(stage, all.filter(isRequired)),
     ...studentOptions,
+    skipsLaterSteps: true,
     triesAlone: 1,
   })
   return { stage, subject: "mine", tests }
