@@ -59,8 +59,9 @@ export function formatGroups({ tests, decided, session, outcome, selection }: Ru
 
     const ran = group.filter((test) => !isSkipped(test))
     const lines = [heading, ...formatResults(ran, isOptional)]
-    if (ran.length < group.length)
+    if (ran.length < group.length) {
       lines.push(`  ${icon.todo} ${count(group.length - ran.length, "slow test")}: skipped`)
+    }
     return lines.join("\n")
   })
 }

@@ -5,8 +5,8 @@ import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 
 /**
- * The argument of `test` or `hint` for a student who works on this test. A chapter and an optional exercise stand alone,
- * so it is their group. Otherwise it is the project.
+ * The argument of `test` or `hint` for a student who works on this test. A chapter and an optional exercise stand
+ * alone, so it is their group. Otherwise it is the project.
  */
 export function scopeOf(stage: Stage, test: { readonly id: string }): string {
   const standsAlone = readSpec(stage).hasChapters || exerciseTestedBy(test)?.isRequired === false
