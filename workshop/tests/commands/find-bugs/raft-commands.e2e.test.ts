@@ -148,9 +148,10 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   clone.write(election, withVoteCondition(correct, "true"))
   await clone.expectFailure(`search ${mixed}`, "Election Safety: broken")
 
-  const suggestedCommands =
-    /every step: npx workshop test 7 --on reference --test 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
-  await clone.expectFailure("test 7 --on reference", suggestedCommands)
+  await clone.expectFailure("test 7 --on reference", "To see it: npx workshop lab election-safety")
+
+  const seedCommand = /every step: npx workshop test 7 --on reference --test 7g\.\d+ --seed /
+  await clone.expectFailure("test 7g --on reference", seedCommand)
 })
 
 test("a step that mutates its input, is not deterministic, or returns no state is reported", async () => {
