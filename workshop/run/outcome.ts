@@ -132,15 +132,15 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
 const easyToRead = { lines: 12, rules: 2 }
 
 /**
- * Returns the failure that is easiest to understand. In this order, it prefers a wrong value to a timeout, a short
- * scenario to a long one, few rules to many, and a single event to several.
+ * Returns the failure that is easiest to understand. Each of the criteria below counts only among the failures that are
+ * equal by those before it, and the order of the page decides among the rest.
  */
 function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
   const hasValue = ({ failure }: TestOutcome): boolean =>
     failure?.kind !== "wait-timeout" && failure?.kind !== "deadlock"
+  const isHandWritten = ({ failure }: TestOutcome): boolean => failure?.isGenerated !== true
   const isShort = ({ failure }: TestOutcome): boolean =>
     (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
-  const hasOneEvent = ({ failure }: TestOutcome): boolean => (failure?.callTrace?.events.length ?? 0) <= 1
 
   const hasFewRules = (test: TestOutcome): boolean => {
     // A long run can fail for many reasons, whichever rules its test cites.
@@ -148,8 +148,12 @@ function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): Test
     return areCertain && brokenRules(outcome, test).length <= easyToRead.rules
   }
 
+  // Many tests check every step against all rules. The title of one that has come across the mistake by accident would
+  // lead the student astray.
+  const isOnTopic = (test: TestOutcome): boolean => brokenRules(outcome, test).some((rule) => test.rules.includes(rule))
+
   let clearest = failed
-  for (const isClear of [hasValue, isShort, hasFewRules, hasOneEvent]) clearest = prefer(clearest, isClear)
+  for (const isClear of [hasValue, isHandWritten, isShort, hasFewRules, isOnTopic]) clearest = prefer(clearest, isClear)
   return clearest[0]
 }
 

@@ -1,7 +1,7 @@
 /**
  * Sends random requests to the machine under test, and compares its replies and its sessions with what the rules say.
  */
-import { holds, matches, same, show } from "#suite"
+import { citing, holds, same, show } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { MachineState, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
@@ -68,9 +68,9 @@ export class ComparedMachine {
     if (kind === "open") {
       this.#openAndCompare()
     } else if (kind === "plain") {
-      this.#expect(plain(line), abbreviate(line), this.#store.do(command(line)))
+      this.#expect([1], plain(line), abbreviate(line), this.#store.do(command(line)))
     } else if (kind === "other") {
-      this.#expect(name, `an entry with the command ${show(name)}`, error("ERR"))
+      this.#expect([8], name, `an entry with the command ${show(name)}`, error("ERR"))
     } else if (kind === "gone") {
       this.#sendInSession(random.pick([this.#evicted, String(this.#opened + 1)]), 1, line)
     } else if (kind === "same" && sequence > 0) {
@@ -93,7 +93,7 @@ export class ComparedMachine {
 
   #open(): void {
     const name = String(++this.#opened)
-    this.#expect(open, "open", bulk(name))
+    this.#expect([2], open, "open", bulk(name))
 
     const [oldest = ""] = this.#sessions.keys()
     if (this.#sessions.size === maxSessions) this.#evicted = oldest
@@ -104,25 +104,28 @@ export class ComparedMachine {
   #openAndCompare(): void {
     this.#open()
     const kept = Object.keys(this.#machine.state.sessions)
-    same(kept.length, this.#sessions.size, this.#scenario("the number of sessions"))
     const extra = kept.filter((name) => !this.#sessions.has(name))
-    same(extra, [], this.#scenario("the sessions that should have been evicted"))
+    citing([7], () => {
+      same(kept.length, this.#sessions.size, this.#scenario("the number of sessions"))
+      same(extra, [], this.#scenario("the sessions that should have been evicted"))
+    })
     this.#compare(String(this.#opened))
   }
 
   #sendInSession(name: string, sequence: number, line: string): void {
-    const expect = (reply: RespValue) => {
-      this.#expect(once(name, sequence, line), `session ${name}, number ${sequence}: ${abbreviate(line)}`, reply)
+    const expect = (rules: readonly number[], reply: RespValue) => {
+      this.#expect(rules, once(name, sequence, line), `session ${name}, number ${sequence}: ${abbreviate(line)}`, reply)
     }
 
     const known = this.#sessions.get(name)
-    if (!known) return expect(error("NOSESSION"))
-    if (sequence < known.sequence) return expect(error("ERR"))
+    if (!known) return expect([6], error("NOSESSION"))
+    if (sequence < known.sequence) return expect([5], error("ERR"))
 
     const isNew = sequence > known.sequence
     const stored = isNew ? null : known.reply
     const reply = stored ?? this.#store.do(command(line))
-    expect(reply)
+    const ruleForRepeat = stored ? 4 : 45
+    expect([isNew ? 3 : ruleForRepeat], reply)
 
     const replyToStore = line === longEcho ? null : reply
     this.#markUsed(name, isNew ? { sequence, line, reply: replyToStore } : known)
@@ -133,28 +136,35 @@ export class ComparedMachine {
     this.#sessions.set(name, { ...known, used: this.#history.length })
   }
 
-  #expect(request: Json | Request, text: string, reply: RespValue): void {
+  /** @param rules  the rules that decide the reply */
+  #expect(rules: readonly number[], request: Json | Request, text: string, reply: RespValue): void {
     this.#history.push(`entry ${this.#history.length + 1}: ${text}`)
-    requireReply(this.#machine.apply(request), reply, this.#scenario("the reply"))
+    citing(rules, () => requireReply(this.#machine.apply(request), reply, this.#scenario("the reply")))
   }
 
   /** Compares the machine's counters, and the session `name`, with the model's. */
   #compare(name: string): void {
     const { applied, opened, sessions } = this.#machine.state
-    matches({ applied, opened }, { applied: this.#history.length, opened: this.#opened }, this.#scenario("the state"))
+    citing([9], () => same(applied, this.#history.length, this.#scenario("`applied`")))
+    citing([2], () => same(opened, this.#opened, this.#scenario("`opened`")))
 
     const got = sessions[name]
     const known = this.#sessions.get(name)
     const scenario = this.#scenario(`session ${name} in the state`)
-    if (!got || !known) return same(got !== undefined, known !== undefined, `${scenario}: whether it exists`)
+    if (!got || !known) {
+      return citing([6, 7], () => same(got !== undefined, known !== undefined, `${scenario}: whether it exists`))
+    }
 
-    same(got.sequence, known.sequence, `${scenario}: its \`sequence\``)
-    if (known.reply === null) same(got.reply, null, `${scenario}: its \`reply\``)
-    else requireReply(got.reply ?? bulk("(no reply is stored)"), known.reply, `${scenario}: its \`reply\``)
+    citing([3, 45], () => {
+      same(got.sequence, known.sequence, `${scenario}: its \`sequence\``)
+      if (known.reply === null) same(got.reply, null, `${scenario}: its \`reply\``)
+      else requireReply(got.reply ?? bulk("(no reply is stored)"), known.reply, `${scenario}: its \`reply\``)
+    })
 
     this.#usedOffset ??= got.used === known.used ? 0 : 1
-    const expected = `${known.used - this.#usedOffset}, because entry ${known.used} was the last to use it`
-    holds(got.used === known.used - this.#usedOffset, `${scenario}: its \`used\``, expected, show(got.used))
+    const used = known.used - this.#usedOffset
+    const expected = `${used}, because entry ${known.used} was the last to use it`
+    citing([7], () => holds(got.used === used, `${scenario}: its \`used\``, expected, show(got.used)))
   }
 
   #scenario(description: string): string {

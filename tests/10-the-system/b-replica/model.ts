@@ -1,11 +1,13 @@
 /** A model of the replica, which predicts the outputs and the state after each input. The random tests use it. */
-import { exactly, holds, matches, same } from "#suite"
+import { citing, exactly, holds, lastCall, matches, rethrowInStep, same } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { figure2, findBreach, lastIndex } from "../../raft/reference.ts"
+import type { Reaction } from "../../raft/changes.ts"
+import { describeStep } from "../../raft/trace.ts"
 import { formatEvent, formatNode } from "../../raft/format.ts"
 import { addresses, Machine, project, sampledProject } from "../project.ts"
-import { formatReply, jsonOf } from "./rows.ts"
+import { formatReply, jsonOf, stateOf } from "./rows.ts"
 
 /**
  * One replica under test. After each input, its outputs and its state are compared with what rules 12 to 20 require.
@@ -21,28 +23,45 @@ export class ModelledReplica {
   }
 
   handle(input: Input<string>): readonly Output<string>[] {
-    const before = this.replica.node
-    const handled = sampledProject.handle(addresses, this.replica, input)
-    const { replica, outputs } = handled
-    this.replica = replica
+    const before = stateOf(this.replica)
+    const { node } = this.replica
+    let reaction: Reaction | undefined
 
-    const scenario = `${formatNode(before)}\n${formatInput(input)}`
-    requireSave(before, handled, scenario)
+    try {
+      const handled = sampledProject.handle(addresses, this.replica, input)
+      this.replica = handled.replica
+      reaction = { after: stateOf(handled.replica), effects: handled.outputs }
+
+      this.#check(node, input, handled)
+      return handled.outputs
+    } catch (failure) {
+      const step = describeStep({ before, formatEvent: () => formatInput(input), reaction }, formatNode)
+      return rethrowInStep(failure, { ...step, callTrace: lastCall() })
+    }
+  }
+
+  #check(before: RaftNode, input: Input<string>, handled: Handled<string>): void {
+    const { replica, outputs } = handled
+    citing([19], () => requireSave(before, handled))
+
     if (input.type === "giveUp") {
-      same(replica.node, before, `${scenario}\nthe node, which must not change`)
       const others = outputs.filter(({ type }) => type !== "reply")
-      same(others, [], `${scenario}\nthe outputs that are not replies`)
+      citing([17], () => {
+        same(replica.node, before, "the node, which must not change")
+        same(others, [], "the outputs that are not replies")
+      })
     } else {
-      requireStep(before, input, handled, scenario)
+      citing(input.type === "request" ? [12, 20] : [20], () => requireStep(before, input, handled))
     }
 
     const due = [...this.#immediateReplies(input, before), ...this.#apply(before, replica.node)]
-    same(repliesIn(outputs), due.map(formatReply).toSorted(), `${scenario}\nthe replies`)
-    same(replica.service.machine, this.#machine.state, `${scenario}\nthe machine, after all the committed entries`)
-
     const waiting = replica.service.waiting.map(({ proposal }) => proposal)
-    same(waiting.toSorted(), [...this.#waiting.keys()].toSorted(), `${scenario}\nthe clients that are still waiting`)
-    return outputs
+    citing(rulesForReplies(input, before), () => {
+      same(repliesIn(outputs), due.map(formatReply).toSorted(), "the replies")
+      same(waiting.toSorted(), [...this.#waiting.keys()].toSorted(), "the clients that are still waiting")
+    })
+
+    citing([18], () => same(replica.service.machine, this.#machine.state, "the machine, after all committed entries"))
   }
 
   /** Returns the reply that a client's input gets at once, if any. */
@@ -85,6 +104,13 @@ export class ModelledReplica {
   }
 }
 
+/** The rules that say which clients get a reply after an input. */
+function rulesForReplies({ type }: Input<string>, { role }: RaftNode): readonly number[] {
+  if (type === "giveUp") return [17]
+  if (type === "request") return role === "leader" ? [12, 13] : [14, 15]
+  return [13, 16]
+}
+
 interface DueReply {
   readonly client: string
   readonly reply: RespValue
@@ -109,19 +135,22 @@ export const serviceOf = ({ service }: Replica<string>): Replica<string>["servic
 })
 
 export function formatInput(input: Input<string>): string {
-  if (input.type === "giveUp") return `client ${input.client} gives up`
-  return input.type === "request" ? `client ${input.client} sends ${JSON.stringify(input.request)}` : formatEvent(input)
+  if (input.type === "giveUp") return `giveUp for client ${input.client}`
+  return input.type === "request"
+    ? `a request of client ${input.client}: ${JSON.stringify(input.request)}`
+    : formatEvent(input)
 }
 
 /**
  * Requires one save, as the first output, if the persistent state has changed, and otherwise none (rules 19 and 47).
  */
-export function requireSave(before: RaftNode, { replica, outputs }: Handled<string>, scenario: string): void {
+export function requireSave(before: RaftNode, { replica, outputs }: Handled<string>, scenario?: string): void {
   const after = replica.node
   const hasChanged =
     before.currentTerm !== after.currentTerm || before.votedFor !== after.votedFor || before.log !== after.log
 
-  const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
+  const types = `outputs: ${outputs.map(({ type }) => type).join(", ")}`
+  const label = scenario === undefined ? types : `${scenario}\n${types}`
   const saves = outputs.filter(({ type }) => type === "save").length
   same(
     saves,
@@ -138,7 +167,6 @@ function requireStep(
   before: RaftNode,
   input: Exclude<Input<string>, { readonly type: "giveUp" }>,
   { replica: { node: after }, outputs }: Handled<string>,
-  scenario: string,
 ): void {
   const event: RaftEvent = input.type === "request" ? { type: "propose", command: jsonOf(input.request) } : input
   const effects: Effect[] = outputs.filter((output) => output.type === "send" || output.type === "resetElectionTimer")
@@ -158,6 +186,6 @@ function requireStep(
     breach = breachFrom({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
   }
   if (breach !== null) {
-    holds(false, scenario, `the node and outputs of one step of Raft, with ${breach.expected}`, breach.got)
+    holds(false, "the node and the outputs, with those of one step of Raft", breach.expected, breach.got)
   }
 }

@@ -44,7 +44,7 @@ export const replicaRows = (start: (text: string) => RowServer) =>
     withCells(([text = "", ...cells]) => {
       const server = start(text)
       const trace = new Trace({ format: formatNode })
-      trace.begin(stateOf(server))
+      trace.begin(stateOf(server.replica))
 
       for (let at = 0; at < cells.length; at += 2) {
         const [inputs = "", expected = ""] = cells.slice(at, at + 2)
@@ -68,8 +68,7 @@ interface RowServer {
 }
 
 /** A replica as a trace sees it: its node, with the replica's other fields added. */
-function stateOf({ replica }: RowServer): RaftNode {
-  const { node, service, ...others } = replica
+export function stateOf({ node, service, ...others }: RowServer["replica"]): RaftNode {
   return { ...node, ...service, ...others }
 }
 
@@ -103,10 +102,10 @@ function handleCell(server: RowServer, cell: string, trace: Trace<RaftNode>): Ce
 
   const batches = cell.split(" then ").map((batch) => {
     const before = server.node
-    const step = trace.step(stateOf(server), () => formatBatch(batch))
+    const step = trace.step(stateOf(server.replica), () => formatBatch(batch))
     const outputs = server.handleText(batch.split(" and ").filter((input) => input !== ""))
 
-    step.reaction = { after: stateOf(server), effects: outputs }
+    step.reaction = { after: stateOf(server.replica), effects: outputs }
     return { before, after: server.node, outputs }
   })
   return { server, old, batches, replies: server.replies.slice(earlierReplies) }

@@ -150,7 +150,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
         holds(
           maxPerTurn < 1_000,
           scenario,
-          "at most a few hundred requests in one turn of the event loop",
+          "at most a few hundred requests in one turn of the event loop (rule 44)",
           `${maxPerTurn} requests`,
         )
       }

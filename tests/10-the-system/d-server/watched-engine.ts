@@ -11,7 +11,7 @@
  *     restart electionTimeout   it restarts that timer
  */
 import { setTimeout as wait } from "node:timers/promises"
-import { holds, same, turn, type After } from "#suite"
+import { citing, holds, same, turn, type After } from "#suite"
 import type {
   ClientInput,
   Output,
@@ -21,6 +21,9 @@ import type {
 } from "../../../projects/10-the-system/contract.ts"
 import { abridged } from "../../raft/changes.ts"
 import { ok, plain, project } from "../project.ts"
+
+/** The rule that says what an engine does in each of its states. */
+const ruleFor = { running: 26, paused: 30, closed: 32 }
 
 const eventLoopRuns = "the event loop runs"
 
@@ -75,7 +78,7 @@ export class WatchedEngine {
   /** What the engine did after each of the test's actions, by the action's index. */
   readonly #reactions = new Map<number, string[]>()
   /** The first thing that the engine did wrong. */
-  #problem: { readonly expected: string; readonly got: string } | undefined
+  #problem: { readonly rule: number; readonly expected: string; readonly got: string } | undefined
   /**
    * Raft's inputs that have not reached `handleAll` yet. `arrivedOutsideCallback` is false for one that arrived while
    * the engine was executing outputs.
@@ -197,7 +200,8 @@ export class WatchedEngine {
   verify(): void {
     const { scenario } = this
     this.#checkTimers()
-    if (this.#problem) holds(false, scenario, this.#problem.expected, this.#problem.got)
+    const problem = this.#problem
+    if (problem) citing([problem.rule], () => holds(false, scenario, problem.expected, problem.got))
 
     const isRunning = this.#state === "running"
     const overdue = this.#queuedRaftInputs.map(({ name }) => name)
@@ -212,12 +216,12 @@ export class WatchedEngine {
     }
   }
 
-  #noteProblem(expected: string, got: string): void {
-    this.#problem ??= { expected, got }
+  #noteProblem(rule: number, expected: string, got: string): void {
+    this.#problem ??= { rule, expected, got }
   }
 
   #isBusy({ node }: FakeReplica): boolean {
-    if (node.calls < this.#calls - 1) this.#noteProblem("isBusy to get the current replica", "an older one")
+    if (node.calls < this.#calls - 1) this.#noteProblem(44, "isBusy to get the current replica", "an older one")
     return this.isBusy
   }
 
@@ -243,7 +247,8 @@ export class WatchedEngine {
 
     const expected = shouldBeOn ? "running" : "stopped"
     const got = `no call of \`options.timers.${shouldBeOn ? "start" : "stop"}()\``
-    this.#noteProblem(`options.timers to be ${expected} after \`${this.actions.at(-1)}\``, got)
+    const rule = this.actions.at(-1) === "resume" ? ruleFor.paused : ruleFor[this.#state]
+    this.#noteProblem(rule, `options.timers to be ${expected} after \`${this.actions.at(-1)}\``, got)
   }
 
   #recordReaction(reaction: string): void {
@@ -270,12 +275,13 @@ export class WatchedEngine {
     const names = inputs.map((input) => (input.type === "giveUp" ? "giveUp" : nameOf(input)))
     this.#recordReaction(`handleAll(${abridged(names, String)})`)
 
-    if (this.#state !== "running") this.#noteProblem(`no input for a ${this.#state} replica`, "a call of handleAll")
+    if (this.#state !== "running")
+      this.#noteProblem(ruleFor[this.#state], `no input for a ${this.#state} replica`, "a call of handleAll")
     if (this.#isInCall) {
-      this.#noteProblem("the input to be queued", `a call of handleAll inside \`${this.actions.at(-1)}\``)
+      this.#noteProblem(26, "the input to be queued", `a call of handleAll inside \`${this.actions.at(-1)}\``)
     }
     if (replica.node.calls !== this.#calls) {
-      this.#noteProblem("handleAll to get the replica that it returned last", "an older one")
+      this.#noteProblem(26, "handleAll to get the replica that it returned last", "an older one")
     }
 
     const outputs = inputs.flatMap((input) => this.#handle(input))
@@ -292,12 +298,16 @@ export class WatchedEngine {
     const name = nameOf(input)
     const [first] = this.#queuedRaftInputs
     if (input.type === "request" && first?.arrivedOutsideCallback) {
-      this.#noteProblem(`${first.name}, which was passed to put, before the waiting requests`, `request ${name} first`)
+      this.#noteProblem(
+        44,
+        `${first.name}, which was passed to put, before the waiting requests`,
+        `request ${name} first`,
+      )
     }
 
     const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedRaftInputs.shift()?.name
     if (next === undefined || name !== next) {
-      this.#noteProblem(`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`)
+      this.#noteProblem(26, `handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`)
     }
 
     this.handled.push(name)

@@ -78,7 +78,7 @@ function describeFirst(record: StageRecord): string {
 
   const rules = rulesBrokenIn(first)
   if (commonFailureOf(record) !== undefined || rules.length === 0) {
-    const message = (first.message ?? "").replace(/^((scenario|server|event|result): .*\n)+/, "")
+    const message = (first.message ?? "").replace(/^((scenario|server|event|result|acted): .*\n)+/, "")
     // This text is the submission's, so it must not become a link or HTML.
     const escaped = message.replace(/[<[\\]/g, "\\$&")
     return `Fix first: ${escaped.replace(/\s+/g, " ")}`

@@ -1,7 +1,8 @@
 /** Says which of the student's own functions ran on the way to a failure. */
 import { basename } from "node:path"
+import { prefer } from "../../lib/prefer.ts"
 import type { StudentFunction } from "../../run/coverage/instrumented-project.ts"
-import { functionsRunIn } from "../../run/diagnosis/spectrum.ts"
+import { functionsRunIn, wasIdleIn } from "../../run/diagnosis/spectrum.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
 
 interface ReportLine {
@@ -11,22 +12,28 @@ interface ReportLine {
 }
 
 /**
- * Returns up to three lines: the functions that ran, in order; the guards, handlers and triggers that ran but returned
- * nothing; and the parts of other projects that acted in the step.
+ * Lists the functions that ran, in order, and apart from them the guards, handlers and triggers that ran but returned
+ * nothing. Further lines name the functions that can never run, and the parts of other projects that acted in the step.
  */
 export function describeFunctionsRun(test: TestOutcome): readonly ReportLine[] {
-  const { acted = [] } = test.failure?.callTrace ?? {}
   const ran = functionsRunIn(test)
-
-  // If a test calls a part directly, or the step is interrupted, there is no `because` that says what has acted.
-  const hasSteps = (test.failure?.callTrace?.events.length ?? 0) > 0
-  const idle = ran.filter(({ part }) => hasSteps && part !== undefined && !acted.includes(part))
+  const idle = ran.filter((each) => wasIdleIn(test, each))
   const active = ran.filter((each) => !idle.includes(each))
-  const otherParts = acted.filter((part) => !ran.some((each) => each.part === part))
+
+  // In project 11, a student may have begun several chapters. An unused function of another one would only mislead.
+  const isNearby = ({ location }: StudentFunction): boolean => ran.some((each) => each.location.file === location.file)
+  const unused = prefer(test.coverage?.functions ?? [], isNearby).filter(({ isUnused }) => isUnused)
 
   const lines: ReportLine[] = []
-  if (active.length > 0) lines.push({ text: formatFunctions(active), isEssential: true })
-  if (idle.length > 0) lines.push({ text: `returned nothing: ${formatFunctions(idle)}`, isEssential: true })
+  const add = (label: string, functions: readonly StudentFunction[]): void => {
+    if (functions.length > 0) lines.push({ text: label + formatFunctions(functions), isEssential: true })
+  }
+  add("", active)
+  add("returned nothing: ", idle)
+  add("never runs, as nothing calls or registers it: ", unused)
+
+  const { acted = [] } = test.failure?.callTrace ?? {}
+  const otherParts = acted.filter((part) => !ran.some((each) => each.part === part))
   if (otherParts.length > 0 && test.failure?.event !== undefined) {
     const isOnlyLine = lines.length === 0
     lines.push({ text: `${isOnlyLine ? "" : "other parts: "}${otherParts.join(", ")}`, isEssential: isOnlyLine })
@@ -44,9 +51,4 @@ function formatFunctions(functions: readonly StudentFunction[]): string {
     return files.length > 1 ? `${list} in ${basename(file)}` : list
   })
   return lists.join("; ")
-}
-
-/** Points out a function that cannot run, because nothing refers to it. */
-export function describeUnused({ name }: StudentFunction): string {
-  return `\`${name}\` never runs: nothing calls it, and it is not registered among a feature's guards, handlers or triggers.`
 }

@@ -29,5 +29,6 @@ const isNode = (value: unknown): value is AnyNode => typeof value === "object" &
 /** The text of an identifier or a literal, and an empty string for any other node. */
 export function nameOf(node: AnyNode): string {
   if (node.type === "Identifier") return node.name
+  if (node.type === "PrivateIdentifier") return `#${node.name}`
   return node.type === "Literal" ? String(node.value) : ""
 }

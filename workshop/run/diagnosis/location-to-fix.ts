@@ -1,17 +1,26 @@
 /** Says where a student should look for a mistake. A wrong line is worse than none, so a line needs evidence. */
 import { isGiven, workingFolderOf } from "../../course/project-files.ts"
 import { root } from "../../lib/root.ts"
-import type { TestOutcome, SuiteOutcome } from "../outcome.ts"
+import { isWrong, type TestOutcome, type SuiteOutcome } from "../outcome.ts"
 import { StudentCode } from "./student-code.ts"
 import { stateInModules } from "./module-state.ts"
 import { findSuspects } from "./suspects.ts"
-import type { Location } from "../../lib/location.ts"
+import { mostSuspicious } from "./spectrum.ts"
+import { formatLocation, isSameLocation, type Location } from "../../lib/location.ts"
+
+/** Where to look first. If another function in that file is almost as likely, `otherLine` is its line. */
+export interface LocationToFix extends Location {
+  readonly otherLine?: number | undefined
+}
+
+export const formatLocationToFix = (location: LocationToFix): string =>
+  formatLocation(location) + (location.otherLine === undefined ? "" : ` or ${location.otherLine}`)
 
 /**
- * Returns the line that threw, the stub that was reached, or the one function that a wrong result can
- * come from. Otherwise, returns a file or the project's folder.
+ * Returns the line that threw, the stub that was reached, or the function that a wrong result most likely comes from.
+ * Without any evidence for a function, returns a file or the project's folder.
  */
-export function locationToFix(outcome: SuiteOutcome, test: TestOutcome, sourceRoot = root): Location {
+export function locationToFix(outcome: SuiteOutcome, test: TestOutcome, sourceRoot = root): LocationToFix {
   const { stage } = outcome
   const { location, kind, functionName = "", callTrace } = test.failure ?? {}
   const folder = `${workingFolderOf(stage, sourceRoot)}/`
@@ -25,19 +34,29 @@ export function locationToFix(outcome: SuiteOutcome, test: TestOutcome, sourceRo
   const stub = code.lines.find(({ text }) => text.includes(`notImplemented("${functionName}"`))
   if (kind === "not-written" && stub) return stub.location
 
-  // If an earlier project throws after this one has changed the state, that state is the more likely cause.
+  // If an earlier project throws after this one has changed the state, that state is the more likely cause. And a
+  // `throw` statement only reports a problem: a journal that refuses its own file has usually written it wrongly.
   const hasActed = callTrace?.acted.some((part) => code.findPart(part) !== undefined) === true
   const isStudents = isInProjects && !isGiven(location.file)
-  if (isStudents && (location.file.startsWith(folder) || !hasActed)) return location
+  const isDeliberate = code.lines.some((line) => isSameLocation(line.location, location) && /\bthrow\b/.test(line.text))
+  if (isStudents && !isDeliberate && (location.file.startsWith(folder) || !hasActed)) return location
 
   const { functions, file } = findSuspects(outcome, test, code)
-  const [only] = functions
-  if (only && functions.length === 1) return only.location
+  const suspects = functions.map((line) => line.location)
+
+  // The branch that throws runs only in the failing tests, so the coverage would lead back to the `throw`.
+  const [first, second] = isWrong(test) && !isDeliberate ? mostSuspicious(outcome, test, suspects) : []
+  if (first) {
+    const isInSameFile = second?.location.file === first.location.file
+    return isInSameFile ? { ...first.location, otherLine: second.location.line } : first.location
+  }
+
+  // There is no coverage of a project in Python or Go, or of a server that runs as a program.
+  const [only] = suspects
+  if (only && suspects.length === 1) return only
+
+  if (isStudents && isDeliberate) return location
 
   const isStudentsFile = file !== undefined && code.lines.some((line) => line.file === file)
   return { file: isStudentsFile ? file : folder }
-}
-
-export function unusedSuspectOf(outcome: SuiteOutcome, test: TestOutcome) {
-  return test.coverage?.functions.find(({ isUnused }) => isUnused)
 }

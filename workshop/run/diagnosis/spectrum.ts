@@ -1,9 +1,73 @@
+/**
+ * Spectrum-based fault localization: a branch that runs in the failing tests, and in few of the passing ones, is
+ * probably at or near the mistake. Unlike the evidence in `suspects.ts`, this also sees helpers and private methods.
+ * See Abreu, Zoeteweij and van Gemund, "On the Accuracy of Spectrum-based Fault Localization" (2007).
+ */
+import { isSameLocation, type Location } from "../../lib/location.ts"
 import type { StudentFunction } from "../coverage/instrumented-project.ts"
-import type { TestOutcome } from "../outcome.ts"
+import { isWrong, type SuiteOutcome, type TestOutcome } from "../outcome.ts"
 
 /** The student's functions that ran on the way to a test's failure, in the order in which they began. */
 export function functionsRunIn({ coverage, failure }: TestOutcome): readonly StudentFunction[] {
   const probes = failure?.callTrace?.probes ?? []
   const owners = probes.flatMap((probe) => coverage?.functions.find((each) => each.probes.includes(probe)) ?? [])
   return [...new Set(owners)]
+}
+
+/** Whether a function is a guard, handler or trigger that ran on the way to a failure, but returned nothing. */
+export function wasIdleIn({ failure }: TestOutcome, { part }: StudentFunction): boolean {
+  // If a test calls a part directly, there is no step whose `because` could say that the part has acted.
+  const { events = [], acted = [] } = failure?.callTrace ?? {}
+  return part !== undefined && events.length > 0 && !acted.includes(part)
+}
+
+/**
+ * How much more likely a function is to have the mistake if the broken rule is its job, and how much less if it has
+ * returned nothing. These factors did best on the listed half of `npm run bench diagnosis-all`.
+ */
+const factors = { isSuspect: 2, wasIdle: 0.9 }
+
+/** A function is as likely as the first if its score is at least this share of the first's. */
+const closeShare = 0.87
+
+/**
+ * Returns the function that most likely has the mistake, followed by those that are almost as likely.
+ * @param suspects  where the functions are that the other evidence points to
+ */
+export function mostSuspicious(
+  outcome: SuiteOutcome,
+  test: TestOutcome,
+  suspects: readonly Location[],
+): readonly StudentFunction[] {
+  const isSuspect = ({ location }: StudentFunction): boolean => suspects.some((each) => isSameLocation(each, location))
+
+  // Coverage cannot point to a function that never runs.
+  const unused = test.coverage?.functions.filter((each) => each.isUnused && isSuspect(each)) ?? []
+  if (unused.length > 0) return unused
+
+  const ochiai = ochiaiIn(outcome)
+  const inFailure = test.failure?.callTrace?.probes ?? []
+  const scored = functionsRunIn(test).map((each) => {
+    let score = Math.max(...each.probes.filter((probe) => inFailure.includes(probe)).map(ochiai))
+    if (isSuspect(each)) score *= factors.isSuspect
+    if (wasIdleIn(test, each)) score *= factors.wasIdle
+    return { each, score }
+  })
+
+  const ranked = scored.toSorted((a, b) => b.score - a.score)
+  const best = ranked[0]?.score ?? 0
+  return ranked.filter(({ score }) => score >= closeShare * best).map(({ each }) => each)
+}
+
+/** Returns a function that gives a probe's Ochiai coefficient: 1 if it runs in just the failing tests, 0 if in none. */
+function ochiaiIn({ tests }: SuiteOutcome): (probe: number) => number {
+  const probesOf = ({ coverage }: TestOutcome): ReadonlySet<number> => new Set(coverage?.probes)
+  const failing = tests.filter(isWrong).map(probesOf)
+  const passing = tests.filter(({ failure }) => !failure).map(probesOf)
+
+  return (probe) => {
+    const inFailing = failing.filter((probes) => probes.has(probe)).length
+    const inPassing = passing.filter((probes) => probes.has(probe)).length
+    return inFailing === 0 ? 0 : inFailing / Math.sqrt(failing.length * (inFailing + inPassing))
+  }
 }

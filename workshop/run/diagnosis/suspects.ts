@@ -1,7 +1,7 @@
 /**
  * Decides which function a wrong result most likely comes from. There are three kinds of evidence: the code that ran
  * on the way to the failure, the rules that the skeleton gives to each function, and what ran in the other tests.
- * Measuring coverage instead would slow every run, and could not see code that should have run and did not.
+ * This works in every language. For TypeScript, `spectrum.ts` weighs the result against the code coverage.
  */
 import { prefer } from "../../lib/prefer.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
