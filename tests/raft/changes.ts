@@ -9,6 +9,9 @@ import { termsOf } from "./reference.ts"
 /** Longer values are abridged, so that a state fits in a few lines. */
 const limits = { characters: 24, items: 7, depth: 3 }
 
+/** More fields than a step of Raft ever changes. A state machine may change any number. */
+const maxChanges = 16
+
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value)
 
@@ -53,16 +56,14 @@ export function changedFields(before: unknown, after: unknown, path = ""): reado
   if (!isRecord(before) || !isRecord(after)) return [`${path} ${formatBriefly(after)}`]
 
   const keys = [...new Set([...Object.keys(after), ...Object.keys(before)])]
-  const changed = keys.filter((key) => !isEqual(before[key], after[key]))
-
-  // A record such as `nextIndex` is shorter as a whole if several of its fields have changed.
-  const isFlat = Object.values(after).every((value) => typeof value === "number")
-  if (path !== "" && isFlat && changed.length > 1) return [`${path} ${formatBriefly(after)}`]
-
-  return changed.flatMap((key) => {
-    const inner = path === "" ? key : `${path}.${key}`
-    return Object.hasOwn(after, key) ? changedFields(before[key], after[key], inner) : [`${inner} removed`]
+  const inner = keys.flatMap((key) => {
+    const isRemoved = !Object.hasOwn(after, key) && before[key] !== undefined
+    return isRemoved ? [`${key} removed`] : changedFields(before[key], after[key], key)
   })
+  if (path === "") return inner
+
+  // Several changes in one record share its name: `reading { round 2, acks [] }`.
+  return inner.length === 1 ? [`${path}.${inner.join()}`] : [`${path} { ${abridged(inner, String)} }`]
 }
 
 /** An effect of a step, or an output of a replica. */
@@ -76,18 +77,28 @@ export interface Reaction {
   readonly effects: readonly Typed[]
 }
 
+export const doesNothing = (before: unknown, { after, effects }: Reaction): boolean =>
+  effects.length === 0 && isEqual(before, after)
+
 /** Describes a step's result, such as `sets commitIndex 3; returns apply 3; sends AppendEntries to n2 n3`. */
-export function formatReaction(before: unknown, { after, effects }: Reaction): string {
+export function formatReaction(before: unknown, reaction: Reaction): string {
+  if (doesNothing(before, reaction)) return "does nothing"
+
+  const { after, effects } = reaction
   const changes = changedFields(before, after)
   const messages = effects.flatMap((effect) =>
     "message" in effect && isRecord(effect.message) ? [effect.message] : [],
   )
   const others = effects.filter((effect) => !("message" in effect))
 
-  const clauses = [changes.length === 0 ? "changes no field" : `sets ${abridged(changes, String)}`]
+  const clauses = [
+    changes.length === 0
+      ? "changes no field"
+      : `sets ${changes.slice(0, maxChanges).join(", ")}${changes.length > maxChanges ? ", …" : ""}`,
+  ]
   if (others.length > 0) clauses.push(`returns ${abridged(others, formatEffect)}`)
   if (messages.length > 0) clauses.push(`sends ${formatMessages(messages)}`)
-  return effects.length === 0 && changes.length === 0 ? "does nothing" : clauses.join("; ")
+  return clauses.join("; ")
 }
 
 /** The fields that tell two effects of one type apart. The others are too long for a summary. */

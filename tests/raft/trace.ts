@@ -3,7 +3,7 @@ import * as z from "zod"
 import { inFull, rethrow, rethrowInStep } from "#suite"
 import type { Failure } from "../../workshop/suite/protocol.ts"
 import { resultOfStepFrom } from "../../workshop/suite/call-trace.ts"
-import { changedFields, formatReaction, type Reaction } from "./changes.ts"
+import { abridged, changedFields, doesNothing, formatReaction, type Reaction } from "./changes.ts"
 
 /** One step of a server. Its texts are formatted only if a test fails, since there may be a million steps. */
 export interface TracedStep<State> {
@@ -82,27 +82,58 @@ export class Trace<State extends { readonly id: string }> {
     return [...start, ...this.#formatSteps(this.#entries, () => true, count)].join("\n")
   }
 
+  /** The number of entries so far. */
+  get length(): number {
+    return this.#dropped + this.#entries.length
+  }
+
   /**
    * Rethrows a failure that concerns one server. The failure shows that server's last step in full, and leaves out what
    * the other servers did before it, unless the user has asked for the whole run.
    */
   rethrowAbout(id: string, thrown: unknown, more: Partial<Failure> = {}): never {
-    const isOwn = (entry: Entry<State>): entry is TracedStep<State> => typeof entry === "object" && entry.id === id
-    const step = this.#entries.findLast(isOwn)
+    return this.#rethrowAt(id, this.#stepsOf(id, 0).at(-1), thrown, more)
+  }
 
+  /**
+   * Like `rethrowAbout`, for a wrong outcome of many steps. Their last ones are often late replies that the server
+   * rightly ignores. So the failure shows the last step that did something, and only names the events after it.
+   * @param since  the trace's `length` before the first of the steps
+   */
+  rethrowAboutOutcome(id: string, since: number, thrown: unknown): never {
+    const steps = this.#stepsOf(id, since)
+    const at = steps.findLastIndex(({ before, reaction }) => !reaction || !doesNothing(before, reaction))
+    const step = steps[at]
+    const ignored = steps.slice(at + 1)
+    if (!step?.reaction || ignored.length === 0 || this.#hasNoteAfter(step)) return this.rethrowAbout(id, thrown)
+
+    const events = abridged(ignored, formatEventOf)
+    const result = `it ${formatReaction(step.before, step.reaction)}\nthen it does nothing on ${events}`
+    return this.#rethrowAt(id, step, thrown, { result })
+  }
+
+  #stepsOf(id: string, since: number): readonly TracedStep<State>[] {
+    const entries = this.#entries.slice(Math.max(0, since - this.#dropped))
+    return entries.filter((entry) => typeof entry === "object").filter((step) => step.id === id)
+  }
+
+  #hasNoteAfter(step: TracedStep<State>): boolean {
+    return this.#entries.slice(this.#entries.lastIndexOf(step)).some((entry) => typeof entry === "function")
+  }
+
+  #rethrowAt(id: string, step: TracedStep<State> | undefined, thrown: unknown, more: Partial<Failure>): never {
     const matters = (entry: Entry<State>): boolean =>
       inFull() || typeof entry === "function" || (entry.id === id && entry.isRoutine?.() !== true)
 
     // If the test has restarted the server or done something else since that step, the step is only history.
-    const at = step ? this.#entries.lastIndexOf(step) : -1
-    const isOvertaken = this.#entries.slice(at + 1).some((entry) => typeof entry === "function")
-    if (!step || isOvertaken) {
+    if (!step || this.#hasNoteAfter(step)) {
       const start = [...this.#start.values()].filter((state) => inFull() || state.id === id)
       const lines = [...this.#formatStates(start), ...this.#formatSteps(this.#entries, matters, shownCount())]
       return rethrow(thrown, lines.join("\n"), more)
     }
 
     // The step is shown with the server's state at that time, so the first states are needed only for the whole run.
+    const at = this.#entries.lastIndexOf(step)
     const earlier = this.#formatSteps(this.#entries.slice(0, at), matters, shownCount())
     const start = inFull() && at > 0 ? this.#formatStates([...this.#start.values()]) : []
     const scenario = earlier.length > 0 ? { scenario: [...start, ...earlier].join("\n") } : {}
@@ -125,7 +156,7 @@ export class Trace<State extends { readonly id: string }> {
     return shown.map(({ entry, at }, i) => {
       const previous = shown[i - 1]?.at ?? -1 - this.#dropped
       const skipped = at - previous - 1
-      const gap = skipped === 0 ? "" : `after ${skipped} more ${skipped === 1 ? "step" : "steps"}, `
+      const gap = skipped === 0 ? "" : `after ${skipped} other ${skipped === 1 ? "step" : "steps"}, `
       return gap + (typeof entry === "function" ? entry() : formatOnOneLine(entry))
     })
   }
@@ -133,9 +164,12 @@ export class Trace<State extends { readonly id: string }> {
 
 const shownCount = (): number => (inFull() ? stepsShown.inFull : stepsShown.usually)
 
-function formatOnOneLine({ id, before, formatEvent, reaction }: TracedStep<unknown>): string {
-  const event = formatEvent().replace(` to ${id} (`, " (")
-  return `${id} receives ${event}${reaction ? `: it ${formatReaction(before, reaction)}` : ""}`
+/** Formats a step's event without the receiver, which the reader knows. */
+const formatEventOf = ({ id, formatEvent }: TracedStep<unknown>): string => formatEvent().replace(` to ${id} (`, " (")
+
+function formatOnOneLine(step: TracedStep<unknown>): string {
+  const { id, before, reaction } = step
+  return `${id} receives ${formatEventOf(step)}${reaction ? `: it ${formatReaction(before, reaction)}` : ""}`
 }
 
 /** Joins the descriptions of servers that differ only in their ids: `n2, n3: follower in term 1, …`. */

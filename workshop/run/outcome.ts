@@ -121,8 +121,9 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
   const ordered = { id, timeFactor, rules: [...test.rules, ...brokenRules(outcome, test)] }
 
   // If the failure names the broken rules, it belongs to the lesson step of those rules, even if the test itself
-  // belongs to a later step.
-  const seen = spec.rules.filter(({ number }) => failure?.rules?.includes(number))
+  // belongs to a later step. A generated scenario keeps its place, so that it does not overtake a hand-written one.
+  const named = failure?.isGenerated ? [] : (failure?.rules ?? [])
+  const seen = spec.rules.filter(({ number }) => named.includes(number))
   const lessonStep = seen.length > 0 ? Math.max(...seen.map((rule) => rule.lessonStep)) : lessonStepOf(spec, ordered)
 
   return { ...ordered, test, lessonStep }

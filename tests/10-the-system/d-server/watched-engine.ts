@@ -38,6 +38,14 @@ interface RaftInput {
   readonly name: string
 }
 
+/** Something that the engine did wrong, and what had happened until then. */
+interface Problem {
+  readonly rule: number
+  readonly scenario: string
+  readonly expected: string
+  readonly got: string
+}
+
 interface RequestOptions {
   readonly more?: object
   readonly times?: number
@@ -78,7 +86,7 @@ export class WatchedEngine {
   /** What the engine did after each of the test's actions, by the action's index. */
   readonly #reactions = new Map<number, string[]>()
   /** The first thing that the engine did wrong. */
-  #problem: { readonly rule: number; readonly expected: string; readonly got: string } | undefined
+  #problem: Problem | undefined
   /**
    * Raft's inputs that have not reached `handleAll` yet. `arrivedOutsideCallback` is false for one that arrived while
    * the engine was executing outputs.
@@ -201,7 +209,7 @@ export class WatchedEngine {
     const { scenario } = this
     this.#checkTimers()
     const problem = this.#problem
-    if (problem) citing([problem.rule], () => holds(false, scenario, problem.expected, problem.got))
+    if (problem) citing([problem.rule], () => holds(false, problem.scenario, problem.expected, problem.got))
 
     const isRunning = this.#state === "running"
     const overdue = this.#queuedRaftInputs.map(({ name }) => name)
@@ -217,7 +225,7 @@ export class WatchedEngine {
   }
 
   #noteProblem(rule: number, expected: string, got: string): void {
-    this.#problem ??= { rule, expected, got }
+    this.#problem ??= { rule, scenario: this.scenario, expected, got }
   }
 
   #isBusy({ node }: FakeReplica): boolean {

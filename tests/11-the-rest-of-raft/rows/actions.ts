@@ -22,6 +22,8 @@ export interface RowState {
   readonly cluster: FullCluster
   /** The servers' states before the most recent cell of events was played. */
   before: readonly FullNode[]
+  /** The length of the cluster's trace before that cell. */
+  stepsBefore: number
   /** The effects of all events in the most recent cell. */
   effects: readonly FullEffect[]
   lastEvent: FullEvent | undefined
@@ -38,6 +40,7 @@ const eventPattern = /^(?:(?<times>\d+)x )?(?:(?<target>n\d|all) )?(?<event>.+)$
 /** Plays the events in a cell, and records their results in `row`. */
 export function playCell(row: RowState, cell: string): void {
   row.before = row.cluster.nodes
+  row.stepsBefore = row.cluster.history.length
   row.effects = []
   if (cell !== "") resetCallTrace()
 

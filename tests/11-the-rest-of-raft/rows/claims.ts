@@ -50,7 +50,7 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
     try {
       matches(got, expected, `${id}: ${label}`)
     } catch (failure) {
-      cluster.history.rethrowAbout(id, failure)
+      cluster.history.rethrowAboutOutcome(id, row.stepsBefore, failure)
     }
   }
 }

@@ -69,9 +69,8 @@ export function isRoutine(
   because: readonly string[],
 ): boolean {
   const isUneventful = before.role === after.role && before.currentTerm === after.currentTerm
-  return (
-    isBasicEvent(event) && "from" in event && isUneventful && because.every((part) => isOfEarlierProject.test(part))
-  )
+  const isBackground = event.type.endsWith("Timeout") || (isBasicEvent(event) && "from" in event)
+  return isBackground && isUneventful && because.every((part) => isOfEarlierProject.test(part))
 }
 
 export function formatFullEvent(event: FullEvent): string {

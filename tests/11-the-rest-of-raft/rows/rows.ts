@@ -137,6 +137,7 @@ function play(cluster: FullCluster, laterCells: readonly string[]): void {
   const row: RowState = {
     cluster,
     before: cluster.nodes,
+    stepsBefore: 0,
     effects: [],
     lastEvent: undefined,
     lastOperatorRequest: undefined,

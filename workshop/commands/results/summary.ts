@@ -65,10 +65,14 @@ function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
   const fixed = outcome.tests.filter(({ id, failure }) => !failure && !passedBefore.has(id))
   const broken = outcome.tests.filter(({ id, failure }) => failure && !isUndecided(failure) && passedBefore.has(id))
 
-  const lines: string[] = []
-  if (fixed.length > 0) lines.push(`${icon.pass} ${green(describeTests(fixed, "passes now", "pass now"))}`)
-  if (broken.length > 0) lines.push(`${icon.fail} ${red(describeTests(broken, "no longer passes", "no longer pass"))}`)
-  return lines.length > 0 ? [block(lines)] : []
+  const goodNews = `${icon.pass} ${green(describeTests(fixed, "passes now", "pass now"))}`
+  const badNews = `${icon.fail} ${red(describeTests(broken, "no longer passes", "no longer pass"))}`
+
+  // On a small screen, the failure's evidence matters more than the good news.
+  const blocks: Block[] = []
+  if (fixed.length > 0) blocks.push(block([goodNews], { minLines: 0, weight: 0.8 }))
+  if (broken.length > 0) blocks.push(block([badNews]))
+  return blocks
 }
 
 function describeTests(tests: readonly TestOutcome[], singular: string, plural: string): string {

@@ -12,6 +12,8 @@ export interface NamedFunction {
   readonly end: number
   /** Whether it is declared at the top of the file, and not in an object, a class or another function. */
   readonly isTopLevel: boolean
+  /** The names in its code, including those of methods. It may call the functions that have these names. */
+  readonly mentions: ReadonlySet<string>
   /** If a feature lists it as a guard, handler or trigger, its name in `because`, such as `election.becomeLeader`. */
   readonly part: string | undefined
 }
@@ -36,6 +38,7 @@ export function namedFunctionsIn(program: Program): readonly NamedFunction[] {
         start: definition.start,
         end: definition.end,
         isTopLevel: !isMember && !isNested,
+        mentions: new Set(descendantsOf(definition).map(mentionedBy)),
         part: listed.get(isMember ? definition : nameOf(name)),
       })
     }
@@ -45,6 +48,11 @@ export function namedFunctionsIn(program: Program): readonly NamedFunction[] {
 
   visit(program, false)
   return functions
+}
+
+const mentionedBy = (node: AnyNode): string => {
+  if (node.type === "MemberExpression") return nameOf(node.property)
+  return node.type === "Identifier" ? node.name : ""
 }
 
 /** If a node gives something a name, returns both. */

@@ -22,16 +22,24 @@ export function wasIdleIn({ failure }: TestOutcome, { part }: StudentFunction): 
 }
 
 /**
- * How much more likely a function is to have the mistake if the broken rule is its job, and how much less if it has
- * returned nothing. These factors did best on the listed half of `npm run bench diagnosis-all`.
+ * How much more likely a function is to have the mistake if the broken rule is its job, or if it is a helper of such a
+ * function, and how much less if it has returned nothing. These numbers, and the three below, were chosen on the listed
+ * half of the benchmark of diagnosis.
  */
-const factors = { isSuspect: 2, wasIdle: 0.9 }
+const factors = { isSuspect: 2, isHelper: 1.85, wasIdle: 0.95 }
 
-/** A function is as likely as the first if its score is at least this share of the first's. */
+/** If few tests fail, the coverage says little, and the caller is a safer guess than any one of its helpers. */
+const minScoreOfHelper = 0.5
+
+/** A function is almost as likely as the first if its score is at least this share of the first's. */
 const closeShare = 0.87
 
+/** If more functions than this are almost equally likely, the coverage cannot tell them apart. */
+const maxClose = 6
+
 /**
- * Returns the function that most likely has the mistake, followed by those that are almost as likely.
+ * Returns the function that most likely has the mistake, followed by those that are almost as likely. The list is empty
+ * if the coverage does not tell.
  * @param suspects  where the functions are that the other evidence points to
  */
 export function mostSuspicious(
@@ -39,7 +47,8 @@ export function mostSuspicious(
   test: TestOutcome,
   suspects: readonly Location[],
 ): readonly StudentFunction[] {
-  const isSuspect = ({ location }: StudentFunction): boolean => suspects.some((each) => isSameLocation(each, location))
+  const isSuspect = ({ location, outer }: StudentFunction): boolean =>
+    suspects.some((suspect) => isSameLocation(suspect, location) || isSameLocation(suspect, outer))
 
   // Coverage cannot point to a function that never runs.
   const unused = test.coverage?.functions.filter((each) => each.isUnused && isSuspect(each)) ?? []
@@ -47,16 +56,32 @@ export function mostSuspicious(
 
   const ochiai = ochiaiIn(outcome)
   const inFailure = test.failure?.callTrace?.probes ?? []
-  const scored = functionsRunIn(test).map((each) => {
+  const ran = functionsRunIn(test)
+  const helpers = helpersOf(ran.filter(isSuspect), ran)
+
+  const scored = ran.map((each) => {
     let score = Math.max(...each.probes.filter((probe) => inFailure.includes(probe)).map(ochiai))
     if (isSuspect(each)) score *= factors.isSuspect
+    else if (helpers.has(each) && score >= minScoreOfHelper) score *= factors.isHelper
     if (wasIdleIn(test, each)) score *= factors.wasIdle
     return { each, score }
   })
 
-  const ranked = scored.toSorted((a, b) => b.score - a.score)
+  // Of two functions with the same score, the one with more branches has more room for a mistake.
+  const ranked = scored.toSorted((a, b) => b.score - a.score || b.each.probes.length - a.each.probes.length)
   const best = ranked[0]?.score ?? 0
-  return ranked.filter(({ score }) => score >= closeShare * best).map(({ each }) => each)
+  const close = ranked.filter(({ score }) => score >= closeShare * best).map(({ each }) => each)
+  return close.length > maxClose ? [] : close
+}
+
+/** The functions among `all` that the callers may call, directly or through others. */
+function helpersOf(callers: readonly StudentFunction[], all: readonly StudentFunction[]): ReadonlySet<StudentFunction> {
+  // The loop also visits the functions that it adds.
+  const reached = new Set(callers)
+  for (const { mentions } of reached) {
+    for (const each of all) if (each.part === undefined && mentions.has(each.name)) reached.add(each)
+  }
+  return reached
 }
 
 /** Returns a function that gives a probe's Ochiai coefficient: 1 if it runs in just the failing tests, 0 if in none. */
