@@ -66,6 +66,17 @@ export function changedFields(before: unknown, after: unknown, path = ""): reado
   return inner.length === 1 ? [`${path}.${inner.join()}`] : [`${path} { ${abridged(inner, String)} }`]
 }
 
+/** Like `changedFields`, for a state whose values are too large to show: `checkpoint.index`, `service.machine`. */
+export function namesOfChangedFields(before: object, after: object): readonly string[] {
+  const changedKeys = (old: unknown, now: unknown): readonly string[] =>
+    isRecord(old) && isRecord(now) ? Object.keys(now).filter((key) => !isEqual(old[key], now[key])) : []
+
+  return changedKeys(before, after).flatMap((key) => {
+    const inner = changedKeys(Reflect.get(before, key), Reflect.get(after, key))
+    return inner.length === 0 ? [key] : inner.map((name) => `${key}.${name}`)
+  })
+}
+
 /** An effect of a step, or an output of a replica. */
 interface Typed {
   readonly type: string
@@ -114,16 +125,20 @@ function formatEffect(effect: Typed): string {
 }
 
 /** The fields of a message that are short, and that the receiver's reaction depends on most. */
-const decisiveFields = ["success", "voteGranted", "round", "offset", "done", "received", "installed"]
+const decisiveFields = ["success", "voteGranted", "prevLogIndex", "round", "offset", "done", "received", "installed"]
 
 /** Lists messages, with those that differ only in their receivers together: `Confirm (round 2) to n2 n3`. */
 function formatMessages(messages: readonly Readonly<Record<string, unknown>>[]): string {
   const receivers = new Map<string, unknown[]>()
   for (const message of messages) {
     const details = decisiveFields.filter((key) => key in message).map((key) => `${key} ${formatBriefly(message[key])}`)
+    if (Array.isArray(message["entries"])) details.push(formatEntryCount(message["entries"].length))
+
     const text = String(message["type"]) + (details.length === 0 ? "" : ` (${details.join(", ")})`)
     receivers.set(text, [...(receivers.get(text) ?? []), message["to"]])
   }
 
   return abridged([...receivers], ([text, ids]) => `${text} to ${abridged(ids, String, " ")}`)
 }
+
+const formatEntryCount = (count: number): string => (count === 1 ? "1 entry" : `${count} entries`)

@@ -10,6 +10,7 @@ import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../proje
 import { Random } from "../../../workshop/lib/random.ts"
 import { parseRequest } from "../../10-the-system/b-replica/rows.ts"
 import { appendEntries, compacted, leader, logOf, servers } from "../../raft/build.ts"
+import { namesOfChangedFields } from "../../raft/changes.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { soleLeader, requestInput, Server } from "./replicas.ts"
@@ -69,10 +70,15 @@ class CompactionChecker {
   handle(server: Server, description: string, inputs: readonly FullInput<string>[]): void {
     const before = server.node.log.base.index
     const wasDue = appliedInLog(server) >= this.#compactAt
+    const { replica } = server
     server.handle(...inputs)
 
     const { log, lastApplied, snapshot } = server.node
-    this.note(`${description}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
+    const changed =
+      namesOfChangedFields(replica, { ...server.replica, node: replica.node }).join(", ") || "nothing else"
+    this.note(
+      `${description}: lastApplied is ${lastApplied}, the log starts after ${log.base.index}; changed: ${changed}`,
+    )
     const scenario = this.#trace.join("\n")
     if (log.base.index === before) {
       return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")

@@ -75,9 +75,11 @@ export function isRoutine(
 
 export function formatFullEvent(event: FullEvent): string {
   if (isBasicEvent(event)) {
-    const isTransfer = "leadershipTransfer" in event && event.leadershipTransfer
-    if ("refusedIndex" in event) return `${formatEvent(event)}, refusedIndex ${event.refusedIndex}`
-    return formatEvent(event) + (isTransfer ? ", at the leader's request" : "")
+    const facts = [formatEvent(event)]
+    if ("refusedIndex" in event) facts.push(`refusedIndex ${event.refusedIndex}`)
+    if ("conflict" in event) facts.push(`conflict ${formatBriefly(event.conflict)}`)
+    if ("leadershipTransfer" in event && event.leadershipTransfer) facts.push("at the leader's request")
+    return facts.join(", ")
   }
 
   const { type, ...fields } = event

@@ -2,8 +2,8 @@
 import { basename } from "node:path"
 import { prefer } from "../../lib/prefer.ts"
 import type { StudentFunction } from "../../run/coverage/instrumented-project.ts"
-import { functionsRunIn, wasIdleIn } from "../../run/diagnosis/spectrum.ts"
-import type { TestOutcome } from "../../run/outcome.ts"
+import { coverageScoresIn, functionsRunIn, wasIdleIn } from "../../run/diagnosis/spectrum.ts"
+import type { SuiteOutcome, TestOutcome } from "../../run/outcome.ts"
 
 interface ReportLine {
   readonly text: string
@@ -11,11 +11,14 @@ interface ReportLine {
   readonly isEssential: boolean
 }
 
+/** A longer list is likely to be cut off. It comes from many calls, so its order would say little anyway. */
+const maxInOrder = 10
+
 /**
  * Lists the functions that ran, in order, and apart from them the guards, handlers and triggers that ran but returned
  * nothing. Further lines name the functions that can never run, and the parts of other projects that acted in the step.
  */
-export function describeFunctionsRun(test: TestOutcome): readonly ReportLine[] {
+export function describeFunctionsRun(outcome: SuiteOutcome, test: TestOutcome): readonly ReportLine[] {
   const ran = functionsRunIn(test)
   const idle = ran.filter((each) => wasIdleIn(test, each))
   const active = ran.filter((each) => !idle.includes(each))
@@ -28,7 +31,16 @@ export function describeFunctionsRun(test: TestOutcome): readonly ReportLine[] {
   const add = (label: string, functions: readonly StudentFunction[]): void => {
     if (functions.length > 0) lines.push({ text: label + formatFunctions(functions), isEssential: true })
   }
-  add("", active)
+
+  if (active.length <= maxInOrder) {
+    add("", active)
+  } else {
+    const scoreOf = coverageScoresIn(outcome, test)
+    add(
+      "the most suspicious first: ",
+      active.toSorted((a, b) => scoreOf(b) - scoreOf(a)),
+    )
+  }
   add("returned nothing: ", idle)
   add("never runs, as nothing calls or registers it: ", unused)
 

@@ -54,13 +54,16 @@ export function mostSuspicious(
   const unused = test.coverage?.functions.filter((each) => each.isUnused && isSuspect(each)) ?? []
   if (unused.length > 0) return unused
 
-  const ochiai = ochiaiIn(outcome)
-  const inFailure = test.failure?.callTrace?.probes ?? []
+  // A whole random run reaches nearly every function, and whichever branch other tests rarely reach looks suspicious.
+  const isWholeRandomRun = test.failure?.isGenerated === true && test.failure.event === undefined
+  if (isWholeRandomRun && outcome.tests.filter(isWrong).length === 1) return []
+
+  const scoreOf = coverageScoresIn(outcome, test)
   const ran = functionsRunIn(test)
   const helpers = helpersOf(ran.filter(isSuspect), ran)
 
   const scored = ran.map((each) => {
-    let score = Math.max(...each.probes.filter((probe) => inFailure.includes(probe)).map(ochiai))
+    let score = scoreOf(each)
     if (isSuspect(each)) score *= factors.isSuspect
     else if (helpers.has(each) && score >= minScoreOfHelper) score *= factors.isHelper
     if (wasIdleIn(test, each)) score *= factors.wasIdle
@@ -82,6 +85,13 @@ function helpersOf(callers: readonly StudentFunction[], all: readonly StudentFun
     for (const each of all) if (each.part === undefined && mentions.has(each.name)) reached.add(each)
   }
   return reached
+}
+
+/** Returns a function that scores one of the functions that ran in a failure, by its most suspicious branch. */
+export function coverageScoresIn(outcome: SuiteOutcome, { failure }: TestOutcome): (ran: StudentFunction) => number {
+  const ochiai = ochiaiIn(outcome)
+  const inFailure = new Set(failure?.callTrace?.probes)
+  return ({ probes }) => Math.max(...probes.filter((probe) => inFailure.has(probe)).map(ochiai))
 }
 
 /** Returns a function that gives a probe's Ochiai coefficient: 1 if it runs in just the failing tests, 0 if in none. */
