@@ -68,7 +68,8 @@ function withEllipsisAtEnd(lines: readonly string[]): readonly string[] {
  */
 export function fit(blocks: readonly Block[], height: number): { lines: readonly string[]; isShortened: boolean } {
   const shown = blocks.map((block) => ({ block, size: Math.min(block.size, height) }))
-  const isTooTall = (): boolean => shown.reduce((sum, { size }) => sum + size, 0) > height
+  const spareLines = (): number => height - shown.reduce((sum, { size }) => sum + size, 0)
+  const isTooTall = (): boolean => spareLines() < 0
 
   while (isTooTall()) {
     const [longest] = shown
@@ -76,6 +77,12 @@ export function fit(blocks: readonly Block[], height: number): { lines: readonly
       .toSorted((a, b) => b.size / b.block.weight - a.size / a.block.weight)
     if (!longest) break
     longest.size = longest.block.shortenedTo(longest.size - 1).length
+  }
+
+  // A block that has lost a whole step may have freed more lines than were needed.
+  for (const each of shown.toSorted((a, b) => b.block.weight - a.block.weight)) {
+    if (each.size < each.block.size && spareLines() > 0)
+      each.size = each.block.shortenedTo(each.size + spareLines()).length
   }
 
   const lines = shown.flatMap(({ block, size }) => block.shortenedTo(size)).slice(0, height)

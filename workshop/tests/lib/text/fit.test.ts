@@ -20,8 +20,8 @@ test("the longest block is shortened first, and a list of steps keeps its start 
     "title",
     "",
     "step 1",
-    "step 2",
-    "… 35 lines …",
+    "… 35 more lines …",
+    "step 37",
     "step 38",
     "step 39",
     "step 40",
@@ -30,4 +30,14 @@ test("the longest block is shortened first, and a list of steps keeps its start 
   ])
   expect(isShortened).toBe(true)
   expect(linesOf("ab cd\x1b[2J efghijkl", 5)).toEqual(["ab cd", "efghi", "jkl"])
+})
+
+test("a list of steps loses whole steps, and another block gets the lines that this frees", () => {
+  const steps = [["start"], ["a1", "a2", "a3"], ["b1", "b2", "b3"], ["last"]]
+  const rule = block(["rule 1", "rule 2", "rule 3"], { minLines: 1, weight: 0.01 })
+  const linesAt = (height: number) => fit([rule, stepsBlock(steps, {})], height).lines.map(stripVTControlCharacters)
+
+  expect(linesAt(9)).toEqual(["rule 1 …", ...steps.flat()])
+  expect(linesAt(7)).toEqual(["rule 1 …", "start", "… 1 more line …", "b1", "b2", "b3", "last"])
+  expect(linesAt(6)).toEqual(["rule 1", "rule 2", "rule 3", "start", "… 2 more lines …", "last"])
 })
