@@ -8,14 +8,15 @@ import { mixedSizes } from "./mixed-sizes.ts"
 import { array, bulk, command, integer, nothing, project, lastResultOf } from "./project.ts"
 import { error, isBytes, requireReply, StoreModel } from "./store-model.ts"
 
-/** Starts a state machine and returns a function that runs commands on it. */
+/** Starts a state machine and returns an object that runs commands on it. */
 const start = () => {
   let state = project.emptyState
-  return (line: string): RespValue => {
+  const execute = (line: string): RespValue => {
     const applied = project.apply(state, command(line))
     state = applied.state
     return applied.result
   }
+  return { execute }
 }
 
 const row = machineRow(start)
@@ -241,7 +242,7 @@ group("1c", "The state machine", () => {
 
     // In these commands, # stands for a long text, so that keys and values differ only in their last byte.
     const lines = ["SET #a #x", "GET #b", "CAS #a #y z", "GET #a", "CAS #a #x z", "DEL #b #a"]
-    const execute = start()
+    const { execute } = start()
     const model = new StoreModel()
     for (const size of mixedSizes(2_048)) {
       for (const line of lines) {
@@ -252,7 +253,7 @@ group("1c", "The state machine", () => {
   })
 
   test("1c.23", [18], "300 keys do not disturb each other", () => {
-    const execute = start()
+    const { execute } = start()
     const model = new StoreModel()
     const keys = Array.from({ length: 300 }, (_, i) => `key${i * 7919}`)
     const sets = keys.map((key, i) => `SET ${key} ${i}`)

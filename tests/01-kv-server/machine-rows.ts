@@ -11,24 +11,29 @@ import { same } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { testsOf, withCells } from "../raft/rows.ts"
 
-/** Starts a state machine, and returns a function that runs one request on it. */
-type StartMachine = () => (request: string) => RespValue
+interface RowMachine {
+  execute(request: string): RespValue
+  /** Describes the requests so far. By default, a failure only lists them. */
+  scenario?(): string
+}
+
+type StartMachine = () => RowMachine
 
 /** Returns a function that checks a single row. */
 export function machineRow(start: StartMachine) {
   return withCells((cells) => {
-    const execute = start()
+    const machine = start()
     const requests: string[] = []
 
     for (const cell of cells) {
       const [request = "", expected] = cell.split(" = ")
       requests.push(request)
-      const reply = execute(request)
+      const reply = machine.execute(request)
       if (expected === undefined) continue
 
       const got = formatValue(reply)
       const isExpectedError = reply.type === "error" && got.startsWith(expected)
-      if (!isExpectedError) same(got, expected, requests.join("; "))
+      if (!isExpectedError) same(got, expected, machine.scenario?.() ?? requests.join("; "))
     }
   })
 }

@@ -53,6 +53,10 @@ export function changedFields(before: unknown, after: unknown, path = ""): reado
     return after.flatMap((item, i) => changedFields(before[i], item, `${path}[${i}]`))
   }
 
+  const isAppendedTo = Array.isArray(before) && Array.isArray(after) && isEqual(after.slice(0, before.length), before)
+  if (isAppendedTo && before.some(isRecord))
+    return [`${path} […, ${formatBriefly(after.slice(before.length)).slice(1)}`]
+
   if (!isRecord(before) || !isRecord(after)) return [`${path} ${formatBriefly(after)}`]
 
   const keys = [...new Set([...Object.keys(after), ...Object.keys(before)])]

@@ -119,26 +119,17 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
     const error = toTestFailure(thrown, undefined)
     const isTimeout = ["cpu-timeout", "deadlock", "wait-timeout"].includes(error.failure.kind)
     const scenario = isTimeout && error.failure.event === undefined ? describePendingCall() : undefined
-    const { traffic } = running.test
+    const traffic = running.test.formatTraffic?.()
     throw withDefaults(error, {
       callTrace: currentCallTrace(),
       ...(scenario !== undefined && { scenario }),
-      ...(traffic && { traffic: formatTraffic(traffic) }),
+      ...(traffic !== undefined && { traffic }),
     })
   } finally {
     await withDeadline(runCleanups(cleanups), neverAborted()).catch(() => undefined)
     cancelPendingWaits()
     uncaught.stop()
   }
-}
-
-/** How many of the first and of the last lines of traffic a failure has. A client may retry thousands of times. */
-const trafficShown = { first: 3, last: 5 }
-
-function formatTraffic(lines: readonly string[]): string {
-  const { first, last } = trafficShown
-  const omitted = lines.length - first - last
-  return (omitted > 1 ? lines.toSpliced(first, omitted, `… ${omitted} more …`) : lines).join("\n")
 }
 
 async function runCleanups(cleanups: (() => unknown)[]): Promise<void> {

@@ -1,7 +1,8 @@
 /** Connects project 1's rows for state machines to project 10's machine, which has sessions. */
-import { machineRows } from "../../01-kv-server/machine-rows.ts"
+import { formatValue, machineRows } from "../../01-kv-server/machine-rows.ts"
+import { changedFields } from "../../raft/changes.ts"
 import { Machine } from "../project.ts"
-import { parseRequest } from "../b-replica/rows.ts"
+import { formatRequest, parseRequest } from "../b-replica/rows.ts"
 
 /**
  * Defines tests that send requests to a new machine. `tests/01-kv-server/machine-rows.ts` explains the rows, and
@@ -9,5 +10,18 @@ import { parseRequest } from "../b-replica/rows.ts"
  */
 export const rows = machineRows(() => {
   const machine = new Machine()
-  return (text) => machine.apply(parseRequest(text))
+  const history: string[] = []
+
+  return {
+    execute: (text) => {
+      const before = machine.state
+      const reply = machine.apply(parseRequest(text))
+
+      // The store's changes follow from the replies, and `applied` changes with every entry.
+      const changes = changedFields({ sessions: before.sessions }, { sessions: machine.state.sessions })
+      history.push(`${formatRequest(text)} → ${[formatValue(reply), ...changes].join("; sets ")}`)
+      return reply
+    },
+    scenario: () => [...history, "the last reply"].join("\n"),
+  }
 })

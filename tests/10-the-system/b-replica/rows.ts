@@ -117,8 +117,10 @@ function formatBatch(batch: string): string {
 
   const inputs = batch.split(" and ").map((input) =>
     input
-      .replace(/^(\S): (\d+)\.(\d+) (.+)/, "$1: $4 (session $2, sequence number $3)")
-      .replace(/^(\S): (.+)/, "a request of client $1: $2")
+      .replace(
+        /^(\S): (.+)/,
+        (_, client: string, request: string) => `a request of client ${client}: ${formatRequest(request)}`,
+      )
       .replace(/^(\S+) gives up$/, "giveUp for client $1")
       .replace(/^success (\d+)/, "AppendEntriesResponse, success, matchIndex $1")
       .replace(/^(n\d) leads (\d+)/, "AppendEntries from $1 in term $2"),
@@ -215,6 +217,9 @@ function parseLeaderMessage(text: string, to: string): Input<string> | undefined
   const sender = leader(from, { currentTerm: natural(term), log, commitIndex: natural(commit) })
   return appendEntries(sender, to, index)
 }
+
+/** Puts a request's session into words: `1.2 INCR n` is number 2 in session 1. */
+export const formatRequest = (text: string): string => text.replace(/^(\d+)\.(\d+) /, "session $1, number $2: ")
 
 /** Parses a request such as `open`, `1.2 INCR n` or `INCR n`. */
 export function parseRequest(text: string): Request {

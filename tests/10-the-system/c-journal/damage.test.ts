@@ -77,7 +77,7 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
     const expected = `an error that mentions ${folderName}, ${fileName}${andLine}`
     holds(message.includes(folderName) && message.includes(fileName) && hasLine, scenario, expected, message)
 
-    same(textOn(disk), text, `${scenario}; opening fails: the file`)
+    same(textOn(disk), text, `${scenario}\nthe file, which must not change if opening it fails`)
     return null
   }
 }

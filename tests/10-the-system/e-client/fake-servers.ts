@@ -3,8 +3,10 @@ import { awaiting, TestFailure, holds, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { project } from "../project.ts"
 import { ScriptedServer, type Script } from "../sockets/resp.ts"
+import { trafficOf } from "../sockets/traffic.ts"
 
 export function connectClient(after: After, options: ClusterClientOptions): ClusterClient {
+  trafficOf(after).beginClient(options.addresses)
   const made = project.connectCluster(options)
   after(() => made.close())
   return made

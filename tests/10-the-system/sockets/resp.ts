@@ -1,9 +1,9 @@
 /** Helpers that speak raw RESP without using any of the student's code. */
 import type { Socket } from "node:net"
-import { recordTraffic, type After } from "#suite"
-import { clip } from "../../../workshop/lib/text/style.ts"
+import type { After } from "#suite"
 import { listen, type Listener } from "../../01-kv-server/sockets.ts"
 import { replyEnd } from "../../../workshop/lib/replies.ts"
+import { trafficOf } from "./traffic.ts"
 
 export { request, Wire } from "../../01-kv-server/wire.ts"
 
@@ -34,30 +34,23 @@ function wordsOf(message: string): readonly string[] {
  */
 export type Script = (words: readonly string[]) => string
 
-function formatAnswer(answer: string): string {
-  if (answer === "hang up") return "the connection breaks"
-  if (answer === "silence") return "no reply"
-  return answer
-    .replace(/^\$\d+\r\n/, "")
-    .replaceAll(lineBreak, " ")
-    .trim()
-}
-
 /** A fake server that follows a script and records the commands it receives. */
 export class ScriptedServer {
   readonly received: (readonly string[])[] = []
   readonly address: { readonly host: string; readonly port: number }
   script: Script
   readonly #server: Listener
+  readonly #after: After
 
   static async start(after: After, script: Script, port = 0, host = "127.0.0.1"): Promise<ScriptedServer> {
     const server = await listen(after, port, (socket) => scripted.#serve(socket), host)
-    const scripted: ScriptedServer = new ScriptedServer(server, host, script)
+    const scripted: ScriptedServer = new ScriptedServer(after, server, host, script)
     return scripted
   }
 
-  private constructor(server: Listener, host: string, script: Script) {
+  private constructor(after: After, server: Listener, host: string, script: Script) {
     this.address = { host, port: server.port }
+    this.#after = after
     this.#server = server
     this.script = script
   }
@@ -86,7 +79,7 @@ export class ScriptedServer {
   #answer(socket: Socket, words: readonly string[]): void {
     this.received.push(words)
     const answer = this.script(words)
-    recordTraffic(`to port ${this.address.port}: ${clip(words.join(" "), 40)} → ${clip(formatAnswer(answer), 40)}`)
+    trafficOf(this.#after).record({ port: this.address.port, command: words.join(" "), answer })
 
     if (answer === "hang up") socket.destroy()
     else if (answer !== "silence") socket.write(answer, "latin1")

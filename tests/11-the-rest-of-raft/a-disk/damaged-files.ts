@@ -35,7 +35,7 @@ export function checkDamaged(files: Files, allowed: readonly Saved[], file: stri
       })
     }
 
-    same(differingFiles(disk.files, files), [], `${scenario}; opening fails: the files that changed`)
+    same(differingFiles(disk.files, files), [], `${scenario}\nthe files that have changed, although opening them fails`)
     return message
   }
 }

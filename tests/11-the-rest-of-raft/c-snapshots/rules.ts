@@ -63,7 +63,7 @@ function checkCompaction({ before, event, after }: ObservedStep, index: Index): 
   same(
     [lastIncludedIndex, lastIncludedTerm],
     [index, termAt(before.log, index)],
-    `the last entry in ${label} (rule 10)`,
+    `the index and term of the last entry in ${label} (rule 10)`,
   )
   same({ voters, oldVoters }, configurationUpTo(before, index).configuration, `the configuration in ${label} (rule 10)`)
   same(data, "data" in event && event.data, `the data in ${label} (rule 10)`)
@@ -170,7 +170,11 @@ function outcomesOf(chunk: InstallSnapshot, collected: PartialSnapshot | null): 
 function checkInstalled({ before, after, effects }: ObservedStep, chunk: InstallSnapshot, data?: string): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term, configuration } = after.snapshot
   const label = `${after.id}'s new snapshot`
-  same([index, term], [chunk.lastIncludedIndex, chunk.lastIncludedTerm], `the last entry in ${label} (rule 13)`)
+  same(
+    [index, term],
+    [chunk.lastIncludedIndex, chunk.lastIncludedTerm],
+    `the index and term of the last entry in ${label} (rule 13)`,
+  )
   same(
     [configuration.voters, configuration.oldVoters],
     [chunk.configuration.voters, chunk.configuration.oldVoters],

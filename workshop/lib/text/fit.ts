@@ -22,6 +22,9 @@ export function block(lines: readonly string[], { minLines = lines.length, weigh
   return { size: lines.length, minLines, weight, shortenedTo }
 }
 
+/** If a list of steps does not fit, a few lines of several steps tell more than all lines of one. */
+const maxLinesPerStep = 3
+
 /**
  * A block for a list of steps, each of which may take several lines. It loses whole steps: first the oldest ones after
  * the start, and then lines of the start. The last step is what led to the failure, so it is only truncated.
@@ -36,10 +39,11 @@ export function stepsBlock(steps: readonly (readonly string[])[], { indent = 0, 
 
     // Keep as many of the latest steps as fit below the start and the line that says what is left out.
     const latest: (readonly string[])[] = []
-    for (const step of later.toReversed()) {
+    for (const step of later.toReversed().map((lines) => block(lines).shortenedTo(maxLinesPerStep))) {
       if (first.length + 1 + step.length + latest.flat().length > size) break
       latest.unshift(step)
     }
+    if (latest.length === later.length && later.length > 0) return [...first, ...latest.flat()]
     if (latest.length > 0) return [...first, omission(later.length - latest.length), ...latest.flat()]
 
     // The first line has the block's label, so it stays.

@@ -64,6 +64,9 @@ export function mostSuspicious(
 
   const scored = ran.map((each) => {
     let score = scoreOf(each)
+    // A skeleton's constructor cites all the rules of its class, although it is the methods that have to keep them.
+    if (each.name === "constructor") return { each, score }
+
     if (isSuspect(each)) score *= factors.isSuspect
     else if (helpers.has(each) && score >= minScoreOfHelper) score *= factors.isHelper
     if (wasIdleIn(test, each)) score *= factors.wasIdle
