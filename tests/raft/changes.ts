@@ -54,8 +54,9 @@ export function changedFields(before: unknown, after: unknown, path = ""): reado
   }
 
   const isAppendedTo = Array.isArray(before) && Array.isArray(after) && isEqual(after.slice(0, before.length), before)
-  if (isAppendedTo && before.some(isRecord))
+  if (isAppendedTo && before.some(isRecord)) {
     return [`${path} […, ${formatBriefly(after.slice(before.length)).slice(1)}`]
+  }
 
   if (!isRecord(before) || !isRecord(after)) return [`${path} ${formatBriefly(after)}`]
 

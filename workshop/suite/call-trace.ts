@@ -43,7 +43,7 @@ export function listenToProbes(): void {
 }
 
 function recordProbe(probe: number): void {
-  if (!(probe < maxProbes)) return
+  if (probe >= maxProbes) return
 
   const isNew = (probeTimes[probe] ?? 0) <= began.call
   if (isNew) probeTimes[probe] = ++clock

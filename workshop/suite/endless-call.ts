@@ -26,7 +26,9 @@ export function explainEndlessCall(timeout: Failure, rerun: () => unknown): Test
   const { callCount } = running
   let interruption: Error | undefined
   limitProbes(runs, () => {
-    if (running.callCount === callCount) throw (interruption ??= new Error("the call does not return"))
+    if (running.callCount !== callCount) return
+    interruption ??= new Error("the call does not return")
+    throw interruption
   })
 
   try {

@@ -4,7 +4,7 @@
  *
  * The notation of the rows is explained in `../rows/rows.ts`.
  */
-import { test, group, rethrow } from "#suite"
+import { test, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { PreVoteModel, TransferModel } from "./model.ts"
 import { moveInElections } from "./moves.ts"

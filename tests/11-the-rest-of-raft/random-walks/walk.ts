@@ -9,7 +9,6 @@ import type { Index, Log, ServerId, Term } from "../../../projects/03-planning/c
 import type {
   Chapter,
   Configuration,
-  FullEffect,
   FullEvent,
   FullNode,
   FullStep,

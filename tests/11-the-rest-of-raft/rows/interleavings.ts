@@ -4,7 +4,7 @@
  * phases of another, while a model compares every step with the spec. Random walks (`../random-walks/walk.ts`) reach
  * most of these orders too rarely.
  */
-import { rethrow, show } from "#suite"
+import { show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { successReply, logOf, refusalReply, sent, servers } from "../../raft/build.ts"

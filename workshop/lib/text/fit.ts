@@ -85,8 +85,9 @@ export function fit(blocks: readonly Block[], height: number): { lines: readonly
 
   // A block that has lost a whole step may have freed more lines than were needed.
   for (const each of shown.toSorted((a, b) => b.block.weight - a.block.weight)) {
-    if (each.size < each.block.size && spareLines() > 0)
+    if (each.size < each.block.size && spareLines() > 0) {
       each.size = each.block.shortenedTo(each.size + spareLines()).length
+    }
   }
 
   const lines = shown.flatMap(({ block, size }) => block.shortenedTo(size)).slice(0, height)

@@ -3,7 +3,7 @@
  * explains a failure; `npm run bench -- search lab` runs only those two. To evaluate a change, run the benchmarks
  * before and after it, on the same machine.
  */
-import { measureAllDiagnosis, measureDiagnosis } from "./diagnosis/diagnosis.ts"
+import { measureAllDiagnosis, measureDiagnosis, measureDiagnosisInStores } from "./diagnosis/diagnosis.ts"
 import { measureHunts, measureTickets } from "./hunt-speed.ts"
 import { measureLab } from "./lab-speed.ts"
 import { measureSearch } from "./search-speed.ts"
@@ -20,7 +20,10 @@ const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
 }
 
 /** These take too long to run unless they are asked for. */
-const longBenchmarks: typeof benchmarks = { "diagnosis-all": measureAllDiagnosis }
+const longBenchmarks: typeof benchmarks = {
+  "diagnosis-10-11": measureDiagnosisInStores,
+  "diagnosis-all": measureAllDiagnosis,
+}
 
 const all = { ...benchmarks, ...longBenchmarks }
 

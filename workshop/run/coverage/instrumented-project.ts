@@ -1,7 +1,7 @@
 /**
- * Prepares a student's project for code coverage, which tells `workshop test` which of their functions ran on the way to
- * a failure. The suite's process reports the numbers of the probes that ran (see `suite/call-trace.ts`), and this file
- * knows which function each probe is in.
+ * Prepares a student's project for code coverage, which tells `workshop test` which of their functions ran on the way
+ * to a failure. The suite's process reports the numbers of the probes that ran (see `suite/call-trace.ts`), and this
+ * file knows which function each probe is in.
  */
 import { tsPlugin } from "@sveltejs/acorn-typescript"
 import { Parser, type Program } from "acorn"

@@ -57,7 +57,9 @@ function branchesOf(node: AnyNode): readonly (AnyNode | null | undefined)[] {
   return node.type === "LogicalExpression" ? [node.right] : []
 }
 
-/** The statements at which a block goes on after an `if` or a loop that may have returned, and the start of a `case`. */
+/**
+ * The statements at which a block goes on after an `if` or a loop that may have returned, and the start of a `case`.
+ */
 function resumptionsIn(node: AnyNode): readonly AnyNode[] {
   if (node.type === "SwitchCase") return node.consequent.slice(0, 1)
   if (node.type !== "BlockStatement") return []

@@ -92,13 +92,17 @@ function helpersOf(callers: readonly StudentFunction[], all: readonly StudentFun
 
 /** Returns a function that scores one of the functions that ran in a failure, by its most suspicious branch. */
 export function coverageScoresIn(outcome: SuiteOutcome, { failure }: TestOutcome): (ran: StudentFunction) => number {
-  const ochiai = ochiaiIn(outcome)
+  const scoreOf = probeScoresIn(outcome)
   const inFailure = new Set(failure?.callTrace?.probes)
-  return ({ probes }) => Math.max(...probes.filter((probe) => inFailure.has(probe)).map(ochiai))
+  return ({ probes }) => Math.max(...probes.filter((probe) => inFailure.has(probe)).map(scoreOf))
 }
 
-/** Returns a function that gives a probe's Ochiai coefficient: 1 if it runs in just the failing tests, 0 if in none. */
-function ochiaiIn({ tests }: SuiteOutcome): (probe: number) => number {
+/**
+ * Returns a function that scores a probe: 1 if it runs in just the failing tests, and 0 if it runs in none of them. The
+ * score is the Ochiai coefficient, lowered for each failing test that the probe misses, because one mistake usually
+ * causes all the failures.
+ */
+function probeScoresIn({ tests }: SuiteOutcome): (probe: number) => number {
   const probesOf = ({ coverage }: TestOutcome): ReadonlySet<number> => new Set(coverage?.probes)
   const failing = tests.filter(isWrong).map(probesOf)
   const passing = tests.filter(({ failure }) => !failure).map(probesOf)
@@ -106,6 +110,9 @@ function ochiaiIn({ tests }: SuiteOutcome): (probe: number) => number {
   return (probe) => {
     const inFailing = failing.filter((probes) => probes.has(probe)).length
     const inPassing = passing.filter((probes) => probes.has(probe)).length
-    return inFailing === 0 ? 0 : inFailing / Math.sqrt(failing.length * (inFailing + inPassing))
+    if (inFailing === 0) return 0
+
+    const ochiai = inFailing / Math.sqrt(failing.length * (inFailing + inPassing))
+    return ochiai * (inFailing / failing.length) ** 2
   }
 }

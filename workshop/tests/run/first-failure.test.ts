@@ -22,6 +22,8 @@ describe("the failure that is shown", () => {
   test.each<[string, readonly number[], Partial<Failure>]>([
     ["a timeout", [6], { kind: "wait-timeout" }],
     ["a long run", [6], { scenario: longRun, rules: [6] }],
+    ["a generated scenario", [6], { isGenerated: true }],
+    ["a test about another rule", [7], { rules: [6] }],
     ["a failure of many rules", [6, 7, 8], {}],
   ])("a plain wrong value comes before %s", (_, rules, failure) => {
     expect(shownOf(testOf("7b.1", rules, failure), testOf("7b.2", [6], {}))).toBe("7b.2")
@@ -33,6 +35,10 @@ describe("the failure that is shown", () => {
 
   test("a late test that has seen an early rule broken is about that rule's step", () => {
     expect(shownOf(testOf("7c.1", [10], {}), testOf("7g.13", [23], { rules: [8] }))).toBe("7g.13")
+  })
+
+  test("unless its scenario is generated", () => {
+    expect(shownOf(testOf("7c.1", [10], {}), testOf("7g.13", [23], { rules: [8], isGenerated: true }))).toBe("7c.1")
   })
 
   test("what is not written yet stays in the order of the page", () => {

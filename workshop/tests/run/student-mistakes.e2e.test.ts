@@ -15,7 +15,7 @@ import type { TestOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { makeSkeletonRoot } from "../../verify/jobs.ts"
 import { parseMutants, type Edit } from "../../suite/mutants.ts"
-import type { TestInfo } from "../../suite/protocol.ts"
+import { detailsOf, type TestInfo } from "../../suite/protocol.ts"
 import { onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -46,13 +46,14 @@ async function runTests(
 
 test.concurrent.each(mistakes)("$id: $description", async ({ id, description, edits }) => {
   const [test] = await runTests([id], edits)
-  const { summary, scenario, at } = test?.failure ?? {}
-  const report = [summary, scenario, at].join("\n")
+  const { failure } = test ?? {}
+  const details = failure ? detailsOf(failure).map(([, text]) => text) : []
+  const report = [failure?.summary, ...details].join("\n")
 
   for (const part of description.split("…")) expect(report).toContain(part)
 
   // The report for a failed call includes either the call itself or the events leading up to it.
-  if (description.startsWith("`")) expect(scenario).toEqual(expect.any(String))
+  if (description.startsWith("`")) expect(failure?.scenario ?? failure?.event).toEqual(expect.any(String))
 })
 
 const lastIndexBody = "  return base.index + entries.length\n"

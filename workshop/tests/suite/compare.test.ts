@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest"
 import { matches, same } from "../../suite/assert.ts"
 import { exactly } from "../../suite/compare.ts"
+import { describeDifference } from "../../suite/difference.ts"
 import { TestFailure } from "../../suite/failure.ts"
 import { deepFreeze } from "../../suite/freeze.ts"
 
@@ -124,3 +125,14 @@ function failureOf(assert: () => void): TestFailure["failure"] {
   }
   return expect.fail("the comparison did not fail")
 }
+
+test("a difference in a mostly empty table is shown without the empty buckets", () => {
+  const storeWith = (value: string) => ({
+    store: Array.from({ length: 64 }, (_, i) => (i === 16 ? [["n", value]] : [])),
+    padding: "x".repeat(100),
+  })
+  const [expected, got] = describeDifference(storeWith("15"), storeWith("17"), false)
+
+  expect(expected).toMatch(/^store\[16\]: \[ \[ 'n', '17' \] \]\nin .*\[ <16 × \[\]>, .* <47 × \[\]> \]/)
+  expect(got).toMatch(/^store\[16\]: \[ \[ 'n', '15' \] \]\n/)
+})

@@ -24,13 +24,14 @@ interface BugCase {
 
 type DiagnosedBug = BugCase & Diagnosis
 
-const otherStages = stages.filter(({ kind }) => kind !== "raft")
+const storeStages = stages.filter(({ kind }) => kind === "store")
+const otherStages = stages.filter(({ kind }) => kind !== "raft" && kind !== "store")
 
 /**
- * How many bugs of each project are tried: `daily` for projects 4 to 7 in the short benchmark, and `weekly` for the
- * other projects in the long one.
+ * How many bugs of each project are tried: `daily` for projects 4 to 7 in the short benchmark, `stores` for projects 10
+ * and 11, and `weekly` for the other projects in the long benchmark.
  */
-const sampleSizes = { daily: 12, weekly: 20 }
+const sampleSizes = { daily: 12, stores: 100, weekly: 20 }
 
 /** The short benchmark, on a sample of the planted bugs in projects 4 to 7. */
 export async function measureDiagnosis(): Promise<void> {
@@ -38,9 +39,17 @@ export async function measureDiagnosis(): Promise<void> {
   await measure("a sample of projects 4 to 7", bugCases)
 }
 
+/** The benchmark on a sample of the planted bugs in projects 10 and 11, with figures for each. */
+export async function measureDiagnosisInStores(): Promise<void> {
+  for (const stage of storeStages) {
+    await measure(`a sample of project ${stage.n}`, bugCasesOf(stage).slice(0, sampleSizes.stores))
+  }
+}
+
 /** The long benchmark, on all planted bugs in projects 4 to 7 and a sample of those in the other projects. */
 export async function measureAllDiagnosis(): Promise<void> {
   await measure("projects 4 to 7", raftStages.flatMap(bugCasesOf))
+  await measureDiagnosisInStores()
 
   const bugCases = otherStages.flatMap((stage) => bugCasesOf(stage).slice(0, sampleSizes.weekly))
   await measure("a sample of the other projects", bugCases)

@@ -14,7 +14,7 @@ export interface PlantedWork {
   readonly edited: readonly Line[]
 }
 
-export function plant(stage: Stage, bug: Bug): PlantedWork {
+export function plant(stage: Stage, bug: Pick<Bug, "edits">): PlantedWork {
   const referenceFolder = folder("solutions", stage)
   const sources = new Map<string, string>()
   const edited: Line[] = []
