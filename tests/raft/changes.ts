@@ -2,7 +2,8 @@
  * Describes what a step did: the fields that it changed, and its effects. This works on any kind of state, so it also
  * shows the fields that a chapter of project 11 adds, and those that a student has added.
  */
-import { isEqual, showOnOneLine } from "#suite"
+import { isDeepStrictEqual, types } from "node:util"
+import { showOnOneLine } from "#suite"
 import * as shapes from "./shapes.ts"
 import { termsOf } from "./reference.ts"
 
@@ -12,8 +13,13 @@ const limits = { characters: 24, items: 7, depth: 3 }
 /** More fields than a step of Raft ever changes. A state machine may change any number. */
 const maxChanges = 16
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
+/** A student's state may contain a cycle, so we look for its changes only this deep. */
+const maxNesting = 6
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  const isCollection = Array.isArray(value) || types.isMap(value) || types.isSet(value)
+  return typeof value === "object" && value !== null && !isCollection
+}
 
 /** Formats a value briefly, for example as `{ voters: [n1, n2], data: <300 characters> }`. */
 export function formatBriefly(value: unknown, depth = limits.depth): string {
@@ -21,7 +27,7 @@ export function formatBriefly(value: unknown, depth = limits.depth): string {
     if (value.length > limits.characters) return `<${value.length} characters>`
     return /^[a-z]\w*$/i.test(value) ? value : showOnOneLine(value)
   }
-  if (typeof value !== "object" || value === null) return showOnOneLine(value)
+  if (!isRecord(value) && !Array.isArray(value)) return showOnOneLine(value)
   if (depth === 0) return "…"
 
   if (Array.isArray(value)) return `[${abridged(value, (item) => formatBriefly(item, depth - 1))}]`
@@ -39,10 +45,11 @@ export function abridged<T>(items: readonly T[], format: (item: T) => string, se
 }
 
 /** Lists the fields in which `after` differs from `before`, with their values in `after`: `reading.round 2`. */
-export function changedFields(before: unknown, after: unknown, path = ""): readonly string[] {
-  if (isEqual(before, after)) return []
+export function changedFields(before: unknown, after: unknown, path = "", nesting = 0): readonly string[] {
+  if (isDeepStrictEqual(before, after)) return []
+  if (nesting > maxNesting) return [`${path} …`]
 
-  const { data: log } = shapes.log.safeParse(after)
+  const log = path === "log" ? shapes.log.safeParse(after).data : undefined
   if (log) {
     const base = log.base.index === 0 ? "" : ` after a base at ${log.base.index}`
     return [`${path} ${log.entries.length === 0 ? "empty" : `with terms ${termsOf(log)}`}${base}`]
@@ -50,10 +57,11 @@ export function changedFields(before: unknown, after: unknown, path = ""): reado
 
   // A long array that keeps its length is a table, such as the buckets of project 1's store.
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length && after.length > limits.items) {
-    return after.flatMap((item, i) => changedFields(before[i], item, `${path}[${i}]`))
+    return after.flatMap((item, i) => changedFields(before[i], item, `${path}[${i}]`, nesting + 1))
   }
 
-  const isAppendedTo = Array.isArray(before) && Array.isArray(after) && isEqual(after.slice(0, before.length), before)
+  const isAppendedTo =
+    Array.isArray(before) && Array.isArray(after) && isDeepStrictEqual(after.slice(0, before.length), before)
   if (isAppendedTo && before.some(isRecord)) {
     return [`${path} […, ${formatBriefly(after.slice(before.length)).slice(1)}`]
   }
@@ -63,9 +71,9 @@ export function changedFields(before: unknown, after: unknown, path = ""): reado
   const keys = [...new Set([...Object.keys(after), ...Object.keys(before)])]
   const inner = keys.flatMap((key) => {
     const isRemoved = !Object.hasOwn(after, key) && before[key] !== undefined
-    return isRemoved ? [`${key} removed`] : changedFields(before[key], after[key], key)
+    return isRemoved ? [`${key} removed`] : changedFields(before[key], after[key], key, nesting + 1)
   })
-  if (path === "") return inner
+  if (path === "" || inner.length === 0) return inner
 
   // Several changes in one record share its name: `reading { round 2, acks [] }`.
   return inner.length === 1 ? [`${path}.${inner.join()}`] : [`${path} { ${abridged(inner, String)} }`]
@@ -74,7 +82,7 @@ export function changedFields(before: unknown, after: unknown, path = ""): reado
 /** Like `changedFields`, for a state whose values are too large to show: `checkpoint.index`, `service.machine`. */
 export function namesOfChangedFields(before: object, after: object): readonly string[] {
   const changedKeys = (old: unknown, now: unknown): readonly string[] =>
-    isRecord(old) && isRecord(now) ? Object.keys(now).filter((key) => !isEqual(old[key], now[key])) : []
+    isRecord(old) && isRecord(now) ? Object.keys(now).filter((key) => !isDeepStrictEqual(old[key], now[key])) : []
 
   return changedKeys(before, after).flatMap((key) => {
     const inner = changedKeys(Reflect.get(before, key), Reflect.get(after, key))
@@ -94,7 +102,7 @@ export interface Reaction {
 }
 
 export const doesNothing = (before: unknown, { after, effects }: Reaction): boolean =>
-  effects.length === 0 && isEqual(before, after)
+  effects.length === 0 && isDeepStrictEqual(before, after)
 
 /** Describes a step's result, such as `sets commitIndex 3; returns apply 3; sends AppendEntries to n2 n3`. */
 export function formatReaction(before: unknown, reaction: Reaction): string {
@@ -107,11 +115,8 @@ export function formatReaction(before: unknown, reaction: Reaction): string {
   )
   const others = effects.filter((effect) => !("message" in effect))
 
-  const clauses = [
-    changes.length === 0
-      ? "changes no field"
-      : `sets ${changes.slice(0, maxChanges).join(", ")}${changes.length > maxChanges ? ", …" : ""}`,
-  ]
+  const shown = changes.length > maxChanges ? [...changes.slice(0, maxChanges), "…"] : changes
+  const clauses = [changes.length === 0 ? "changes no field" : `sets ${shown.join(", ")}`]
   if (others.length > 0) clauses.push(`returns ${abridged(others, formatEffect)}`)
   if (messages.length > 0) clauses.push(`sends ${formatMessages(messages)}`)
   return clauses.join("; ")

@@ -32,7 +32,13 @@ const began = { test: 0, recent: 0, call: 0 }
 const probeTimes: number[] = []
 const probeRuns: number[] = []
 
-let limit = { runs: Infinity, onReached: (): void => undefined }
+interface ProbeLimit {
+  readonly probe: number
+  readonly runs: number
+  readonly onReached: () => void
+}
+
+let limit: ProbeLimit | undefined
 
 /** More probes than any project has. Anybody can call a global function, and the lists above must stay small. */
 const maxProbes = 100_000
@@ -50,16 +56,17 @@ function recordProbe(probe: number): void {
 
   const runs = isNew ? 1 : (probeRuns[probe] ?? 0) + 1
   probeRuns[probe] = runs
-  if (runs >= limit.runs) limit.onReached()
+  if (probe === limit?.probe && runs >= limit.runs) limit.onReached()
 }
 
-/** From now on, calls `onReached` from every probe that has run at least `runs` times in one call. */
-export function limitProbes(runs: number, onReached: () => void): void {
-  limit = { runs, onReached }
+/** From now on, calls `onReached` whenever this probe has run at least so often in one call. */
+export function limitProbe(next: ProbeLimit | undefined): void {
+  limit = next
 }
 
-/** How often the busiest probe has run in the latest call. */
-export const mostProbeRuns = (): number => Math.max(0, ...probesSince(began.call).map((probe) => probeRuns[probe] ?? 0))
+/** The probes that have run in the latest call, in the order in which they began, and how often each has run. */
+export const probeRunsInLastCall = (): readonly Omit<ProbeLimit, "onReached">[] =>
+  probesSince(began.call).map((probe) => ({ probe, runs: probeRuns[probe] ?? 0 }))
 
 function probesSince(start: number): readonly number[] {
   const probes = probeTimes.flatMap((time, probe) => (time > start ? [{ time, probe }] : []))

@@ -3,12 +3,12 @@
  * what it was doing. The test is therefore run once more, and this time a probe (see `run/coverage/`) ends the call by
  * throwing an ordinary error. The failure then has its scenario, its event and a stack, like any other.
  */
-import { limitProbes, mostProbeRuns, stepSoFar } from "./call-trace.ts"
+import { limitProbe, probeRunsInLastCall, stepSoFar } from "./call-trace.ts"
 import { running } from "./calls.ts"
 import { TestFailure, locate } from "./failure.ts"
 import type { Failure } from "./protocol.ts"
 
-/** The call is ended when one of its branches has run this often. A slower loop gets a lower limit. */
+/** The call is ended when its loop has run this often. A slower loop gets a lower limit. */
 const maxRuns = 100_000
 
 /** A trigger that has fired this often in the step is taken to be the reason why the step does not end. */
@@ -20,16 +20,17 @@ const minFirings = 10
  * @returns `timeout` with the details, or `undefined` if the call did not happen again or has no probes
  */
 export function explainEndlessCall(timeout: Failure, rerun: () => unknown): TestFailure | undefined {
-  const runs = Math.min(maxRuns, Math.floor(mostProbeRuns() / 4))
-  if (runs < minFirings) return undefined
+  const loop = outermostLoop()
+  if (!loop) return undefined
 
   const { callCount } = running
   let interruption: Error | undefined
-  limitProbes(runs, () => {
+  const onReached = (): void => {
     if (running.callCount !== callCount) return
     interruption ??= new Error("the call does not return")
     throw interruption
-  })
+  }
+  limitProbe({ probe: loop.probe, runs: Math.min(maxRuns, Math.floor(loop.runs / 4)), onReached })
 
   try {
     // A test that awaits something rejects instead of throwing, and we cannot wait for that here.
@@ -39,8 +40,21 @@ export function explainEndlessCall(timeout: Failure, rerun: () => unknown): Test
     if (!interruption || !(thrown instanceof TestFailure) || thrown.cause !== interruption) return undefined
     return new TestFailure({ ...thrown.failure, ...timeout, ...causeOf(interruption) }, undefined, thrown.call)
   } finally {
-    limitProbes(Infinity, () => undefined)
+    limitProbe(undefined)
   }
+}
+
+/**
+ * Finds the probe in the body of the loop that does not end. A loop that has ended before it has run far less often.
+ * The code that the loop calls has run more often than its body, or just as often, but then it began later.
+ */
+function outermostLoop() {
+  const probes = probeRunsInLastCall()
+  const most = Math.max(0, ...probes.map(({ runs }) => runs))
+  const repeated = probes.filter(({ runs }) => runs >= Math.max(4 * minFirings, most / 1000))
+
+  const fewest = Math.min(...repeated.map(({ runs }) => runs))
+  return repeated.find(({ runs }) => runs < 1.1 * fewest)
 }
 
 function causeOf(interruption: Error): Partial<Failure> {

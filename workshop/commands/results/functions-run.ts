@@ -2,7 +2,7 @@
 import { basename } from "node:path"
 import { prefer } from "../../lib/prefer.ts"
 import type { StudentFunction } from "../../run/coverage/instrumented-project.ts"
-import { coverageScoresIn, functionsRunIn, wasIdleIn } from "../../run/diagnosis/spectrum.ts"
+import { coverageScoresIn, functionsRunIn, isPart, wasIdleIn } from "../../run/diagnosis/spectrum.ts"
 import type { SuiteOutcome, TestOutcome } from "../../run/outcome.ts"
 
 interface ReportLine {
@@ -45,7 +45,7 @@ export function describeFunctionsRun(outcome: SuiteOutcome, test: TestOutcome): 
   add("never runs, as nothing calls or registers it: ", unused)
 
   const { acted = [] } = test.failure?.callTrace ?? {}
-  const otherParts = acted.filter((part) => !ran.some((each) => each.part === part))
+  const otherParts = acted.filter((part) => !ran.some((each) => isPart(each, part)))
   if (otherParts.length > 0 && test.failure?.event !== undefined) {
     const isOnlyLine = lines.length === 0
     lines.push({ text: `${isOnlyLine ? "" : "other parts: "}${otherParts.join(", ")}`, isEssential: isOnlyLine })

@@ -75,13 +75,22 @@ export function fit(blocks: readonly Block[], height: number): { lines: readonly
   const spareLines = (): number => height - shown.reduce((sum, { size }) => sum + size, 0)
   const isTooTall = (): boolean => spareLines() < 0
 
-  while (isTooTall()) {
-    const [longest] = shown
-      .filter(({ block, size }) => size > block.minLines)
-      .toSorted((a, b) => b.size / b.block.weight - a.size / a.block.weight)
-    if (!longest) break
-    longest.size = longest.block.shortenedTo(longest.size - 1).length
+  const shortenTo = (minLinesOf: (block: Block) => number): void => {
+    while (isTooTall()) {
+      const [longest] = shown
+        .filter(({ block, size }) => size > minLinesOf(block))
+        .toSorted((a, b) => b.size / b.block.weight - a.size / a.block.weight)
+      if (!longest) return
+      longest.size = Math.min(longest.size - 1, longest.block.shortenedTo(longest.size - 1).length)
+    }
   }
+
+  // If the screen is too small even for the minimums, the blocks that can be shortened at all go down to one line, and
+  // then to none. The last block stays, because it says what to do next.
+  const isFixed = ({ minLines, size }: Block): boolean => minLines >= size
+  shortenTo(({ minLines }) => minLines)
+  shortenTo((block) => (isFixed(block) ? block.size : 1))
+  shortenTo((block) => (isFixed(block) || block === blocks.at(-1) ? block.size : 0))
 
   // A block that has lost a whole step may have freed more lines than were needed.
   for (const each of shown.toSorted((a, b) => b.block.weight - a.block.weight)) {
@@ -90,7 +99,7 @@ export function fit(blocks: readonly Block[], height: number): { lines: readonly
     }
   }
 
-  const lines = shown.flatMap(({ block, size }) => block.shortenedTo(size)).slice(0, height)
+  const lines = shown.flatMap(({ block, size }) => (size === 0 ? [] : block.shortenedTo(size))).slice(0, height)
   const hasLostText = shown.some(({ block, size }) => block !== gap && size < block.size)
   return { lines, isShortened: isTooTall() || hasLostText }
 }

@@ -15,7 +15,7 @@ import { descendantsOf, nameOf } from "../compile/syntax-tree.ts"
 import { namedFunctionsIn, type NamedFunction } from "./named-functions.ts"
 import { insertProbes } from "./probes.ts"
 
-export interface StudentFunction extends Pick<NamedFunction, "name" | "part" | "mentions"> {
+export interface StudentFunction extends Pick<NamedFunction, "name" | "isTopLevel" | "part" | "mentions"> {
   readonly location: Location
   /** The location of the top-level function that contains it, such as the one that returns an object of methods. */
   readonly outer: Location | undefined
@@ -57,6 +57,7 @@ export function instrumentProject(stage: Stage, sourceRoot: string): Instrumente
       const outer = named.find(({ start, end }) => start < each.start && each.end <= end)
       functions.push({
         name: each.name,
+        isTopLevel: each.isTopLevel,
         part: each.part,
         mentions: each.mentions,
         location: { file, line: each.line },

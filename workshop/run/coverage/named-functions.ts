@@ -14,7 +14,10 @@ export interface NamedFunction {
   readonly isTopLevel: boolean
   /** The names in its code, including those of methods. It may call the functions that have these names. */
   readonly mentions: ReadonlySet<string>
-  /** If a feature lists it as a guard, handler or trigger, its name in `because`, such as `election.becomeLeader`. */
+  /**
+   * If a feature lists it as a guard, handler or trigger, its name in `because`, such as `election.becomeLeader`. If
+   * the feature's name is computed, this is only the end: `.becomeLeader`.
+   */
   readonly part: string | undefined
 }
 
@@ -38,7 +41,7 @@ export function namedFunctionsIn(program: Program): readonly NamedFunction[] {
         start: definition.start,
         end: definition.end,
         isTopLevel: !isMember && !isNested,
-        mentions: new Set(descendantsOf(definition).map(mentionedBy)),
+        mentions: new Set(descendantsOf(definition.body).map(mentionedBy)),
         part: listed.get(isMember ? definition : nameOf(name)),
       })
     }
@@ -78,10 +81,11 @@ function listedParts(program: Program): ReadonlyMap<AnyNode | string, string> {
     const featureName = fields.get("name")
     if (!featureName) continue
 
+    const prefix = featureName.type === "Literal" ? nameOf(featureName) : ""
     for (const table of tables.map((name) => fields.get(name))) {
       if (table?.type !== "ObjectExpression") continue
       for (const [key, value] of fieldsOf(table)) {
-        parts.set(value.type === "Identifier" ? value.name : value, `${nameOf(featureName)}.${key}`)
+        parts.set(value.type === "Identifier" ? value.name : value, `${prefix}.${key}`)
       }
     }
   }

@@ -30,19 +30,23 @@ export function insertProbes(text: string, program: Program, first: number): Pro
 
     for (const node of childrenOf(parent).toSorted((a, b) => a.start - b.start)) {
       const isBranch = branches.includes(node)
-      if (!isBranch && !resumptions.includes(node)) {
-        visit(node)
-        continue
+      let closing = ""
+
+      if (isBranch || resumptions.includes(node)) {
+        // A server that a test starts as a program has no recorder, so the call is optional.
+        const probe = `globalThis.${probeName}?.(${first + offsets.length})`
+        offsets.push(node.start)
+
+        const insertion = isBranch ? wrapping(node, probe) : prefixing(node, probe)
+        insert(insertion.at, insertion.opening)
+        closing = insertion.closing
       }
 
-      // A server that a test starts as a program has no recorder, so the call is optional.
-      const probe = `globalThis.${probeName}?.(${first + offsets.length})`
-      offsets.push(node.start)
-
-      const { at, opening, closing } = isBranch ? wrapping(node, probe) : prefixing(node, probe)
-      insert(at, opening)
       visit(node)
-      insert(node.end, closing)
+
+      // If a probe's bracket ended a statement that has no semicolon, a next line such as `[a, b] = …` would join it.
+      const lacksSemicolon = mayEndInExpression(node, parent) && text[node.end - 1] !== ";"
+      if (lacksSemicolon || closing !== "") insert(node.end, (lacksSemicolon ? ";" : "") + closing)
     }
   }
 
@@ -80,6 +84,20 @@ const isLoop = (node: AnyNode) =>
   node.type === "WhileStatement" ||
   node.type === "DoWhileStatement"
 
+const statementsWithExpression: readonly string[] = [
+  "ExpressionStatement",
+  "ReturnStatement",
+  "ThrowStatement",
+  "VariableDeclaration",
+  "PropertyDefinition",
+  "ExportDefaultDeclaration",
+]
+
+function mayEndInExpression(node: AnyNode, parent: AnyNode): boolean {
+  const isInHeadOfLoop = isLoop(parent) && parent.body !== node
+  return statementsWithExpression.includes(node.type) && !isInHeadOfLoop
+}
+
 /** The code to insert at the offset `at`, and the code to insert after the node. */
 interface Insertion {
   readonly at: number
@@ -89,7 +107,8 @@ interface Insertion {
 
 function wrapping({ type, start }: AnyNode, probe: string): Insertion {
   if (type === "BlockStatement") return { at: start + 1, opening: `${probe};`, closing: "" }
-  if (type.endsWith("Statement")) return { at: start, opening: `{${probe};`, closing: "}" }
+  if (type.endsWith("Statement") || type === "VariableDeclaration")
+    {return { at: start, opening: `{${probe};`, closing: "}" }}
   return { at: start, opening: `(${probe},`, closing: ")" }
 }
 

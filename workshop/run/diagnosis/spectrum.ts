@@ -14,11 +14,19 @@ export function functionsRunIn({ coverage, failure }: TestOutcome): readonly Stu
   return [...new Set(owners)]
 }
 
+/** Whether a function is the guard, handler or trigger that has this name in `because`. */
+export const isPart = ({ part }: StudentFunction, name: string): boolean => part !== undefined && name.endsWith(part)
+
 /** Whether a function is a guard, handler or trigger that ran on the way to a failure, but returned nothing. */
-export function wasIdleIn({ failure }: TestOutcome, { part }: StudentFunction): boolean {
-  // If a test calls a part directly, there is no step whose `because` could say that the part has acted.
-  const { events = [], acted = [] } = failure?.callTrace ?? {}
-  return part !== undefined && events.length > 0 && !acted.includes(part)
+export function wasIdleIn(test: TestOutcome, ran: StudentFunction): boolean {
+  const { kind, callTrace } = test.failure ?? {}
+  if (ran.part === undefined || !callTrace) return false
+
+  // `because` lists what a part has returned to a step. It cannot tell us about a part that threw or never returned, or
+  // about one that a test or another function has called directly.
+  const hasFinishedSteps = kind === "wrong-result" && callTrace.events.length > 0
+  const isAlsoHelper = ran.isTopLevel && functionsRunIn(test).some(({ mentions }) => mentions.has(ran.name))
+  return hasFinishedSteps && !isAlsoHelper && !callTrace.acted.some((name) => isPart(ran, name))
 }
 
 /**

@@ -104,14 +104,16 @@ test("a trigger that makes the log grow for ever is named, with the step that st
   expect(named).toContain("function enterJoint")
 })
 
-test("an infinite loop in a helper has its scenario and its line", async () => {
+test("an infinite loop has its scenario and its line, although the function that it calls is busier", async () => {
   const mistake = {
     find: "  const next = node.nextIndex[peer] ?? 1\n",
-    replace: "  let next = 0\n  while (next < 1) next *= 2\n",
+    replace:
+      "  let next = 0\n  while (next < 1) next *= [0, 0, 0].flatMap(() => heartbeats({ ...node, nextIndex: {} })).length\n",
   }
   const { screen, named } = await failureOf(["5c.5"], mistake)
 
   expect(screen).toMatch(/event heartbeatTimeout .*did not return: an infinite loop/)
+  expect(screen).not.toContain("returned nothing")
   expect(named).toContain("while (next < 1)")
 })
 

@@ -41,3 +41,14 @@ test("a list of steps loses whole steps, and another block gets the lines that t
   expect(linesAt(7)).toEqual(["rule 1 …", "start", "… 1 more line …", "b1", "b2", "b3", "last"])
   expect(linesAt(6)).toEqual(["rule 1", "rule 2", "rule 3", "start", "… 2 more lines …", "last"])
 })
+
+test("a screen that is too small for every block's minimum keeps the fixed blocks and the last one", () => {
+  const blocks = [
+    block(["rule 1", "rule 2"], { minLines: 1, weight: 0.1 }),
+    block(["event 1", "event 2"]),
+    block(["got 1", "got 2", "got 3"], { minLines: 2 }),
+    block(["next", "hint 1", "hint 2"], { minLines: 2, weight: 0.7 }),
+  ]
+
+  expect(fit(blocks, 4).lines.map(stripVTControlCharacters)).toEqual(["event 1", "event 2", "got 1 …", "next …"])
+})

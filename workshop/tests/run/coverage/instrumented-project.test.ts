@@ -35,6 +35,8 @@ test.each([
   "function f() { let n = 0; outer: for (const a of [1, 2]) for (;;) { n += a; continue outer }\ndo n++\nwhile (n < 5)\nswitch (n) { case 4: case 5: n *= 2; default: n++ } return n }\nf()",
   "function* g(a: boolean) { try { a ? yield 1 : yield 2; throw 3 } catch (e) { yield e } }\n[...g(true), ...g(false)]",
   "function f(a: boolean) { if (a) return g()\nfunction g() { return 1 }\nif (!a) {} type T = 1\nreturn 2 }\n[f(true), f(false)]",
+  "const all: number[] = []\nconst add = (n: number) => all.push(n) as number\n(Array.of(1, 2)).forEach(add)\nall",
+  "function f(a: boolean) { if (a) var b = 1\nfor (var i = 0; i < 2; i++) var c = i\nreturn [b, c] }\nf(true)",
 ])("probes do not change the result or the lines of %s", (text) => {
   const probed = instrumented(text).text ?? ""
 
