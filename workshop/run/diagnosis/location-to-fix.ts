@@ -1,4 +1,4 @@
-/** Says where a student should look for a mistake. A wrong line is worse than none, so a line needs evidence. */
+/** Says where a student should look for a mistake. A wrong line misleads, so an uncertain one is marked as a guess. */
 import { isGiven, workingFolderOf } from "../../course/project-files.ts"
 import { root } from "../../lib/root.ts"
 import { isWrong, type TestOutcome, type SuiteOutcome } from "../outcome.ts"
@@ -8,13 +8,19 @@ import { findSuspects } from "./suspects.ts"
 import { mostSuspicious } from "./spectrum.ts"
 import { formatLocation, isSameLocation, type Location } from "../../lib/location.ts"
 
-/** Where to look first. If another function in that file is almost as likely, `otherLine` is its line. */
+/** Where to look first. */
 export interface LocationToFix extends Location {
+  /** Whether the evidence also fits other functions, so that the student should not rely on the line. */
+  readonly isGuess?: boolean
+  /** The line of the next most likely function, if that is almost as likely and is in the same file. */
   readonly otherLine?: number | undefined
 }
 
-export const formatLocationToFix = (location: LocationToFix): string =>
-  formatLocation(location) + (location.otherLine === undefined ? "" : ` or ${location.otherLine}`)
+/** Formats a location, with a question mark if it is a guess: `projects/04-the-log/index.ts:41 or 22?`. */
+export function formatLocationToFix(location: LocationToFix): string {
+  const other = location.otherLine === undefined ? "" : ` or ${location.otherLine}`
+  return formatLocation(location) + other + (location.isGuess ? "?" : "")
+}
 
 /**
  * Returns the line that threw, the stub that was reached, or the function that a wrong result most likely comes from.
@@ -47,8 +53,8 @@ export function locationToFix(outcome: SuiteOutcome, test: TestOutcome, sourceRo
   // The branch that throws runs only in the failing tests, so the coverage would lead back to the `throw`.
   const [first, second] = isWrong(test) && !isDeliberate ? mostSuspicious(outcome, test, suspects) : []
   if (first) {
-    const isInSameFile = second?.location.file === first.location.file
-    return isInSameFile ? { ...first.location, otherLine: second.location.line } : first.location
+    const otherLine = second?.location.file === first.location.file ? second.location.line : undefined
+    return { ...first.location, otherLine, isGuess: second !== undefined || suspects.length !== 1 }
   }
 
   // There is no coverage of a project in Python or Go, or of a server that runs as a program.

@@ -31,19 +31,16 @@ export function wasIdleIn(test: TestOutcome, ran: StudentFunction): boolean {
 
 /**
  * How much more likely a function is to have the mistake if the broken rule is its job, or if it is a helper of such a
- * function, and how much less if it has returned nothing. These numbers, and the three below, were chosen on the listed
+ * function, and how much less if it has returned nothing. These numbers, and the two below, were chosen on the listed
  * half of the benchmark of diagnosis.
  */
 const factors = { isSuspect: 2, isHelper: 1.85, wasIdle: 0.95 }
 
-/** If few tests fail, the coverage says little, and the caller is a safer guess than any one of its helpers. */
-const minScoreOfHelper = 0.5
+/** A function with a lower score than this is named only after the one whose job the broken rule is. */
+const minScoreToOverrule = 0.6
 
 /** A function is almost as likely as the first if its score is at least this share of the first's. */
 const closeShare = 0.87
-
-/** If more functions than this are almost equally likely, the coverage cannot tell them apart. */
-const maxClose = 6
 
 /**
  * Returns the function that most likely has the mistake, followed by those that are almost as likely. The list is empty
@@ -76,7 +73,7 @@ export function mostSuspicious(
     if (each.name === "constructor") return { each, score }
 
     if (isSuspect(each)) score *= factors.isSuspect
-    else if (helpers.has(each) && score >= minScoreOfHelper) score *= factors.isHelper
+    else if (helpers.has(each)) score *= factors.isHelper
     if (wasIdleIn(test, each)) score *= factors.wasIdle
     return { each, score }
   })
@@ -85,7 +82,12 @@ export function mostSuspicious(
   const ranked = scored.toSorted((a, b) => b.score - a.score || b.each.probes.length - a.each.probes.length)
   const best = ranked[0]?.score ?? 0
   const close = ranked.filter(({ score }) => score >= closeShare * best).map(({ each }) => each)
-  return close.length > maxClose ? [] : close
+
+  // If few tests fail, the coverage says little. So if the other evidence leaves one suspect, that one is always named.
+  const [first] = close
+  const onlySuspect = suspects.length === 1 ? ranked.find(({ each }) => isSuspect(each))?.each : undefined
+  if (!first || !onlySuspect || first === onlySuspect) return close
+  return scoreOf(first) >= minScoreToOverrule ? [first, onlySuspect] : [onlySuspect, first]
 }
 
 /** The functions among `all` that the callers may call, directly or through others. */

@@ -127,6 +127,7 @@ export function formatFigures(diagnoses: readonly Diagnosis[]): string {
     `rule right ${share(({ isRuleRight }) => isRuleRight)}`,
     `location right ${share(({ locationIs }) => locationIs === "right")}`,
     `wrong function ${share(({ locationIs }) => locationIs === "wrong")}`,
+    `wrong without a question mark ${share(({ locationIs, isGuess }) => locationIs === "wrong" && !isGuess)}`,
     `scenario of ${median(scenarioLengths)} lines (at most ${Math.max(...scenarioLengths)})`,
   ].join(", ")
 }

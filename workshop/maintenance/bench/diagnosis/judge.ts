@@ -21,6 +21,8 @@ export interface Diagnosis {
   /** Whether it shows a rule that the bug breaks, and at most one other. */
   readonly isRuleRight: boolean
   readonly locationIs: "right" | "wrong" | "only a file"
+  /** Whether the screen marks the line as a guess. */
+  readonly isGuess: boolean
   /** The lines of the scenario. */
   readonly scenarioLength: number
 }
@@ -65,6 +67,7 @@ export function judgeDiagnosis(outcome: SuiteOutcome, bug: Bug, work: PlantedWor
     location,
     isRuleRight: rules.length <= maxRulesShown && rules.some((rule) => bug.breaks.includes(rule)),
     locationIs: judgeLocation(location, work),
+    isGuess: location.isGuess === true,
     scenarioLength: test.failure?.scenario?.split("\n").length ?? 0,
   }
 }
