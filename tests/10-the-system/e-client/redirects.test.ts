@@ -80,27 +80,36 @@ group("10e", "The client", () => {
     await Promise.all([run(3, true), run(1, true), run(1, false)])
   })
 
-  test("10e.34", [51], "the client gets past servers that redirect to a leader that is gone", async ({ after }) => {
-    const run = async (roles: readonly string[]): Promise<void> => {
-      const gone = { host: "127.0.0.1", port: await freePort() }
-      const start = async (role: string) => {
-        if (role === "gone") return gone
+  // A client without this optional rule makes the test wait for its time limit, so it counts as slow.
+  const slow = { weight: 10 }
 
-        const address = { ...gone, port: await freePort() }
-        const script = role === "leads" ? withSessions(() => ":1\r\n") : () => moved(gone)
-        await ScriptedServer.start(after, script, address.port, address.host)
-        return address
+  test(
+    "10e.34",
+    [51],
+    "the client gets past servers that redirect to a leader that is gone",
+    slow,
+    async ({ after }) => {
+      const run = async (roles: readonly string[]): Promise<void> => {
+        const gone = { host: "127.0.0.1", port: await freePort() }
+        const start = async (role: string) => {
+          if (role === "gone") return gone
+
+          const address = { ...gone, port: await freePort() }
+          const script = role === "leads" ? withSessions(() => ":1\r\n") : () => moved(gone)
+          await ScriptedServer.start(after, script, address.port, address.host)
+          return address
+        }
+
+        const client = connectClient(after, { addresses: await Promise.all(roles.map(start)) })
+        const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
+        matches(
+          await awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf)),
+          integer(1),
+          scenario,
+        )
       }
 
-      const client = connectClient(after, { addresses: await Promise.all(roles.map(start)) })
-      const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
-      matches(
-        await awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf)),
-        integer(1),
-        scenario,
-      )
-    }
-
-    await Promise.all([run(["outdated", "leads", "gone"]), run(["outdated", "outdated", "leads", "gone"])])
-  })
+      await Promise.all([run(["outdated", "leads", "gone"]), run(["outdated", "outdated", "leads", "gone"])])
+    },
+  )
 })

@@ -179,8 +179,8 @@ export class RandomWalk {
   }
 
   /** Adds a line to the trace that says what the test is about to do. */
-  note(text: string): void {
-    this.#trace.note(() => text)
+  note(formatLine: () => string): void {
+    this.#trace.note(formatLine)
   }
 
   /** Rethrows a failure with the walk's trace, as a failure of its last step. */

@@ -217,7 +217,7 @@ export function checkInterleavings(name: keyof typeof activities, addModels: Add
       try {
         becomeLeader(walk, followers)
         for (const { description, play } of phases) {
-          walk.note(`with the chapters ${show(chapters)}, the next phase is: ${description}`)
+          walk.note(() => `with the chapters ${show(chapters)}, the next phase is: ${description}`)
           play(walk, followers)
           walk.handle({ type: "heartbeatTimeout" }) // many rules let a leader wait for the next heartbeat
           afterPhase?.()
