@@ -118,7 +118,7 @@ export function formatReaction(before: unknown, reaction: Reaction): string {
   const shown = changes.length > maxChanges ? [...changes.slice(0, maxChanges), "…"] : changes
   const clauses = [changes.length === 0 ? "changes no field" : `sets ${shown.join(", ")}`]
   if (others.length > 0) clauses.push(`returns ${abridged(others, formatEffect)}`)
-  if (messages.length > 0) clauses.push(`sends ${formatMessages(messages)}`)
+  if (messages.length > 0) clauses.push(`sends ${formatMessages(messages, after)}`)
   return clauses.join("; ")
 }
 
@@ -138,10 +138,13 @@ function formatEffect(effect: Typed): string {
 const decisiveFields = ["success", "voteGranted", "prevLogIndex", "round", "offset", "done", "received", "installed"]
 
 /** Lists messages, with those that differ only in their receivers together: `Confirm (round 2) to n2 n3`. */
-function formatMessages(messages: readonly Readonly<Record<string, unknown>>[]): string {
+function formatMessages(messages: readonly Readonly<Record<string, unknown>>[], sender: unknown): string {
+  const currentTerm = isRecord(sender) ? sender["currentTerm"] : undefined
+
   const receivers = new Map<string, unknown[]>()
   for (const message of messages) {
     const details = decisiveFields.filter((key) => key in message).map((key) => `${key} ${formatBriefly(message[key])}`)
+    if (message["term"] !== currentTerm) details.unshift(`term ${formatBriefly(message["term"])}`)
     if (Array.isArray(message["entries"])) details.push(formatEntryCount(message["entries"].length))
 
     const text = String(message["type"]) + (details.length === 0 ? "" : ` (${details.join(", ")})`)

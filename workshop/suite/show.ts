@@ -16,6 +16,19 @@ function format(value: unknown, how: InspectOptions): string {
   return text.length > maxCharacters ? text.slice(0, maxCharacters) + " …" : text
 }
 
+/** A text that is shown as it is, without quotes. */
+class Verbatim {
+  readonly #text: string
+
+  constructor(text: string) {
+    this.#text = text
+  }
+
+  [inspect.custom](): string {
+    return this.#text
+  }
+}
+
 /**
  * Returns a copy of a value in which byte arrays print as text: `bytes "$2\r\nhi\r\n"` is more readable than a list of
  * numbers.
@@ -25,24 +38,26 @@ function withText(value: unknown, depth: number): unknown {
     const text = JSON.stringify(Buffer.from(value.subarray(0, options.maxStringLength)).toString("latin1"))
     const more = value.length - options.maxStringLength
     const rest = more > 0 ? `... ${more} more` : ""
-    return { [inspect.custom]: () => `bytes ${text}${rest}` }
+    return new Verbatim(`bytes ${text}${rest}`)
   }
 
   if (depth === 0 || typeof value !== "object" || value === null) return value
-  if (Array.isArray(value)) return withoutEmptyRuns(value.map((item) => withText(item, depth - 1)))
+  if (Array.isArray(value)) return withoutEmptyRuns(value).map((item) => withText(item, depth - 1))
   if (Object.getPrototypeOf(value) !== Object.prototype) return value
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withText(item, depth - 1)]))
 }
+
+const isEmptyArray = (item: unknown): boolean => Array.isArray(item) && item.length === 0
 
 /** A run of empty arrays is abridged if it has at least this many. */
 const minRunLength = 4
 
 /**
- * Replaces each run of empty arrays by a text such as `<60 × []>`. Most buckets of project 1's store are empty, and
- * they would hide the few that are not.
+ * Replaces each run of arrays that are empty, or hold only empty arrays, by a text such as `<60 empty>`. Most buckets
+ * of project 1's store are empty, and they would hide the few that are not.
  */
 function withoutEmptyRuns(items: readonly unknown[]): readonly unknown[] {
-  const isEmpty = (item: unknown): boolean => Array.isArray(item) && item.length === 0
+  const isEmpty = (item: unknown): boolean => Array.isArray(item) && item.every(isEmptyArray)
   if (!items.some(isEmpty)) return items
 
   const abridged: unknown[] = []
@@ -52,7 +67,7 @@ function withoutEmptyRuns(items: readonly unknown[]): readonly unknown[] {
     while (isEmpty(items[at + length])) length++
 
     const isRun = length >= minRunLength
-    abridged.push(isRun ? { [inspect.custom]: () => `<${length} × []>` } : items[at])
+    abridged.push(isRun ? new Verbatim(`<${length} empty>`) : items[at])
     at += isRun ? length : 1
   }
   return abridged

@@ -11,7 +11,7 @@ interface ReportLine {
   readonly isEssential: boolean
 }
 
-/** A longer list is likely to be cut off. It comes from many calls, so its order would say little anyway. */
+/** A longer list would crowd out the scenario. It comes from many calls, so its order would say little anyway. */
 const maxInOrder = 10
 
 /**
@@ -36,10 +36,8 @@ export function describeFunctionsRun(outcome: SuiteOutcome, test: TestOutcome): 
     add("", active)
   } else {
     const scoreOf = coverageScoresIn(outcome, test)
-    add(
-      "the most suspicious first: ",
-      active.toSorted((a, b) => scoreOf(b) - scoreOf(a)),
-    )
+    const ranked = active.toSorted((a, b) => scoreOf(b) - scoreOf(a))
+    add(`the most suspicious of ${active.length}: `, ranked.slice(0, maxInOrder))
   }
   add("returned nothing: ", idle)
   add("never runs, as nothing calls or registers it: ", unused)

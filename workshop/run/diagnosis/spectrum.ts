@@ -52,8 +52,11 @@ export function mostSuspicious(
   test: TestOutcome,
   suspects: readonly Location[],
 ): readonly StudentFunction[] {
-  const isSuspect = ({ location, outer }: StudentFunction): boolean =>
-    suspects.some((suspect) => isSameLocation(suspect, location) || isSameLocation(suspect, outer))
+  const isSuspect = ({ name, location, outer }: StudentFunction): boolean => {
+    // A skeleton's constructor cites all the rules of its class, although it is the methods that have to keep them.
+    if (name === "constructor") return false
+    return suspects.some((suspect) => isSameLocation(suspect, location) || isSameLocation(suspect, outer))
+  }
 
   // Coverage cannot point to a function that never runs.
   const unused = test.coverage?.functions.filter((each) => each.isUnused && isSuspect(each)) ?? []
@@ -69,9 +72,6 @@ export function mostSuspicious(
 
   const scored = ran.map((each) => {
     let score = scoreOf(each)
-    // A skeleton's constructor cites all the rules of its class, although it is the methods that have to keep them.
-    if (each.name === "constructor") return { each, score }
-
     if (isSuspect(each)) score *= factors.isSuspect
     else if (helpers.has(each)) score *= factors.isHelper
     if (wasIdleIn(test, each)) score *= factors.wasIdle

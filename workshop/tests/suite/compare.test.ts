@@ -133,6 +133,6 @@ test("a difference in a mostly empty table is shown without the empty buckets", 
   })
   const [expected, got] = describeDifference(storeWith("15"), storeWith("17"), false)
 
-  expect(expected).toMatch(/^store\[16\]: \[ \[ 'n', '17' \] \]\nin .*\[ <16 × \[\]>, .* <47 × \[\]> \]/)
+  expect(expected).toMatch(/^store\[16\]: \[ \[ 'n', '17' \] \]\nin .*\[ <16 empty>, .* <47 empty> \]/)
   expect(got).toMatch(/^store\[16\]: \[ \[ 'n', '15' \] \]\n/)
 })
