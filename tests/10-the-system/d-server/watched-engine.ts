@@ -283,8 +283,9 @@ export class WatchedEngine {
     const names = inputs.map((input) => (input.type === "giveUp" ? "giveUp" : nameOf(input)))
     this.#recordReaction(`handleAll(${abridged(names, String)})`)
 
-    if (this.#state !== "running")
+    if (this.#state !== "running") {
       this.#noteProblem(ruleFor[this.#state], `no input for a ${this.#state} replica`, "a call of handleAll")
+    }
     if (this.#isInCall) {
       this.#noteProblem(26, "the input to be queued", `a call of handleAll inside \`${this.actions.at(-1)}\``)
     }

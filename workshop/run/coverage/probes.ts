@@ -107,8 +107,9 @@ interface Insertion {
 
 function wrapping({ type, start }: AnyNode, probe: string): Insertion {
   if (type === "BlockStatement") return { at: start + 1, opening: `${probe};`, closing: "" }
-  if (type.endsWith("Statement") || type === "VariableDeclaration")
-    {return { at: start, opening: `{${probe};`, closing: "}" }}
+  if (type.endsWith("Statement") || type === "VariableDeclaration") {
+    return { at: start, opening: `{${probe};`, closing: "}" }
+  }
   return { at: start, opening: `(${probe},`, closing: ")" }
 }
 
