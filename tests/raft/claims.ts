@@ -17,9 +17,6 @@ export interface RowOutcome {
   readonly event?: RaftEvent
   readonly state: RaftNode
   readonly effects: readonly Effect[]
-  /** The guards, handlers and triggers that acted in the last step. */
-  readonly because?: readonly string[]
-  /** Describes the server and the events, for a failure message. */
 }
 
 /** One assertion of a row. It is checked with `matches`, so `got` may have fields that `expected` does not mention. */

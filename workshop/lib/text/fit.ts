@@ -29,7 +29,7 @@ const maxLinesPerStep = 3
  * A block for a list of steps, each of which may take several lines. It loses whole steps: first the oldest ones after
  * the start, and then lines of the start. The last step is what led to the failure, so it is only truncated.
  */
-export function stepsBlock(steps: readonly (readonly string[])[], { indent = 0, minLines = 3, weight = 1 }): Block {
+export function stepsBlock(steps: readonly Step[], { indent = 0, minLines = 3, weight = 1 }): Block {
   const omission = (omitted: number): string => " ".repeat(indent) + dim(`… ${count(omitted, "more line")} …`)
   const [first = [], ...later] = steps
   const all = steps.flat()
@@ -37,22 +37,40 @@ export function stepsBlock(steps: readonly (readonly string[])[], { indent = 0, 
   const shortenedTo = (size: number): readonly string[] => {
     if (size >= all.length) return all
 
-    // Keep as many of the latest steps as fit below the start and the line that says what is left out.
-    const latest: (readonly string[])[] = []
-    for (const step of later.toReversed().map((lines) => block(lines).shortenedTo(maxLinesPerStep))) {
-      if (first.length + 1 + step.length + latest.flat().length > size) break
-      latest.unshift(step)
-    }
-    if (latest.length === later.length && later.length > 0) return [...first, ...latest.flat()]
-    if (latest.length > 0) return [...first, omission(later.length - latest.length), ...latest.flat()]
+    const roomForSteps = size - first.length - 1 // one line says what is left out
+    const latest = latestThatFit(later, roomForSteps)
+    if (latest.length === 0) return startAndLastStep(first, later, size)
 
-    // The first line has the block's label, so it stays.
-    const last = later.at(-1) ?? []
-    const start = block(first).shortenedTo(Math.max(Math.min(1, size), size - last.length))
-    const marked = later.length > 1 && start.length === first.length ? withEllipsisAtEnd(start) : start
-    return [...marked, ...block(last).shortenedTo(size - start.length)]
+    const omitted = later.length - latest.length
+    return [...first, ...(omitted > 0 ? [omission(omitted)] : []), ...latest.flat()]
   }
   return { size: all.length, minLines, weight, shortenedTo }
+}
+
+/** The lines of one step. */
+type Step = readonly string[]
+
+function latestThatFit(steps: readonly Step[], room: number): readonly Step[] {
+  const latest: Step[] = []
+  for (const step of steps.toReversed()) {
+    const lines = block(step).shortenedTo(maxLinesPerStep)
+    if (latest.flat().length + lines.length > room) break
+    latest.unshift(lines)
+  }
+  return latest
+}
+
+/** The shortest form of a list of steps. Its first line has the block's label, so that line always stays. */
+function startAndLastStep(first: Step, later: readonly Step[], size: number): readonly string[] {
+  if (size === 0) return []
+
+  const last = later.at(-1) ?? []
+  const start = block(first).shortenedTo(Math.max(1, size - last.length))
+  const end = block(last).shortenedTo(size - start.length)
+
+  // A start that has been cut already ends in an ellipsis.
+  const needsEllipsis = later.length > 1 && start.length === first.length
+  return [...(needsEllipsis ? withEllipsisAtEnd(start) : start), ...end]
 }
 
 /** An empty line. It is dropped when the other blocks are down to two or three lines. */
