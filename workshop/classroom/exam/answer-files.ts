@@ -10,8 +10,8 @@ import { formatList, oneLine } from "../../lib/text/style.ts"
 import { rightAnswers } from "../../exam/grading.ts"
 import { answerFieldsOf, pointsField, type ExamAnswers, type ExamQuestion } from "../../exam/questions.ts"
 import { formatCsv, parseCsv, readText } from "../csv.ts"
-import { formatPerson } from "../grade/person.ts"
-import { headings } from "./class-list.ts"
+import { formatPerson } from "../people/person.ts"
+import { headings } from "../people/class-list.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
 
 /** The contents of one row of a table, or of one text file. */

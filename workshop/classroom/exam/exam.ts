@@ -10,7 +10,7 @@ import { messageOf } from "../../lib/text/style.ts"
 import { createPaperMaker, planExam, randomFor, type ExamChoice } from "../../exam/exam-paper.ts"
 import { question, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
-import { formatPerson, person, type Person } from "../grade/person.ts"
+import { formatPerson, person, type Person } from "../people/person.ts"
 
 /** One student's exam paper. Its `code` is printed on each page, and says which paper a set of answers is for. */
 const paper = person.extend({ code: z.string(), questions: z.array(question).readonly() })

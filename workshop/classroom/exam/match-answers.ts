@@ -4,7 +4,7 @@
  */
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { ExamAnswers } from "../../exam/questions.ts"
-import { findPeople, foldCase, formatPerson } from "../grade/person.ts"
+import { findPeople, foldCase, formatPerson } from "../people/person.ts"
 import type { AnswerEntry } from "./answer-files.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
 

@@ -11,7 +11,7 @@ import { findItem } from "../../exam/bank/topics.ts"
 import type { OwnQuestions } from "../../exam/exam-paper.ts"
 import { ownChange, ownExplanation } from "../../exam/questions.ts"
 import { readText } from "../csv.ts"
-import { questionsFile } from "../grade/private-files.ts"
+import { questionsFile } from "../grade/settings/private-files.ts"
 
 const ids = flaws.map(({ id }) => id)
 const flaw = z

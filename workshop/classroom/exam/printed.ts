@@ -22,7 +22,7 @@ import {
 import { sheetView } from "../../exam/views/sheet.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { count } from "../../lib/text/style.ts"
-import { formatPerson } from "../grade/person.ts"
+import { formatPerson } from "../people/person.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
 
 const ruledLines: AnswerFieldView = (_, lines) =>

@@ -7,7 +7,7 @@ import { join } from "node:path"
 import * as z from "zod"
 import { writeAtomically } from "../../lib/files.ts"
 import { formatJson } from "../../lib/text/style.ts"
-import { person, type Person } from "./person.ts"
+import { person, type Person } from "../people/person.ts"
 import { matchLists } from "./student-folders.ts"
 
 /**

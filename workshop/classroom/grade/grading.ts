@@ -9,13 +9,13 @@ import { messageOf } from "../../lib/text/style.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { NotGraded } from "../../run/time/watchdog.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
-import { extensionsOf, toVersion, versionThatCounts, withExtensions } from "./lateness.ts"
-import { markOf, worthOf, type Scheme } from "./marks.ts"
-import { personOf, type Person } from "./person.ts"
+import { extensionsOf, toVersion, versionThatCounts, withExtensions } from "./score/lateness.ts"
+import { markOf, worthOf, type Scheme } from "./score/points.ts"
+import { personOf, type Person } from "../people/person.ts"
 import type { WithFolderName } from "./student-folders.ts"
-import { requireUsefulFiles } from "./private-tests.ts"
-import { addsTests, nothingPrivate, type PrivateFolder } from "./private.ts"
-import { readSubmission, type Submission, type SubmittedFiles } from "./read-submission.ts"
+import { requireUsefulFiles } from "./run/private-tests.ts"
+import { addsTests, nothingPrivate, type PrivateFolder } from "./settings/private.ts"
+import { readSubmission, type Submission, type SubmittedFiles } from "./collect/read-submission.ts"
 import {
   isGraded,
   readRecord,
@@ -26,9 +26,9 @@ import {
   type StageRecord,
   type StageResult,
   type SubmittedVersion,
-} from "./record.ts"
-import { withPublicMessages } from "./secrets.ts"
-import { NeedsTrust, SubmissionGrader, type GraderOptions } from "./submission-grader.ts"
+} from "./run/test-records.ts"
+import { withPublicMessages } from "./run/secrets.ts"
+import { NeedsTrust, SubmissionGrader, type GraderOptions } from "./run/submission-grader.ts"
 
 export interface GradeOptions extends Omit<GraderOptions, "trust"> {
   readonly submissions: readonly (Submission & WithFolderName)[]

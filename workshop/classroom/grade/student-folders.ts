@@ -2,8 +2,8 @@
  * Gives each student a folder for their results, and finds it again in later runs. This needs a way to recognize the
  * same student in two lists, which is also used for class lists and exams.
  */
-import { compareIds, foldCase, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
-import { allRecords, studentFolderNamesIn } from "./record.ts"
+import { compareIds, foldCase, formatPerson, hasMoodleId, toFolderName, type Person } from "../people/person.ts"
+import { allRecords, studentFolderNamesIn } from "./run/test-records.ts"
 
 export interface WithFolderName {
   /** The name of the student's folders in `records/` and `students/`, below the output folder. */

@@ -1,5 +1,5 @@
 /** Formats the results of `workshop together` as a page for a projector. */
-import { formatPage } from "../grade/html-reports.ts"
+import { formatPage } from "../grade/out/report.ts"
 import { inAnotherLanguage, type StudentOutcome } from "./together.ts"
 import { html } from "../../web/markup.ts"
 

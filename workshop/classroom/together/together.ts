@@ -13,7 +13,7 @@ import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import { codeSourceForTool, referenceSource, subjectFromFiles } from "../../run/code-source.ts"
 import { requireOwnCode } from "../../run/own-code.ts"
 import { isStarted, UnfinishedWork } from "../../run/progress.ts"
-import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/read-submission.ts"
+import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/collect/read-submission.ts"
 import type { ClusterTrial, TrialVerdict } from "./trial.ts"
 
 /** The result for a student's server: a violation, or the reason why the fuzzer did not run. */

@@ -3,15 +3,15 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { compareWithClassList } from "../../classroom/grade/absent.ts"
 import { editedCopiesIn } from "../../classroom/grade/edited-grades.ts"
-import type { Scheme } from "../../classroom/grade/marks.ts"
-import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
-import { addsTests, type PrivateFolder } from "../../classroom/grade/private.ts"
+import type { Scheme } from "../../classroom/grade/score/points.ts"
+import { formatPerson, hasMoodleId, type Person } from "../../classroom/people/person.ts"
+import { addsTests, type PrivateFolder } from "../../classroom/grade/settings/private.ts"
 import {
   authorsOf,
   withoutPartners,
   type ClassSubmissions,
   type Submission,
-} from "../../classroom/grade/read-submission.ts"
+} from "../../classroom/grade/collect/read-submission.ts"
 import {
   commonFailureOf,
   isGraded,
@@ -21,7 +21,7 @@ import {
   type RecordedOptions,
   type StageRecord,
   type StudentRecord,
-} from "../../classroom/grade/record.ts"
+} from "../../classroom/grade/run/test-records.ts"
 import { isOptional } from "../../course/required.ts"
 import { specOf } from "../../course/spec.ts"
 import { formatProjects, stages, stagesOf, type Stage } from "../../course/stages.ts"

@@ -1,7 +1,7 @@
 /** The command `workshop together`. `classroom/together/` runs the clusters. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
+import { findSubmissions } from "../../classroom/grade/collect/find-submissions.ts"
 import { describeVerdict, formatTogetherPage, resultOf, type Cluster } from "../../classroom/together/page.ts"
 import { tryTogether } from "../../classroom/together/together.ts"
 import { stateFolder } from "../../lib/root.ts"

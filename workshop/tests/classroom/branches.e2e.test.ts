@@ -3,8 +3,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
-import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
-import { readSubmission, submissionsOf } from "../../classroom/grade/read-submission.ts"
+import { findSubmissions } from "../../classroom/grade/collect/find-submissions.ts"
+import { readSubmission, submissionsOf } from "../../classroom/grade/collect/read-submission.ts"
 import { resultOf } from "../../classroom/together/page.ts"
 import {
   inAnotherLanguage,

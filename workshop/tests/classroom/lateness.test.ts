@@ -4,9 +4,9 @@
  */
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
-import { checkExtensions, extensionsOf, versionThatCounts, withExtensions } from "../../classroom/grade/lateness.ts"
-import { readScheme } from "../../classroom/grade/marks.ts"
+import { findSubmissions } from "../../classroom/grade/collect/find-submissions.ts"
+import { checkExtensions, extensionsOf, versionThatCounts, withExtensions } from "../../classroom/grade/score/lateness.ts"
+import { readScheme } from "../../classroom/grade/score/points.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const due = { 4: "2026-12-03T18:00:00Z", 5: "2026-12-10T18:00:00Z" }

@@ -1,7 +1,7 @@
 /** Tests that a record from before the renumbering keeps its meaning. */
 import { expect, test } from "vitest"
-import { formatFeedback } from "../../classroom/grade/feedback.ts"
-import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
+import { formatFeedback } from "../../classroom/grade/out/feedback.ts"
+import { allRecords, writeRecord } from "../../classroom/grade/run/test-records.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const failed = { title: "a late message", points: 1, passed: false, message: "expected: no change (rule 14)" }

@@ -4,8 +4,8 @@ import { join } from "node:path"
 import { format } from "prettier"
 import { afterAll, expect, test } from "vitest"
 import { notImplemented } from "../../../projects/not-implemented.ts"
-import { markOf, readScheme } from "../../classroom/grade/marks.ts"
-import { toTestRecord } from "../../classroom/grade/record.ts"
+import { markOf, readScheme } from "../../classroom/grade/score/points.ts"
+import { toTestRecord } from "../../classroom/grade/run/test-records.ts"
 import {
   citesOldNumbers,
   currentRules,

@@ -1,11 +1,11 @@
 /** Formats the HTML pages that `grade` writes: `report.html` for the instructor, and `wall.html` for the class. */
-import { isComplete, formatProgress } from "../../course/required.ts"
+import { isComplete, formatProgress } from "../../../course/required.ts"
 import { formatFeedback, formatTotal, requiredAndOptionalOf, formatProjectHeading } from "./feedback.ts"
-import { formatPerson } from "./person.ts"
-import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"
+import { formatPerson } from "../../people/person.ts"
+import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "../run/test-records.ts"
 import { describeLimits, formatLimit } from "./safety.ts"
-import { count } from "../../lib/text/style.ts"
-import { formatDocument, html, Markup } from "../../web/markup.ts"
+import { count } from "../../../lib/text/style.ts"
+import { formatDocument, html, Markup } from "../../../web/markup.ts"
 
 const hues = { red: 0, orange: 40, green: 130 }
 

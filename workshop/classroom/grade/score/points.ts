@@ -2,13 +2,13 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { pointsOf, splitRequired } from "../../course/required.ts"
-import { specOf } from "../../course/spec.ts"
-import { stages, type Stage } from "../../course/stages.ts"
-import { UsageError } from "../../lib/usage-error.ts"
-import type { TestRecord, Marks } from "./record.ts"
-import { limitPoints } from "./safety.ts"
-import { withoutTrivialPasses } from "./trivial-tests.ts"
+import { pointsOf, splitRequired } from "../../../course/required.ts"
+import { specOf } from "../../../course/spec.ts"
+import { stages, type Stage } from "../../../course/stages.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import type { TestRecord, Marks } from "../run/test-records.ts"
+import { limitPoints } from "../out/safety.ts"
+import { withoutTrivialPasses } from "../run/trivial-tests.ts"
 
 /** A timestamp. The time zone is required so that it means the same thing on every machine. */
 export const time = z.iso.datetime({ offset: true, error: "expected a time such as 2026-12-03T18:00:00Z" })

@@ -4,12 +4,12 @@
  */
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
-import type { Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
-import { messageOf, formatSome } from "../../lib/text/style.ts"
+import type { Stage } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { messageOf, formatSome } from "../../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type UnpackTotals, listFolder } from "./unpack.ts"
-import { hasCode, hashFiles } from "../../lib/files.ts"
-import { isSource, isWanted, limits, whyPathOrSizeIsRejected } from "../../run/sandbox/graded-files.ts"
+import { hasCode, hashFiles } from "../../../lib/files.ts"
+import { isSource, isWanted, limits, whyPathOrSizeIsRejected } from "../../../run/sandbox/graded-files.ts"
 import {
   describeIgnored,
   mapProjectFolders,
@@ -17,8 +17,8 @@ import {
   withLowerCaseCourseNames,
   type PathMapping,
 } from "./project-folders.ts"
-import type { Person } from "./person.ts"
-import type { SubmittedVersion } from "./record.ts"
+import type { Person } from "../../people/person.ts"
+import type { SubmittedVersion } from "../run/test-records.ts"
 
 /** One student's work. A pair has two of these, with the same folder. */
 export interface Submission extends Person {

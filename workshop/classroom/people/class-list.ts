@@ -2,7 +2,7 @@
 import { UsageError } from "../../lib/usage-error.ts"
 import { oneLine } from "../../lib/text/style.ts"
 import { parseCsv, readText } from "../csv.ts"
-import { formatPerson, isSamePerson, type Person } from "../grade/person.ts"
+import { formatPerson, isSamePerson, type Person } from "./person.ts"
 
 /** The headings that `grades.csv`, Gradescope, Moodle, Canvas and common forms use. */
 export const headings = {

@@ -3,10 +3,10 @@
  * them in the failure of any other. So students never get a message from a run that had private tests or seeds. Their
  * messages come from a second run, with only the public ones. See ADR 10.
  */
-import type { Stage } from "../../course/stages.ts"
-import type { TestOutcome } from "../../run/outcome.ts"
-import type { TestInfo, FailureKind } from "../../suite/protocol.ts"
-import type { ProjectFiles } from "./read-submission.ts"
+import type { Stage } from "../../../course/stages.ts"
+import type { TestOutcome } from "../../../run/outcome.ts"
+import type { TestInfo, FailureKind } from "../../../suite/protocol.ts"
+import type { ProjectFiles } from "../collect/read-submission.ts"
 import {
   isGraded,
   notPublic,
@@ -15,7 +15,7 @@ import {
   type TestRecord,
   type StageResult,
   type StudentRecord,
-} from "./record.ts"
+} from "./test-records.ts"
 import type { SubmissionGrader } from "./submission-grader.ts"
 
 /**

@@ -2,12 +2,12 @@
  * Works out a student's deadline, including extensions, and which of their submissions decides whether a project was
  * late.
  */
-import { UsageError } from "../../lib/usage-error.ts"
-import { count, formatSome } from "../../lib/text/style.ts"
-import type { Extension, Scheme } from "./marks.ts"
-import { findPeople, formatPerson } from "./person.ts"
-import { authorsOf, type ClassSubmissions, type Submission } from "./read-submission.ts"
-import type { TestRecord, StageRecord, SubmittedVersion } from "./record.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { count, formatSome } from "../../../lib/text/style.ts"
+import type { Extension, Scheme } from "./points.ts"
+import { findPeople, formatPerson } from "../../people/person.ts"
+import { authorsOf, type ClassSubmissions, type Submission } from "../collect/read-submission.ts"
+import type { TestRecord, StageRecord, SubmittedVersion } from "../run/test-records.ts"
 
 const msPerMinute = 60_000
 const minutesPerDay = 24 * 60

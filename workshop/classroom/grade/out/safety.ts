@@ -2,9 +2,9 @@
  * The score cap for a Raft that is unsafe, and the messages about it. `course/safety.ts` lists the tests that decide
  * whether it applies. See ADR 14.
  */
-import { isSafetyId, safetyTests } from "../../course/safety.ts"
-import type { TestRecord, Marks, StageRecord, StageResult } from "./record.ts"
-import { formatNumbered } from "../../lib/text/list.ts"
+import { isSafetyId, safetyTests } from "../../../course/safety.ts"
+import type { TestRecord, Marks, StageRecord, StageResult } from "../run/test-records.ts"
+import { formatNumbered } from "../../../lib/text/list.ts"
 
 /** Returns the safety tests that failed, each with its entry in `safetyTests`. */
 function failedSafetyTests(tests: readonly TestRecord[]) {

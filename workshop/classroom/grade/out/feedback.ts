@@ -1,7 +1,7 @@
 /** Formats a student's feedback as Markdown. */
-import { splitRequired, formatProgress, type RequiredAndOptional } from "../../course/required.ts"
-import { specOf, type Rule } from "../../course/spec.ts"
-import { parseStage } from "../../course/stages.ts"
+import { splitRequired, formatProgress, type RequiredAndOptional } from "../../../course/required.ts"
+import { specOf, type Rule } from "../../../course/spec.ts"
+import { parseStage } from "../../../course/stages.ts"
 import {
   commonFailureOf,
   isGraded,
@@ -10,13 +10,13 @@ import {
   type StageRecord,
   type StageResult,
   type StudentRecord,
-} from "./record.ts"
-import { describeLateness } from "./lateness.ts"
-import { roundToHundredths } from "./marks.ts"
+} from "../run/test-records.ts"
+import { describeLateness } from "../score/lateness.ts"
+import { roundToHundredths } from "../score/points.ts"
 import { formatLimit, formatLimitFeedback, formatRules } from "./safety.ts"
 import { rulesBrokenIn, causesOf, firstToFix, type Cause } from "./causes.ts"
-import { linesOf } from "../../lib/text/fit.ts"
-import { clip, formatSome } from "../../lib/text/style.ts"
+import { linesOf } from "../../../lib/text/fit.ts"
+import { clip, formatSome } from "../../../lib/text/style.ts"
 
 /** The room for the list of projects, so that it fits on a screen of 24 lines and 80 columns. */
 const screen = { lines: 22, columns: 78 }

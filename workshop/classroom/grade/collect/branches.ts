@@ -1,12 +1,12 @@
 /** Finds the submissions of a class that shares one git repository, in which each student has a branch. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import { UsageError } from "../../lib/usage-error.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
 import type { ClassSubmissions } from "./read-submission.ts"
-import { parseKit } from "../../course/sealed/kit-info.ts"
-import { kitFile } from "../../course/stages.ts"
-import { git, reasonOf, remoteRef } from "../../lib/git.ts"
-import { formatList, messageOf, oneLine } from "../../lib/text/style.ts"
+import { parseKit } from "../../../course/sealed/kit-info.ts"
+import { kitFile } from "../../../course/stages.ts"
+import { git, reasonOf, remoteRef } from "../../../lib/git.ts"
+import { formatList, messageOf, oneLine } from "../../../lib/text/style.ts"
 import { describeWorkOnMain, type Branch } from "./pushed-to-main.ts"
 
 const courseBranches = ["HEAD", "main", "master"]

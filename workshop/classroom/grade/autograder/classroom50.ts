@@ -5,12 +5,12 @@
  * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a
  * test of its own.
  */
-import { isComplete } from "../../course/required.ts"
-import { UsageError } from "../../lib/usage-error.ts"
-import { formatProjectHeading, requiredAndOptionalOf } from "./feedback.ts"
-import type { Scheme } from "./marks.ts"
-import type { StageRecord } from "./record.ts"
-import { formatLimit } from "./safety.ts"
+import { isComplete } from "../../../course/required.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { formatProjectHeading, requiredAndOptionalOf } from "../out/feedback.ts"
+import type { Scheme } from "../score/points.ts"
+import type { StageRecord } from "../run/test-records.ts"
+import { formatLimit } from "../out/safety.ts"
 
 /**
  * Reads which submission is being graded from the variables that Classroom 50's runner sets.

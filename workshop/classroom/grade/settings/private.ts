@@ -1,14 +1,14 @@
 /** Opens and validates an instructor's private folder, which `grade --private` names. */
 import { existsSync, realpathSync } from "node:fs"
 import { join } from "node:path"
-import { hashFiles, readFiles } from "../../lib/files.ts"
-import { renumberingPage } from "../../course/renumbered.ts"
-import { stages, testingStage, raftStages, type Stage } from "../../course/stages.ts"
-import { UsageError } from "../../lib/usage-error.ts"
-import { loadMutants, privateBugs } from "../../run/load-mutants.ts"
-import { problemsIn } from "../../verify/change-problems.ts"
-import { changesInDiff } from "../../verify/changes.ts"
-import { messageOf } from "../../lib/text/style.ts"
+import { hashFiles, readFiles } from "../../../lib/files.ts"
+import { renumberingPage } from "../../../course/renumbered.ts"
+import { stages, testingStage, raftStages, type Stage } from "../../../course/stages.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { loadMutants, privateBugs } from "../../../run/load-mutants.ts"
+import { problemsIn } from "../../../verify/change-problems.ts"
+import { changesInDiff } from "../../../verify/changes.ts"
+import { messageOf } from "../../../lib/text/style.ts"
 import { filesBelow, pathFrom, questionsFile, seemsMeantToCount, withImports } from "./private-files.ts"
 
 /**

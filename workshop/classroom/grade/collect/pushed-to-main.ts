@@ -1,11 +1,11 @@
 /** Finds work that was pushed to a class's `main`. Whoever cloned or pulled after that has it too. */
-import { isForwarder } from "../../course/project-files.ts"
-import { isWrittenByStudents } from "../../course/skeletons.ts"
-import { readCourseFiles } from "../../course/update/course-files.ts"
-import { versionsIn, treeOf } from "../../course/update/git-files.ts"
-import { git, remoteCommit, remoteRef, tryGit } from "../../lib/git.ts"
-import { formatList, oneLine } from "../../lib/text/style.ts"
-import { isWanted } from "../../run/sandbox/graded-files.ts"
+import { isForwarder } from "../../../course/project-files.ts"
+import { isWrittenByStudents } from "../../../course/skeletons.ts"
+import { readCourseFiles } from "../../../course/update/course-files.ts"
+import { versionsIn, treeOf } from "../../../course/update/git-files.ts"
+import { git, remoteCommit, remoteRef, tryGit } from "../../../lib/git.ts"
+import { formatList, oneLine } from "../../../lib/text/style.ts"
+import { isWanted } from "../../../run/sandbox/graded-files.ts"
 
 export interface Branch {
   readonly name: string

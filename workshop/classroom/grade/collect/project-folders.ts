@@ -1,9 +1,9 @@
 /** Finds the projects among a submission's files. Students upload them at any depth, and sometimes more than once. */
 import { posix } from "node:path"
-import { languages } from "../../course/project-files.ts"
-import { stages, type Stage } from "../../course/stages.ts"
-import { formatSome, oneLine } from "../../lib/text/style.ts"
-import { depthOf } from "../../run/sandbox/graded-files.ts"
+import { languages } from "../../../course/project-files.ts"
+import { stages, type Stage } from "../../../course/stages.ts"
+import { formatSome, oneLine } from "../../../lib/text/style.ts"
+import { depthOf } from "../../../run/sandbox/graded-files.ts"
 import type { SubmittedFile } from "./unpack.ts"
 
 /** A path prefix and its replacement, or `null` if these files are ignored. */

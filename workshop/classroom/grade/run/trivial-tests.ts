@@ -5,11 +5,11 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { groupOf } from "../../course/required.ts"
-import { folder, type Stage } from "../../course/stages.ts"
-import { memoize } from "../../lib/memoize.ts"
-import { root } from "../../lib/root.ts"
-import type { TestRecord } from "./record.ts"
+import { groupOf } from "../../../course/required.ts"
+import { folder, type Stage } from "../../../course/stages.ts"
+import { memoize } from "../../../lib/memoize.ts"
+import { root } from "../../../lib/root.ts"
+import type { TestRecord } from "./test-records.ts"
 
 const testIds = z.array(z.string())
 

@@ -1,7 +1,7 @@
 /** The files of an instructor's private folder, and which of them are used. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { dirname, join, relative, resolve } from "node:path"
-import { isWorkshopCode } from "../../run/bundle-suite.ts"
+import { isWorkshopCode } from "../../../run/bundle-suite.ts"
 
 /**
  * The file with an instructor's own exam questions. Only `exam make` reads it. It plays no part in grading projects,

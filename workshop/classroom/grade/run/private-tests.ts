@@ -1,12 +1,12 @@
 /** Validates the tests that an instructor adds to a suite. */
-import { groupOf, isOptional } from "../../course/required.ts"
-import { readSpec } from "../../course/spec.ts"
-import type { Stage } from "../../course/stages.ts"
-import { UsageError } from "../../lib/usage-error.ts"
-import { pathFrom } from "./private-files.ts"
-import { nothingPrivate, type PrivateFolder } from "./private.ts"
+import { groupOf, isOptional } from "../../../course/required.ts"
+import { readSpec } from "../../../course/spec.ts"
+import type { Stage } from "../../../course/stages.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { pathFrom } from "../settings/private-files.ts"
+import { nothingPrivate, type PrivateFolder } from "../settings/private.ts"
 import { SubmissionGrader } from "./submission-grader.ts"
-import type { TestInfo } from "../../suite/protocol.ts"
+import type { TestInfo } from "../../../suite/protocol.ts"
 
 /**
  * Checks the private test files of a project, by loading each of them on its own.

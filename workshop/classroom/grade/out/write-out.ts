@@ -1,15 +1,15 @@
 /** Writes the files in the output folder of `grade`, from the students' records. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { compareWithClassList, savedClassList } from "./absent.ts"
-import { formatReportPage, formatWallPage } from "./html-reports.ts"
+import { compareWithClassList, savedClassList } from "../absent.ts"
+import { formatReportPage, formatWallPage } from "./report.ts"
 import { formatFeedback, formatOverview, formatStageFeedback, formatProjectHeading, totalOf } from "./feedback.ts"
 import { writeGradesCsv } from "./grades-csv.ts"
-import type { Person } from "./person.ts"
-import { feedbackFolderOf, isGraded, projectsIn, type StudentRecord } from "./record.ts"
-import { forStudent } from "./secrets.ts"
-import { renumberedProjects } from "../../course/renumbered.ts"
-import { formatJson } from "../../lib/text/style.ts"
+import type { Person } from "../../people/person.ts"
+import { feedbackFolderOf, isGraded, projectsIn, type StudentRecord } from "../run/test-records.ts"
+import { forStudent } from "../run/secrets.ts"
+import { renumberedProjects } from "../../../course/renumbered.ts"
+import { formatJson } from "../../../lib/text/style.ts"
 
 /**
  * Writes the HTML report, the CSV file and each student's feedback. `isLive` adds `wall.html` and makes the pages

@@ -6,15 +6,15 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { filesIn, writeAtomically } from "../../lib/files.ts"
-import { UsageError } from "../../lib/usage-error.ts"
-import { formatJson, formatSome } from "../../lib/text/style.ts"
-import { formatCsv, type CsvRow } from "../csv.ts"
-import { compareWithClassList, savedClassList } from "./absent.ts"
-import { replaceGradesFile } from "./edited-grades.ts"
+import { filesIn, writeAtomically } from "../../../lib/files.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { formatJson, formatSome } from "../../../lib/text/style.ts"
+import { formatCsv, type CsvRow } from "../../csv.ts"
+import { compareWithClassList, savedClassList } from "../absent.ts"
+import { replaceGradesFile } from "../edited-grades.ts"
 import { totalOf } from "./feedback.ts"
-import { person, personOf, type Person } from "./person.ts"
-import { matchLists } from "./student-folders.ts"
+import { person, personOf, type Person } from "../../people/person.ts"
+import { matchLists } from "../student-folders.ts"
 import {
   classRecords,
   isGraded,
@@ -22,7 +22,7 @@ import {
   projectsIn,
   refuseOutdatedRecords,
   type StudentRecord,
-} from "./record.ts"
+} from "../run/test-records.ts"
 
 const examMarks = z.object({
   name: z.string(),

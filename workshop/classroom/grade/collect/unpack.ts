@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs"
 import { join, relative } from "node:path"
 import AdmZip from "adm-zip"
 import { list } from "tar"
-import { writeFiles } from "../../lib/files.ts"
+import { writeFiles } from "../../../lib/files.ts"
 
 export interface SubmittedFile {
   readonly path: string
