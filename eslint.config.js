@@ -128,7 +128,7 @@ const mistakes = {
 }
 
 export default defineConfig(
-  globalIgnores([".workshop", "private", "submissions"]),
+  globalIgnores([".workshop", "course*", "private", "submissions"]),
   { files: ourFiles, extends: [ourRules] },
   {
     files: ["**/*.{ts,js,cjs,mjs}"],

@@ -2,21 +2,15 @@
 import { isUtf8 } from "node:buffer"
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { parse } from "csv-parse/sync"
+import { stringify } from "csv-stringify/sync"
 import { UsageError } from "../lib/usage-error.ts"
 import { messageOf } from "../lib/text/style.ts"
 
 export type CsvRow = readonly (string | number)[]
 
-export const formatCsv = (rows: readonly CsvRow[]): string =>
-  rows.map((row) => row.map(formatCell).join(",") + "\r\n").join("")
-
-/** Escapes a CSV cell, including text that a spreadsheet would run as a formula because of its first character. */
-function formatCell(value: string | number): string {
-  const looksLikeFormula = typeof value === "string" && /^[=+\-@\t\r]/.test(value)
-  const text = looksLikeFormula ? `'${value}` : String(value)
-
-  const needsQuotes = /[",\r\n]/.test(text)
-  return needsQuotes ? `"${text.replaceAll('"', '""')}"` : text
+/** Formats a table. Text that a spreadsheet would run as a formula gets an apostrophe in front. */
+export function formatCsv(rows: readonly CsvRow[]): string {
+  return stringify([...rows], { record_delimiter: "windows", escape_formulas: true, quoted_match: /[\r\n]/ })
 }
 
 /**
@@ -46,7 +40,7 @@ function guessDelimiter(text: string): string {
   return delimiter
 }
 
-/** The apostrophe that `formatCell` puts before a formula. */
+/** The apostrophe that `formatCsv` puts before a formula. */
 const formulaEscape = /^'(?=[=+\-@])/
 
 /**

@@ -8,9 +8,30 @@ const useProgram =
 export const removedOptions: Readonly<Record<string, string>> = {
   "--mit": useProgram,
   "--check": "It is now called --test",
-  "--stages": "It is now called --projects",
   "--with-ours": "It is now called --with-reference",
   "--fields": `It belonged to --mit, which is gone too. ${useProgram}`,
+}
+
+const inSettings = (name: string): string => `Set "${name}" in course/course.yaml: see docs/teach/grading.md`
+const nameProjects = "Name the projects after the source, as in: npx workshop grade ../week-3 4"
+const useCourse = "The course folder, which --course names, has taken its place: see docs/teach/grading.md"
+
+/** The same, for the options that only some commands have lost, by the command's name. */
+const removedFromCommand: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  grade: {
+    "--stages": nameProjects,
+    "--projects": nameProjects,
+    "--on": inSettings("earlierProjects"),
+    "--seconds": inSettings("limits"),
+    "--memory": inSettings("limits"),
+    "--trust": inSettings("trusted"),
+    "--students": "The class list is now course/roster.csv: see docs/teach/grading.md",
+    "--out": useCourse,
+    "--private": useCourse,
+  },
+  gradescope: { "--private": useCourse },
+  make: { "--private": useCourse },
+  mark: { "--grades": useCourse },
 }
 
 /**
@@ -18,7 +39,9 @@ export const removedOptions: Readonly<Record<string, string>> = {
  * parser tells them from arguments that only look like them, as in `cli SET x --mit`.
  */
 export function refuseRemovedOptions(command: Command): void {
-  for (const [spelling, advice] of Object.entries(removedOptions)) {
+  const removed = { ...removedOptions, ...removedFromCommand[command.name()] }
+
+  for (const [spelling, advice] of Object.entries(removed)) {
     const isStillInUse = command.options.some(({ long }) => long === spelling)
     if (isStillInUse) continue
 

@@ -305,18 +305,6 @@ export const currentTestIds: ReadonlyMap<string, string> = new Map(
 )
 
 /**
- * Today's id for a test of release 5. An instructor's private test keeps its id, unless one of our tests has that id
- * now. It is then marked, so that neither is taken for the other.
- */
-export function currentTestId(id: string): string {
-  const current = currentTestIds.get(id)
-  if (current !== undefined) return current
-
-  const isTaken = [...currentTestIds.values()].includes(id)
-  return isTaken ? `${id} (old id)` : id
-}
-
-/**
  * Whether the second argument of a call to `notImplemented` has old numbers. A renumbered project's skeleton names a
  * step or a page before the rules, as in `7, step 2, rule 5`, whereas that of release 5 did not.
  */

@@ -7,6 +7,8 @@ interface GitOptions {
   /** A file to use as the index, so that the user's index is not modified. */
   readonly index?: string
   readonly input?: string
+  /** If set, git is stopped after this time, and fails where it would ask for a password. */
+  readonly timeoutMs?: number
 }
 
 /**
@@ -14,12 +16,13 @@ interface GitOptions {
  * ignored.
  * @throws Error whose message ends with git's error message
  */
-export function git(cwd: string, args: readonly string[], { index, input }: GitOptions = {}): string {
+export function git(cwd: string, args: readonly string[], { index, input, timeoutMs }: GitOptions = {}): string {
   const env = { ...process.env, GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: index }
   return execFileSync("git", args, {
     cwd,
-    env,
+    env: timeoutMs === undefined ? env : { ...env, GIT_TERMINAL_PROMPT: "0" },
     input,
+    timeout: timeoutMs,
     encoding: "utf8",
     stdio: "pipe",
     maxBuffer: maxOutputBytes,

@@ -67,7 +67,7 @@ function readDiffs(stage: Stage, kind: keyof Mutants): readonly Bug[] {
   })
 }
 
-/** Planted bugs from an instructor's private folder: see `grade --private`. */
+/** Planted bugs that an instructor has added, in the folder `bugs/` of their course folder. */
 export function privateBugs(privateFolder = process.env.WORKSHOP_PRIVATE ?? ""): readonly { stage: Stage; bug: Bug }[] {
   return raftStages.flatMap((stage) => {
     const file = join(privateFolder, "bugs", `${stage.name}.diff`)

@@ -1,6 +1,6 @@
 /**
  * Checks that the safety tests cap the scores of the right planted bugs, and of no others. A project's score is capped
- * if any of its safety tests fails: see `classroom/grade/safety.ts`.
+ * if any of its safety tests fails: see `classroom/grade/score/points.ts`.
  */
 import { isSafetyId, showsSafetyViolation } from "../course/safety.ts"
 import type { Bug } from "../suite/mutants.ts"

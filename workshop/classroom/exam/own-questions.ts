@@ -1,7 +1,8 @@
 /**
- * Reads `questions.json` from an instructor's private folder. Its `flaws` choose the planted bugs that students must
+ * Reads `questions.json` from a course folder. Its `flaws` choose the planted bugs that students must
  * exploit on the exam. Its `changes` and `explanations` add questions that no student has seen.
  */
+import { existsSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -11,7 +12,7 @@ import { findItem } from "../../exam/bank/topics.ts"
 import type { OwnQuestions } from "../../exam/exam-paper.ts"
 import { ownChange, ownExplanation } from "../../exam/questions.ts"
 import { readText } from "../csv.ts"
-import { questionsFile } from "../grade/settings/private-files.ts"
+import { courseFiles } from "../grade/settings/layout.ts"
 
 const ids = flaws.map(({ id }) => id)
 const flaw = z
@@ -32,15 +33,18 @@ const schema = z
   .strictObject({ flaws: listOf(flaw), changes: listOf(ownChange), explanations: listOf(ownExplanation) })
   .refine((lists) => Object.keys(lists).length > 0, "it has none of these lists")
 
-/** @throws UsageError if the file is missing, or has a mistake */
-export function readOwnQuestions(folder: string): OwnQuestions {
-  const file = join(folder, questionsFile)
+/**
+ * @returns `undefined` if the course has no such file
+ * @throws UsageError if it has a mistake
+ */
+export function readOwnQuestions(folder: string): OwnQuestions | undefined {
+  const file = join(folder, courseFiles.questions)
+  if (!existsSync(file)) return undefined
+
   try {
     return schema.parse(JSON.parse(readText(file)))
   } catch (error) {
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
-    throw new UsageError(
-      `--private ${folder}: expected a folder whose ${questionsFile} has "flaws", "changes" or "explanations"; see docs/teach/exam.md\n${reason}`,
-    )
+    throw new UsageError(`${file}: expected "flaws", "changes" or "explanations"; see docs/teach/exam.md\n${reason}`)
   }
 }

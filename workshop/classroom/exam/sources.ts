@@ -1,6 +1,6 @@
 /**
- * Remembers which files of answers were graded. Each run of `exam mark` replaces the one before it, so a file that is
- * left out by mistake would take its points away.
+ * Remembers which files of answers were graded. One student's answers can be spread over several files, so a file
+ * that is left out by mistake would take its points away.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join, relative, resolve, sep } from "node:path"
@@ -29,7 +29,7 @@ export function requireEarlierSources(folder: string, sources: readonly string[]
   const missing = earlier.map((path) => resolve(folder, path)).filter((path) => !isAmong(sources, path))
   if (missing.length > 0) {
     throw new UsageError(
-      `the last run also read ${formatList(missing)}. Name all files with answers each time, or add --replace to drop those points`,
+      `the last run also read ${formatList(missing)}. Name all files with answers each time, or add --replace to go on without it`,
     )
   }
 }

@@ -1,4 +1,4 @@
-/** Reads the list of students that an exam is made for. */
+/** Reads a list of students, as an instructor writes it or as a platform exports it. */
 import { UsageError } from "../../lib/usage-error.ts"
 import { oneLine } from "../../lib/text/style.ts"
 import { parseCsv, readText } from "../csv.ts"
@@ -11,16 +11,33 @@ export const headings = {
   email: /^e-?mail( address)?$/i,
 } as const
 
-const firstName = /^(first|given) name$/i
-const lastName = /^(last name|family name|surname)$/i
+const firstName = /^(first|given) ?name$/i
+const lastName = /^(last ?name|family name|surname)$/i
+
+export interface ClassListRow {
+  readonly person: Person
+  /** What else identifies the student, such as a login. */
+  readonly otherIds: readonly string[]
+  /** The row as it is in the file. */
+  readonly cells: readonly string[]
+}
+
+export interface ClassList {
+  /** The names of the columns. Empty if the file has only a name on each line. */
+  readonly heading: readonly string[]
+  readonly rows: readonly ClassListRow[]
+}
 
 /**
  * Reads a class list. The file has either a name on each line, or a table whose first line names its columns.
  * @throws UsageError
  */
-export function readClassList(file: string): readonly Person[] {
+export function readClassList(file: string): ClassList {
   const text = readText(file).replace(/^#.*$/gm, "") // without comments
-  const people = hasHeading(text) ? peopleInTable(file, text) : peopleInLines(file, text)
+  const [heading = [], ...table] = hasHeading(text) ? parseCsv(file, text) : []
+  const rows = heading.length > 0 ? rowsInTable(heading, table) : peopleInLines(file, text).map(toPlainRow)
+
+  const people = rows.map(({ person }) => person)
   if (people.length === 0) throw new UsageError(`${file}: no students found; expected one on each line`)
 
   const duplicate = people.find((person, i) => people.slice(0, i).some((other) => isSamePerson(person, other)))
@@ -30,8 +47,10 @@ export function readClassList(file: string): readonly Person[] {
     )
   }
 
-  return people
+  return { heading, rows }
 }
+
+export const toPlainRow = (person: Person): ClassListRow => ({ person, otherIds: [], cells: [] })
 
 function hasHeading(text: string): boolean {
   const firstLine = /.+/.exec(text)?.[0] ?? ""
@@ -62,23 +81,31 @@ function peopleInLines(file: string, text: string): readonly Person[] {
   return names.map((name) => ({ student: oneLine(name), id: null, email: null }))
 }
 
-function peopleInTable(file: string, text: string): readonly Person[] {
-  const [heading = [], ...rows] = parseCsv(file, text)
-  return rows.map((row) => personInRow(heading, row)).filter((person) => person !== undefined)
+function rowsInTable(heading: readonly string[], table: readonly (readonly string[])[]): readonly ClassListRow[] {
+  return table.flatMap((cells) => {
+    const row = toRow(heading, cells)
+    return row === undefined ? [] : [row]
+  })
 }
 
-function personInRow(heading: readonly string[], row: readonly string[]): Person | undefined {
+/** Canvas's gradebook has a row with the assignments' points, and one for the account behind "Student View". */
+const notStudents = ["Points Possible", "Student, Test"]
+
+function toRow(heading: readonly string[], cells: readonly string[]): ClassListRow | undefined {
   function cell(pattern: RegExp): string | null {
     const column = heading.findIndex((title) => pattern.test(title))
-    return oneLine(row[column] ?? "") || null
+    return oneLine(cells[column] ?? "") || null
   }
 
+  // Canvas has no column for emails, but many universities use them as logins.
+  const login = cell(/^SIS Login ID$/)
+  const email = cell(headings.email) ?? (login?.includes("@") ? login : null)
+
   const id = cell(headings.id)
-  const email = cell(headings.email)
   const joinedName = [cell(firstName), cell(lastName)].filter((part) => part !== null).join(" ")
   const student = cell(headings.name) ?? (joinedName || (email ?? id))
+  if (student === null || notStudents.includes(student)) return undefined
 
-  // Canvas has a row of points below its heading.
-  if (student === null || student === "Points Possible") return undefined
-  return { student, id, email }
+  const otherIds = [cell(/^SIS User ID$/), cell(/^ID number$/i), login].filter((other) => other !== null)
+  return { person: { student, id, email }, otherIds, cells }
 }

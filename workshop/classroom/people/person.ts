@@ -3,9 +3,9 @@ import * as z from "zod"
 
 /** Who a student is. A name is only for display, since two students can have the same one. */
 export const person = z.object({
-  /** The student's name. The key is `student` because records and `exam.json` store it under that key. */
+  /** The student's name. The key is `student` because `exam.json` stores it under that key. */
   student: z.string(),
-  /** The id in the export or the list, or the name of the branch. */
+  /** The id that a platform or the roster has for the student. */
   id: z.string().nullable().default(null),
   email: z.string().nullable().default(null),
 })
@@ -21,7 +21,7 @@ export function formatPerson({ student, id, email }: Person): string {
 }
 
 /** Compares two students by id and email. The result is `unknown` unless both have an id or both have an email. */
-export function compareIds(a: Person, b: Person): "same" | "different" | "unknown" {
+function compareIds(a: Person, b: Person): "same" | "different" | "unknown" {
   const haveEmails = a.email !== null && b.email !== null
   if (haveEmails && foldCase(a.email) === foldCase(b.email)) return "same"
   if (a.id === null || b.id === null) return haveEmails ? "different" : "unknown"
@@ -74,8 +74,18 @@ const emptyOrReservedOnWindows = /^(con|prn|aux|nul|com\d|lpt\d|)(\.|$)/i
 /**
  * Replaces what Linux, macOS or Windows does not allow in a folder's name. Different texts can have the same result.
  */
-export function toFolderName(text: string): string {
+function toFolderName(text: string): string {
   const short = Array.from(text.normalize()).slice(0, maxNameCharacters).join("")
   const allowed = short.replace(forbiddenInNames, "-")
   return emptyOrReservedOnWindows.test(allowed) ? `_${allowed}` : allowed
+}
+
+/** Returns a name for a student's file or folder that is not in `taken`, and adds it there. */
+export function takeName(person: Person, taken: Set<string>): string {
+  const wanted = toFolderName(formatPerson(person))
+  let name = wanted
+  for (let n = 2; taken.has(foldCase(name)); n++) name = `${wanted} ${n}`
+
+  taken.add(foldCase(name))
+  return name
 }

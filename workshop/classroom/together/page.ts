@@ -1,5 +1,5 @@
 /** Formats the results of `workshop together` as a page for a projector. */
-import { formatPage } from "../grade/out/report.ts"
+import { formatPage } from "../grade/out/page.ts"
 import { inAnotherLanguage, type StudentOutcome } from "./together.ts"
 import { html } from "../../web/markup.ts"
 
@@ -33,19 +33,19 @@ export function describeVerdict(cluster: Cluster): string {
   return typeof verdict === "string" ? verdict : `${verdict.property}: ${withOwners(verdict.what, cluster)}`
 }
 
-/** Each result has an icon as well as a colour. The hues are those of the other pages. */
+/** Each result has an icon as well as a colour. The colours are those of the report. */
 const styles = {
-  pass: { icon: "✔", colour: "--hue:130" },
-  fail: { icon: "✘", colour: "--hue:0" },
-  todo: { icon: "·", colour: "" },
+  pass: { icon: "✔", className: "done" },
+  fail: { icon: "✘", className: "unsafe" },
+  todo: { icon: "·", className: "nothing" },
 }
 
 export function formatTogetherPage(clusters: readonly Cluster[]): string {
   const rows = clusters.map((cluster) => {
-    const { icon, colour } = styles[resultOf(cluster)]
+    const { icon, className } = styles[resultOf(cluster)]
     return html`<tr>
-      <th>${cluster.title}</th>
-      <td style="${colour}">${icon} ${describeVerdict(cluster)}</td>
+      <th scope="row">${cluster.title}</th>
+      <td class="${className}">${icon} ${describeVerdict(cluster)}</td>
     </tr>`
   })
 
@@ -62,7 +62,7 @@ export function formatTogetherPage(clusters: readonly Cluster[]): string {
 
   return formatPage(
     "The class's cluster",
-    html`<table class="wall sentences">
+    html`<table class="scores wall sentences">
         ${rows}
       </table>
       ${traces}`,

@@ -13,7 +13,8 @@ import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import { codeSourceForTool, referenceSource, subjectFromFiles } from "../../run/code-source.ts"
 import { requireOwnCode } from "../../run/own-code.ts"
 import { isStarted, UnfinishedWork } from "../../run/progress.ts"
-import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/collect/read-submission.ts"
+import { readSubmission } from "../grade/collect/read-submission.ts"
+import type { FoundWork } from "../grade/collect/source.ts"
 import type { ClusterTrial, TrialVerdict } from "./trial.ts"
 
 /** The result for a student's server: a violation, or the reason why the fuzzer did not run. */
@@ -45,7 +46,7 @@ const maxServers = 9
  * passed into as few clusters as possible.
  */
 export async function tryTogether(
-  submissions: readonly Submission[],
+  submissions: readonly FoundWork[],
   schedules: number,
   onOutcome: (outcome: StudentOutcome) => void,
 ): Promise<readonly ClassOutcome[]> {
@@ -58,7 +59,7 @@ export async function tryTogether(
     writeFileSync(program, outputFiles[0]?.text ?? "")
 
     const passed: { student: string; module: string }[] = []
-    for (const [i, submission] of withoutPartners(submissions).entries()) {
+    for (const [i, submission] of submissions.entries()) {
       const student = describeAuthors(submission, submissions)
       const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
       const verdict = problem ?? (await runTrial(program, { modules: [module, null, null], schedules }))
@@ -91,9 +92,9 @@ export function splitIntoClusters<T>(servers: readonly T[]): readonly (readonly 
  * Returns the names of a submission's authors, as in `Ann & Bo 2`. The page is shown to the class, so students who have
  * the same name get a number, and their ids are not shown.
  */
-function describeAuthors(submission: Submission, all: readonly Submission[]): string {
-  const names = authorsOf(submission, all).map((author) => {
-    const namesakes = all.filter(({ student }) => student === author.student)
+function describeAuthors(submission: FoundWork, all: readonly FoundWork[]): string {
+  const names = submission.authors.map((author) => {
+    const namesakes = all.flatMap(({ authors }) => authors).filter(({ student }) => student === author.student)
     return namesakes.length === 1 ? author.student : `${author.student} ${namesakes.indexOf(author) + 1}`
   })
   return names.join(" & ")
@@ -101,7 +102,7 @@ function describeAuthors(submission: Submission, all: readonly Submission[]): st
 
 /** Bundles a student's projects 3 to 7 as `grade` does, but every function that is not begun falls back. */
 async function bundleRaft(
-  submission: Submission,
+  submission: FoundWork,
   folder: string,
 ): Promise<{ readonly module: string | null; readonly problem?: NoSearch }> {
   const { files } = readSubmission(submission, stagesOfWholeRaft)

@@ -17,18 +17,22 @@ import {
 } from "../../classroom/exam/results.ts"
 import { matchAnswersToStudents, type MatchedAnswers } from "../../classroom/exam/match-answers.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"
-import { addExamMarks, requireGradesFolder, type ExamMarks } from "../../classroom/grade/out/grades-csv.ts"
+import { FactStore } from "../../classroom/grade/facts/fact-store.ts"
+import type { ExamMarking } from "../../classroom/grade/facts/facts.ts"
+import { aboutUnknownAuthors } from "../../classroom/grade/out/open-questions.ts"
+import { outFolderOf, publish } from "../../classroom/grade/publish.ts"
+import { isCourse, openCourse } from "../../classroom/grade/settings/course-folder.ts"
+import { courseFiles } from "../../classroom/grade/settings/layout.ts"
 import { formatPerson, personOf } from "../../classroom/people/person.ts"
-import { questionsFile } from "../../classroom/grade/settings/private-files.ts"
 import { writeFiles } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { bold, count, cyan, dim, formatJson, formatList, icon, oneLine } from "../../lib/text/style.ts"
+import { bold, count, cyan, dim, formatJson, formatList, formatSome, icon, oneLine } from "../../lib/text/style.ts"
 import { parseTopics } from "../../exam/exam-paper.ts"
 import { pointsField, totalPoints } from "../../exam/questions.ts"
 import { loadExamRafts, type ExamRafts } from "../../exam/rafts.ts"
-import { namesOf, warn, warnAbout, warnAboutEditedGrades, warnAboutExamOnly } from "./grade-warnings.ts"
+import { createCourseIfMissing, createRosterIfMissing } from "./grade/new-course.ts"
+import { printChanges, printQuestion, warn } from "./grade/summary.ts"
 
 /** A seed with fewer characters gets a warning, since students could guess it and generate the papers. */
 const minSeedLength = 12
@@ -38,7 +42,7 @@ const maxListedReviewNotes = 10
 interface MakeOptions {
   readonly out: string
   readonly seed?: string
-  readonly private?: string
+  readonly course: string
   readonly title: string
   readonly topics: string
   readonly questions: number
@@ -47,16 +51,16 @@ interface MakeOptions {
 /** `workshop exam make`: writes an exam paper for each student, a key, and a table for the answers. */
 export async function make(list: string, options: MakeOptions): Promise<void> {
   const { out, title, questions, seed = randomBytes(12).toString("hex") } = options
-  const people = readClassList(list)
+  const people = readClassList(list).rows.map(({ person }) => person)
   const topics = parseTopics(options.topics)
-  const own = options.private === undefined ? {} : readOwnQuestions(options.private)
+  const own = readOwnQuestions(options.course)
   if (existsSync(out) && (!statSync(out).isDirectory() || readdirSync(out).length > 0)) {
     throw new UsageError(`--out ${out}: expected a new folder. If its papers were printed, you need it to grade them`)
   }
 
   const rafts = await loadExamRafts()
   const line = progressLine()
-  const exam = makeExam(people, { title, seed, topics, questions, own }, rafts, (done) => {
+  const exam = makeExam(people, { title, seed, topics, questions, own: own ?? {} }, rafts, (done) => {
     line.show(() => `${done}/${people.length} papers`)
   })
   line.clear()
@@ -82,9 +86,7 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
   )
   for (const { name, purpose } of files) print(`  ${name.padEnd(12)} ${dim(purpose)}`)
 
-  if (options.private === undefined && existsSync(join(root, "private", questionsFile))) {
-    warn(`private/${questionsFile} was not used; to use it, add --private private`)
-  }
+  if (own) print(`  with your questions from ${join(options.course, courseFiles.questions)}`)
   if (seed.length < minSeedLength) {
     warn("anybody who guesses this short seed can make the same papers. For a real exam, leave out --seed")
   }
@@ -94,16 +96,16 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
 }
 
 /**
- * `workshop exam mark`: grades the answers, and adds the totals to `grades.csv`.
+ * `workshop exam mark`: grades the answers, and adds the totals to the course folder.
  * @returns whether every answer has its points
  */
 export async function mark(
   folder: string,
   paths: readonly string[],
-  { grades, replace = false }: { readonly grades: string; readonly replace?: boolean },
+  { course, replace = false }: { readonly course: string; readonly replace?: boolean },
 ): Promise<boolean> {
   const exam = readExam(folder)
-  requireGradesFolder("--grades", grades)
+  if (isCourse(course)) openCourse(course) // a wrong setting is reported before any work is done
 
   const sources = paths.length > 0 ? paths : [join(folder, answersFile)]
   if (!replace) requireEarlierSources(folder, sources)
@@ -120,11 +122,12 @@ export async function mark(
 
   const rafts = await loadExamRafts()
   const results = gradePapers(exam, byStudent, rafts)
-  const examOnly = addExamMarks(grades, toExamMarks(basename(resolve(folder)), exam, results))
+  addMarking(course, folder, exam, results)
 
   rmSync(join(folder, feedbackFolder), { recursive: true, force: true })
   writeFiles(folder, resultFiles(exam, results, rafts))
   recordSources(folder, sources)
+  const { gradebook, changes } = publish(course, new FactStore(course), { problems: [], isLive: false })
 
   const waiting = results.filter((result) => examTotalOf(result) === "not graded")
   const absent = exam.papers.filter(
@@ -133,18 +136,20 @@ export async function mark(
 
   printResults(results, join(folder, "review.html"))
   warnAbout(
-    namesOf(waiting.map(({ person }) => person)),
+    waiting.map(({ person }) => formatPerson(person)),
     `no total until a person fills in ${describeMissing(waiting)}`,
   )
-  warnAbout(namesOf(absent), "no answers, so no score")
+  warnAbout(absent.map(formatPerson), "no answers in these files")
   warnAbout(unusedFields(entries, exam), "no student has an answer to these; is a column missing?")
-  warnAboutExamOnly(examOnly)
-  warnAboutEditedGrades(grades)
 
   for (const note of notes) warn(note)
   for (const problem of refused) print(`${icon.fail} not graded: ${problem}`)
+
+  printChanges(course, changes)
+  if (gradebook.unknownAuthors.length > 0) printQuestion(aboutUnknownAuthors(gradebook))
+
   print(
-    `\n${bold(join(folder, "scores.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(grades, "grades.csv")}`,
+    `\n${bold(join(folder, "scores.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(outFolderOf(course), "grades.csv")}`,
   )
   return waiting.length === 0 && refused.length === 0
 }
@@ -167,14 +172,30 @@ function gradePapers(
   return results
 }
 
-function toExamMarks(name: string, { papers }: Exam, results: readonly ExamResult[]): ExamMarks {
-  const marks = papers.map((student) => {
-    const result = results.find(({ person }) => person === student)
-    return { ...personOf(student), mark: examTotalOf(result) }
-  })
+/**
+ * Adds the points of the papers that were graded to the course folder.
+ * @throws UsageError if the course has another exam of this name
+ */
+function addMarking(course: string, folder: string, { papers }: Exam, results: readonly ExamResult[]): void {
+  createCourseIfMissing(course)
+  createRosterIfMissing(course, papers.map(personOf), folder)
 
-  const [{ code, questions }] = papers
-  return { name, id: code, worth: totalPoints(questions), marks }
+  const store = new FactStore(course)
+  const [{ code: id, questions }] = papers
+  const name = basename(resolve(folder))
+  if (store.read().markings.some((other) => other.name === name && other.id !== id)) {
+    throw new UsageError(`${course} has the scores of another exam named "${name}". Rename this exam's folder`)
+  }
+
+  const graded = results.map((result): ExamMarking["papers"][number] => {
+    const total = examTotalOf(result)
+    return { author: personOf(result.person), points: typeof total === "number" ? total : null }
+  })
+  store.addMarking({ id, name, time: Date.now(), maxPoints: totalPoints(questions), papers: graded })
+}
+
+function warnAbout(names: readonly string[], message: string): void {
+  if (names.length > 0) print(`${icon.todo} ${message}: ${formatSome(names)}`)
 }
 
 function printResults(results: readonly ExamResult[], review: string): void {

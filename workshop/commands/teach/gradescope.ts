@@ -1,74 +1,85 @@
 /** The command `workshop gradescope`, which makes the zip file that Gradescope runs as an autograder. */
-import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs"
+import { readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
-import { readScheme } from "../../classroom/grade/score/points.ts"
+import { formatPackedSettings } from "../../classroom/grade/autograder/packed-settings.ts"
+import { FactStore } from "../../classroom/grade/facts/fact-store.ts"
+import { Authors } from "../../classroom/grade/score/authors.ts"
+import {
+  describeOtherSuites,
+  openCourse,
+  readRoster,
+  type Course,
+} from "../../classroom/grade/settings/course-folder.ts"
+import { courseFiles } from "../../classroom/grade/settings/layout.ts"
 import { pathFrom } from "../../classroom/grade/settings/private-files.ts"
-import { openPrivate } from "../../classroom/grade/settings/private.ts"
+import { requireProjects } from "../../classroom/grade/settings/settings.ts"
+import { filesOfSuites } from "../../classroom/grade/settings/suites-version.ts"
+import { formatProjects, parseStages } from "../../course/stages.ts"
 import { requireWritable } from "../../lib/files.ts"
-import { git, reasonOf } from "../../lib/git.ts"
+import { tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, formatList, formatSome, icon } from "../../lib/text/style.ts"
-import { warn } from "./grade-warnings.ts"
+import { createCourseIfMissing } from "./grade/new-course.ts"
 
 const scripts = "workshop/classroom/grade/ready/gradescope"
 
 /**
- * `workshop gradescope`: packs the last commit, the two scripts and the private folder, which git ignores, as an
- * autograder.
+ * `workshop gradescope`: packs the workshop, the two scripts, and the course's settings and private tests. It leaves
+ * out the roster, the submissions and the results.
  */
-export function gradescope(file: string, options: { readonly private?: string }): void {
-  const defaultFolder = join(root, "private")
-  const folder = options.private ?? (existsSync(defaultFolder) ? defaultFolder : undefined)
-  const privateFiles = folder === undefined ? new Map<string, Buffer>() : readPrivate(folder)
+export function gradescope(file: string, which: string, { course: folder }: { readonly course: string }): void {
+  const projects = parseStages(which)
+  createCourseIfMissing(folder)
 
-  const zip = archiveHead(file)
-  for (const { entryName } of zip.getEntries().filter((entry) => entry.entryName.startsWith("private/"))) {
-    zip.deleteFile(entryName)
-  }
+  const course = openCourse(folder)
+  requireProjects(course.settings, projects)
+
+  const otherSuites = describeOtherSuites(course)
+  if (otherSuites !== undefined) throw new UsageError(otherSuites)
+
+  const authors = new Authors(readRoster(folder), course.settings, new FactStore(folder).read())
+  const settings = formatPackedSettings(course.settings, authors, projects)
+  const packed = new Map([[courseFiles.settings, Buffer.from(settings)], ...privateFilesOf(course)])
+
+  const zip = packWorkshop()
   for (const name of ["setup.sh", "run_autograder"]) {
     zip.addFile(name, readFileSync(join(root, scripts, name)), "", 0o755)
   }
-  for (const [path, content] of privateFiles) zip.addFile(`private/${path}`, content)
+  for (const [path, content] of packed) zip.addFile(`course/${path}`, content)
+
+  requireWritable("gradescope", file)
   zip.writeZip(file)
 
-  const description =
-    privateFiles.size === 0
-      ? "no private folder, so no deadlines"
-      : `private/ with ${formatList([...privateFiles.keys()])}`
-  print(`${icon.pass} ${bold(file)}: your last commit, the two scripts, and ${description}`)
-
-  const changed = git(root, ["diff", "--name-only", "HEAD", "--", ".", `:!${scripts}`, ":!private"])
-  if (changed !== "") warn(`these changes are not committed, so they are left out: ${formatSome(changed.split("\n"))}`)
+  print(`${icon.pass} ${bold(file)} grades ${formatProjects(projects)}, with ${formatList([...packed.keys()])}`)
 }
 
-function archiveHead(file: string): AdmZip {
-  requireWritable("gradescope", file)
+/**
+ * Packs the files that git tracks, as they are now, and whatever else is part of the suites. The last commit would not
+ * do, since an uncommitted change can be part of the version that the course uses.
+ */
+function packWorkshop(): AdmZip {
+  const tracked = tryGit(root, ["ls-files", "-z"])?.split("\0")
+  if (!tracked) throw new UsageError("gradescope: expected to run in a git clone of the workshop")
 
-  try {
-    const output = realpathSync(file)
-    git(root, ["archive", "--format=zip", `--output=${output}`, "HEAD"])
-    return new AdmZip(readFileSync(output))
-  } catch (error) {
-    throw new UsageError(`gradescope: expected a clone with a commit: ${reasonOf(error)}`)
-  } finally {
-    rmSync(file) // without the private folder, it must not be uploaded
+  const zip = new AdmZip()
+  for (const path of new Set([...tracked, ...filesOfSuites()])) {
+    const stat = statSync(join(root, path), { throwIfNoEntry: false })
+    if (stat?.isFile()) zip.addFile(path, readFileSync(join(root, path)), "", stat.mode & 0o777)
   }
+  return zip
 }
 
-/** The files that grading uses, by their paths in the folder. */
-function readPrivate(path: string): ReadonlyMap<string, Buffer> {
-  const { folder, files } = openPrivate(path)
-  readScheme(path)
+/** The private tests and planted bugs, by their paths in the course folder. */
+function privateFilesOf({ folder, privateTests }: Course): readonly (readonly [string, Buffer])[] {
+  const paths = privateTests.files.map((file) => pathFrom(privateTests.folder, file))
 
-  const outside = files.find((file) => pathFrom(folder, file).startsWith("../"))
-  if (outside !== undefined) {
-    throw new UsageError(
-      `--private ${path}: a test needs ${outside}; copy that file into the folder, and import the copy`,
-    )
+  const outside = paths.filter((path) => path.startsWith("../"))
+  if (outside.length > 0) {
+    throw new UsageError(`${folder}: a test needs ${formatSome(outside)}; copy it into the folder, and import the copy`)
   }
 
-  return new Map(files.map((file) => [pathFrom(folder, file), readFileSync(file)]))
+  return paths.map((path) => [path, readFileSync(join(privateTests.folder, path))])
 }

@@ -1,6 +1,7 @@
 /** Defines the commands for instructors and maintainers. In a kit, this file is replaced by `index-in-kits.ts`. */
-import { Option, type Command } from "commander"
-import { allowHostOption, lazyAction, integer, listenOption, whoseOption, withExamOptions } from "../options.ts"
+import { InvalidArgumentError, Option, type Command } from "commander"
+import type { Shard } from "../../classroom/grade/run/run-missing.ts"
+import { allowHostOption, lazyAction, integer, listenOption, withExamOptions } from "../options.ts"
 import { addPractice } from "../learn/index.ts"
 
 /** Adds the commands that `--help` lists under "Teach". */
@@ -31,14 +32,7 @@ export function addTeachCommands(program: Command): void {
 
   addExam(program)
   addGrade(program)
-
-  program
-    .command("gradescope")
-    .summary("pack an autograder for Gradescope")
-    .description("for instructors: pack this repository and your private folder as an autograder for Gradescope")
-    .argument("<file>", "the zip file to write")
-    .option("--private <dir>", "same as for grade (default: private/, if it exists)")
-    .action(lazyAction(async () => (await import("./gradescope.ts")).gradescope))
+  addGradescope(program)
 
   program
     .command("together")
@@ -46,7 +40,7 @@ export function addTeachCommands(program: Command): void {
     .description(
       "for instructors: run the students' servers in one cluster and find out which of them violate a property",
     )
-    .argument("<submissions>", "same as for grade")
+    .argument("<source>", "same as for grade")
     .action(lazyAction(async () => (await import("./together.ts")).together))
 
   program
@@ -79,11 +73,14 @@ function addExam(program: Command): void {
 
   withExamOptions(exam.command("make", { isDefault: true }))
     .description("for instructors: make a different exam paper for each student, and a key: see docs/teach/exam.md")
-    .argument("<students>", "a file with a name on each line, or a CSV file with the headings name, id and email")
+    .argument(
+      "<students>",
+      "course/roster.csv, or any file with a name on each line or the headings name, id and email",
+    )
     .option("--out <dir>", "a new folder; its name is the exam's in grades.csv", "exam")
     .option("--seed <secret>", "any text; the same seed gives the same exam papers (default: a random one)")
     .option("--title <text>", "the heading of the exam papers", "Raft exam")
-    .option("--private <dir>", "a folder with questions.json: the flawed Rafts to ask about, and questions of your own")
+    .addOption(courseOption())
     .showHelpAfterError("For the other commands, run: npx workshop exam --help")
     .action(lazyAction(async () => (await import("./exam.ts")).make))
 
@@ -92,8 +89,8 @@ function addExam(program: Command): void {
     .description("for instructors: grade the answers by replaying them, and add the scores to grades.csv")
     .argument("<exam>", "the folder that make wrote")
     .argument("[answers...]", "CSV files, text files, or folders of them (default: the exam's answers.csv)")
-    .option("--grades <dir>", "the output folder of grade", "grades")
-    .option("--replace", "forget the answers in files that were graded last time, and are not named now")
+    .addOption(courseOption())
+    .option("--replace", "go on without files that were graded last time, and are not named now")
     .action(lazyAction(async () => (await import("./exam.ts")).mark))
 }
 
@@ -111,35 +108,54 @@ function addTutor(program: Command): void {
 }
 
 function addGrade(program: Command): void {
+  const modes = ["history", "shard", "watch", "gradescope", "classroom50"]
+  const mode = (flags: string, help: string): Option => {
+    const option = new Option(flags, help)
+    return option.conflicts(["run", ...modes.filter((name) => name !== option.attributeName())])
+  }
+
   program
     .command("grade")
-    .summary("run the suites on a class, and write grades and feedback")
-    .description("for instructors: run the suites on a whole class and write grades and feedback")
+    .summary("collect a class's work, and write grades and feedback")
+    .description(
+      "for instructors: collect projects from a source, run whatever has no result yet, and write the whole class's grades. All that decides a score is in course/course.yaml: see docs/teach/grading.md",
+    )
     .argument(
-      "<submissions>",
-      "a clone of a repository with a branch for each student, a folder with one subfolder per student, or a list",
+      "[source]",
+      "a platform's download, a folder with a folder or clone for each student, or a clone with a branch for each",
     )
-    .option("--projects <which>", "the projects to grade, such as 1-7, 4 or 1,3-5", "1-7")
-    .addOption(whoseOption("on", "which version of the earlier projects to use").default("mine"))
-    .option("--out <dir>", "the output folder; unchanged submissions are not graded again", "grades")
-    .option("--students <file>", "the class list, as for exam; whoever has handed in nothing gets a row in grades.csv")
-    .option("--jobs <n>", "how many submissions to grade in parallel (default: one per core)", integer(1))
-    .option(
-      "--private <dir>",
-      "a folder with your own points, deadlines, seeds, tests and planted bugs: see docs/teach/grading.md",
+    .argument("[projects]", "the projects to collect from it, such as 4 or 2-3")
+    .addOption(courseOption())
+    .addOption(mode("--history <student>", "only show a student's submissions, and why one of them counts"))
+    .option("--jobs <n>", "how many submissions to run at a time (default: one per core)", integer(1))
+    .option("--no-run", "run no submission; those without a result stay pending")
+    .addOption(mode("--shard <index/count>", "run only one part of the submissions, such as 2/8").argParser(parseShard))
+    .addOption(mode("--watch", "collect each push and update the pages, until Ctrl-C"))
+    .addOption(mode("--gradescope <file>", "in Gradescope's autograder: grade one submission, and write this file"))
+    .addOption(mode("--classroom50 <file>", "the same, in an autograder of Classroom 50"))
+    .action(lazyAction(async () => (await import("./grade/grade.ts")).grade))
+}
+
+function addGradescope(program: Command): void {
+  program
+    .command("gradescope")
+    .summary("pack an autograder for Gradescope")
+    .description(
+      "for instructors: pack this repository, your settings and your private tests as an autograder for Gradescope",
     )
-    .option("--watch", "grade each branch as it is pushed and update the pages, until Ctrl-C")
-    .option(
-      "--trust [students...]",
-      "run these submissions (default: all) outside the sandbox, as Python and Go require",
-    )
-    .option("--classroom50 <file>", "also write the result of a single submission in Classroom 50's format")
-    .option(
-      "--seconds <n>",
-      "how long each project may compute or sleep; waiting for a busy machine does not count",
-      integer(1),
-      300,
-    )
-    .option("--memory <n>", "the memory limit for each project in a submission, in MiB", integer(1), 2048)
-    .action(lazyAction(async () => (await import("./grade.ts")).grade))
+    .argument("<file>", "the zip file to write")
+    .argument("<projects>", "the projects that it grades, such as 4 or 2-3")
+    .addOption(courseOption())
+    .action(lazyAction(async () => (await import("./gradescope.ts")).gradescope))
+}
+
+const courseOption = (): Option =>
+  new Option("--course <dir>", "the course folder, with your settings and all that has been collected").default(
+    "course",
+  )
+
+function parseShard(text: string): Shard {
+  const [, index = 0, count = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number)
+  if (index >= 1 && index <= count) return { index, count }
+  throw new InvalidArgumentError("Expected a part and the number of parts, from 1/8 to 8/8 for example.")
 }

@@ -17,7 +17,7 @@ const schedulesPerCluster = 1_000
  */
 export async function together(path: string): Promise<void> {
   requireSandbox("together")
-  const { submissions } = findSubmissions(path)
+  const { work } = findSubmissions(path)
 
   const clusters: Cluster[] = []
   const add = (cluster: Cluster): void => {
@@ -25,7 +25,7 @@ export async function together(path: string): Promise<void> {
     print(`${icon[resultOf(cluster)]} ${bold(cluster.title)}: ${describeVerdict(cluster)}`)
   }
 
-  const combined = await tryTogether(submissions, schedulesPerCluster, ({ student, verdict }) => {
+  const combined = await tryTogether(work, schedulesPerCluster, ({ student, verdict }) => {
     add({ title: student, owners: [student, null, null], verdict })
   })
   for (const { members, verdict } of combined) {

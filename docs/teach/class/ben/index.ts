@@ -8,7 +8,7 @@ export const lastIndex = (log: Log): number => log.base.index + log.entries.leng
 export const lastTerm = (log: Log): number => (log.entries.at(-1) ?? log.base).term
 
 export const termAt = (log: Log, index: number): number | null =>
-  [log.base, ...log.entries][index - log.base.index]?.term ?? null
+  index === log.base.index ? log.base.term : (log.entries[index - log.base.index - 1]?.term ?? null)
 
 export const entriesFrom = (log: Log, index: number, max?: number): readonly Entry[] =>
   log.entries.slice(index - log.base.index - 1).slice(0, max)

@@ -7,10 +7,10 @@
  */
 import { isComplete } from "../../../course/required.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { formatProjectHeading, requiredAndOptionalOf } from "../out/feedback.ts"
-import type { Scheme } from "../score/points.ts"
-import type { StageRecord } from "../run/test-records.ts"
-import { formatLimit } from "../out/safety.ts"
+import { formatCap } from "../out/safety.ts"
+import { formatProjectHeading } from "../out/sentences.ts"
+import { requiredAndOptionalIn } from "../run/test-records.ts"
+import type { ProjectScore } from "../score/project-score.ts"
 
 /**
  * Reads which submission is being graded from the variables that Classroom 50's runner sets.
@@ -41,8 +41,13 @@ export type Identity = ReturnType<typeof readIdentity>
  * Returns the contents of `result.json`.
  * @param time  a placeholder, which Classroom 50 replaces with the time of the commit
  */
-export function toClassroom50(identity: Identity, records: readonly StageRecord[], scheme: Scheme, time: Date): object {
-  const tests = records.flatMap((record) => testsFor(record, scheme))
+export function toClassroom50(
+  identity: Identity,
+  scores: readonly ProjectScore[],
+  bonusPercent: number,
+  time: Date,
+): object {
+  const tests = scores.flatMap((score) => testsFor(score, bonusPercent))
   const sum = (field: "score" | "max-score"): number => tests.reduce((total, test) => total + test[field], 0)
   const datetime = time.toISOString().replace(/\.\d+/, "")
 
@@ -56,25 +61,25 @@ export function toClassroom50(identity: Identity, records: readonly StageRecord[
   }
 }
 
-function testsFor(record: StageRecord, scheme: Scheme) {
-  const { required, optional } = requiredAndOptionalOf(record)
-  const mark = Math.round(100 * record.mark)
-  const worth = Math.round(100 * record.worth)
-  const name = `Project ${formatProjectHeading(record.stage)}`
-  const limit = formatLimit(record)
+function testsFor({ project, outcome, best }: ProjectScore, bonusPercent: number) {
+  const { required, optional } = requiredAndOptionalIn(best?.verdict.tests ?? [])
+  const earned = Math.round(100 * (outcome.score ?? 0))
+  const points = Math.round(100 * project.points)
+  const name = `Project ${formatProjectHeading(project.stage)}`
+  const cap = best && formatCap(best.verdict)
 
   const main = {
-    "test-name": limit === undefined ? name : `${name}: ${limit}`,
+    "test-name": cap === undefined ? name : `${name}: ${cap}`,
     passed: isComplete(required),
-    score: Math.min(mark, worth),
-    "max-score": worth,
+    score: Math.min(earned, points),
+    "max-score": points,
   }
 
-  const maxBonus = optional.length === 0 ? 0 : Math.ceil(record.worth * scheme.further)
+  const maxBonus = optional.length === 0 ? 0 : Math.ceil(project.points * bonusPercent)
   if (maxBonus === 0) return [main]
 
   // The bonus is optional, so it never fails.
-  const score = Math.min(maxBonus, mark - main.score)
+  const score = Math.min(maxBonus, earned - main.score)
   const bonus = { "test-name": `${name}: bonus`, passed: true, score, "max-score": maxBonus }
   return [main, bonus]
 }

@@ -2,51 +2,59 @@
  * Finds a class's submissions in whatever the instructor has downloaded or collected, and works out whose each one is.
  */
 import { isUtf8 } from "node:buffer"
-import { copyFileSync, cpSync, existsSync, mkdtempSync, readFileSync, statSync, symlinkSync } from "node:fs"
-import { basename, dirname, join, resolve } from "node:path"
+import { copyFileSync, cpSync, existsSync, mkdtempSync, statSync, symlinkSync } from "node:fs"
+import { basename, join, resolve } from "node:path"
 import { folder as folderOf, stages } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { formatList, oneLine, messageOf } from "../../../lib/text/style.ts"
 import { makeTempFolder } from "../../../lib/temp-folders.ts"
-import { autograderMetadata, exportMetadata, findInAutograder, findInExport } from "./gradescope.ts"
-import { time } from "../score/points.ts"
-import { formatPerson, isSamePerson, moodleId, personOf } from "../../people/person.ts"
-import type { ClassSubmissions, Submission } from "./read-submission.ts"
-import { submissionsInBranches } from "./branches.ts"
+import { formatPerson, moodleId, type Person } from "../../people/person.ts"
+import { findInBranches } from "./branches.ts"
+import { withClonesFetched } from "./clones.ts"
+import { exportMetadata, findInExport } from "./gradescope.ts"
+import { originOf } from "./git-origin.ts"
+import { formatAuthors, type FoundWork, type Source } from "./source.ts"
 import { isArchive, openArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
 
 /**
- * Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for
- * each student.
+ * Finds the work in a platform's download, in a folder with a folder or an archive for each student, or in the
+ * repository behind a clone, with a branch for each student.
+ * @throws UsageError if there is none
  */
-export function findSubmissions(path: string): ClassSubmissions {
+export function findSubmissions(path: string): Source {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
 
   const found = findInPath(path)
-  if (found.submissions.length === 0) {
+  if (found.work.length === 0) {
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   }
 
-  const duplicate = found.submissions.find((person, i, all) =>
-    all.slice(0, i).some((other) => isSamePerson(person, other)),
-  )
-  if (duplicate !== undefined) {
-    throw new UsageError(
-      `${path}: ${formatPerson(duplicate)} appears twice. If these are two students, give each their own id and email in a list. If not, move one submission elsewhere`,
-    )
+  const byName = (a: FoundWork, b: FoundWork) =>
+    formatAuthors(a).localeCompare(formatAuthors(b), "en", { numeric: true })
+  return { ...found, work: found.work.toSorted(byName) }
+}
+
+function findInPath(path: string): Source {
+  if (!statSync(path).isDirectory()) {
+    if (isArchive(path)) return findInFolder(unpacked(path), path)
+    throw new UsageError(`${path}: expected a folder or an archive with the submissions, or a clone of a repository`)
   }
 
-  const byName = (a: Submission, b: Submission) =>
-    formatPerson(a).localeCompare(formatPerson(b), "en", { numeric: true })
-  return { ...found, submissions: found.submissions.toSorted(byName) }
+  const origin = isRepository(path) ? originOf(path, path) : undefined
+  if (origin === undefined) return withClonesFetched(findInFolder(path, path), path, scratchFolder())
+
+  const found = findInBranches(origin, scratchRoot())
+  if (found.work.length > 0) return found
+
+  // Do not suggest naming the parent folder. It has other clones, such as the instructor's, which would be taken for
+  // submissions.
+  throw new UsageError(
+    `${path}: no student has pushed a branch to its origin, and main is not graded. If this is one student's work, put it in a new folder, and name that folder`,
+  )
 }
 
-function findInPath(path: string): ClassSubmissions {
-  if (statSync(path).isDirectory()) return findInFolder(path)
-  if (isArchive(path)) return findInFolder(unpacked(path))
-  if (basename(path) === autograderMetadata) return findInAutograder(path)
-  return { submissions: readList(path), skipped: [] }
-}
+const isRepository = (path: string): boolean =>
+  stages.some((stage) => existsSync(join(path, folderOf("projects", stage))))
 
 let scratch: string | undefined
 
@@ -68,23 +76,12 @@ function unpacked(file: string): string {
   return folder
 }
 
-function findInFolder(path: string): ClassSubmissions {
-  const isRepository = stages.some((stage) => existsSync(join(path, folderOf("projects", stage))))
-  if (isRepository && existsSync(join(path, ".git"))) {
-    const found = submissionsInBranches(path, scratchRoot())
-    if (found.submissions.length > 0) return found
-
-    // Do not suggest naming the parent folder. It has other clones, such as the instructor's, which would be taken for
-    // submissions.
-    throw new UsageError(
-      `${path}: no student has pushed a branch to its origin, and main is not graded. If this is one student's work, put it in a new folder, and name that folder`,
-    )
-  }
-
+/** @param source  what the instructor named, which may be the archive that `path` was unpacked from */
+function findInFolder(path: string, source: string): Source {
   const isProjectsFolder = stages.some(({ name }) => existsSync(join(path, name, "index.ts")))
-  if (isRepository || isProjectsFolder) {
+  if (isRepository(path) || isProjectsFolder) {
     throw new UsageError(
-      `${path}: this is a single submission; name a folder that has only submissions, one for each student`,
+      `${source}: this is a single submission; name a folder that has only submissions, one for each student`,
     )
   }
 
@@ -96,7 +93,7 @@ function findInFolder(path: string): ClassSubmissions {
   // file inside one of them was submitted by a student, and cannot be trusted.
   const loneEntry = entries.length === 1 ? entries.map(([name]) => join(path, name)) : []
   const download = loneEntry.find(isDownload)
-  if (download !== undefined) return findInFolder(unpacked(download))
+  if (download !== undefined) return findInFolder(unpacked(download), source)
 
   const exportFolder = [path, ...loneEntry].find((folder) => existsSync(join(folder, exportMetadata)))
   return exportFolder === undefined ? groupByStudent(entries) : findInExport(exportFolder)
@@ -132,7 +129,7 @@ function isDownload(file: string): boolean {
 }
 
 /** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
-function groupByStudent(entries: ReturnType<typeof listFolder>): ClassSubmissions {
+function groupByStudent(entries: ReturnType<typeof listFolder>): Source {
   const people = new Map<string, { student: string; id: string | null; folder: string }>()
   const skipped: string[] = []
   const scratch = scratchFolder()
@@ -169,21 +166,18 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): ClassSubmission
     copyFileSync(source, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")))
   }
 
-  const submissions = [...people.values()].map(({ student, id, folder }) => {
-    return { student: oneLine(student), id, email: null, folder, submitted: null }
-  })
-  return { submissions, skipped, warnings: describeCanvasLate(entries.map(([name]) => name)) }
+  const work = [...people.values()].map(({ student, id, folder }) => ({ authors: [toAuthor(student, id)], folder }))
+  return { work, skipped, fetched: [], warnings: describeCanvasLate(entries.map(([name]) => name)) }
 }
 
-/**
- * Returns a warning that names the students whose files Canvas has marked with `_late`. They get no penalty, because
- * the download does not say how late they were.
- */
+const toAuthor = (name: string, id: string | null): Person => ({ student: oneLine(name), id, email: null })
+
+/** Returns a warning that names the students whose files Canvas has marked with `_late`. */
 function describeCanvasLate(names: readonly string[]): readonly string[] {
   const late = names.filter((name) => canvasName.exec(name)?.groups?.late !== undefined).map(parseName)
-  const who = new Set(late.map(({ student, id }) => formatPerson({ student: oneLine(student), id, email: null })))
+  const who = new Set(late.map(({ student, id }) => formatPerson(toAuthor(student, id))))
   if (who.size === 0) return []
-  return [`Canvas says that these were late, but not how late, so there is no penalty: ${formatList([...who])}`]
+  return [`Canvas says that these were late, but not how late: ${formatList([...who])}`]
 }
 
 /** Returns a path to the same file that is valid UTF-8. */
@@ -191,44 +185,4 @@ function linkTo(path: Buffer): string {
   const link = join(scratchFolder(), "link")
   symlinkSync(path, link)
   return link
-}
-
-/**
- * Reads a tab-separated list. Each line has a student's name, a folder or archive, and optionally the submission time,
- * an id and an email address. Students with the same folder worked together.
- */
-function readList(path: string): readonly Submission[] {
-  const lines = readFileSync(path, "utf8").split("\n")
-
-  const all: Submission[] = []
-  for (const [i, line] of lines.entries()) {
-    const isBlankOrComment = /^\s*(#|$)/.test(line)
-    if (!isBlankOrComment) all.push(parseListLine(line, `${path}:${i + 1}`, dirname(path)))
-  }
-
-  return all.map((submission) => {
-    const partners = all.filter((other) => other !== submission && other.folder === submission.folder)
-    return { ...submission, partners: partners.map(personOf) }
-  })
-}
-
-function parseListLine(line: string, location: string, base: string): Submission {
-  const [name = "", folder = "", when = "", id = "", email = ""] = line.split("\t").map((part) => part.trim())
-  if (name === "" || folder === "") throw new UsageError(`${location}: expected a name, a tab, and a folder`)
-
-  const where = resolve(base, folder)
-  if (!existsSync(where)) throw new UsageError(`${location}: no such folder: ${where}`)
-
-  const columns = "the columns are name, folder, time, id and email, and the last three may be empty"
-  if (when !== "" && !time.safeParse(when).success) {
-    throw new UsageError(
-      `${location}: invalid time "${when}"; expected a time such as 2026-12-03T18:00:00Z (${columns})`,
-    )
-  }
-  if (email !== "" && !/^\S+@\S+$/.test(email)) {
-    throw new UsageError(`${location}: "${oneLine(email)}" is not an email address (${columns})`)
-  }
-
-  const person = { student: oneLine(name), id: oneLine(id) || null, email: oneLine(email) || null }
-  return { ...person, folder: where, submitted: when === "" ? null : Date.parse(when) }
 }

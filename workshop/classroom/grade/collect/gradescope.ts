@@ -6,13 +6,10 @@ import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { parse } from "yaml"
 import * as z from "zod"
-import { hasOldNumbers } from "../../../course/renumbered.ts"
-import { renumberVersion } from "../run/test-records.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { messageOf, oneLine } from "../../../lib/text/style.ts"
-import { time } from "../score/points.ts"
 import { formatPerson, isSamePerson, type Person } from "../../people/person.ts"
-import { submissionsOf, type ClassSubmissions, type Submission } from "./read-submission.ts"
+import type { FoundWork, Source } from "./source.ts"
 
 /** The file in an export that lists the students and the time for each submission. */
 export const exportMetadata = "submission_metadata.yml"
@@ -33,31 +30,30 @@ const rubyTime = z
   })
   .pipe(z.number({ error: "expected a time such as 2026-12-03 18:00:00 Z" }))
 
+/** A number, which is a string if it comes from an export: see `parseYaml`. */
+const numeric = z.union([
+  z.number(),
+  z
+    .string()
+    .regex(/^[\d.]+$/)
+    .transform(Number),
+])
+
 /**
- * Extracts the submitted versions (see `lateness.ts`) from a `results.json` that we wrote for an earlier submission.
- * The results of other autograders have none.
+ * What our autograder notes in its results about the submission that counted for a project. Gradescope hands the
+ * results back with the student's next submission, and in an export. `share` is from 0 to 1, before any late penalty.
  */
-const versionsInResults = z
+const countedBefore = z.object({ project: numeric, submission: z.string(), time: numeric, share: numeric })
+
+export type CountedBefore = Readonly<z.infer<typeof countedBefore>>
+
+const testResult = z.object({ extra_data: countedBefore })
+
+/** Extracts these notes from a `results.json`. The results of other autograders and older releases have none. */
+const notesInResults = z
   .object({ tests: z.array(z.unknown()) })
   .transform(({ tests }) => tests.flatMap((test) => testResult.safeParse(test).data?.extra_data ?? []))
   .catch([])
-
-/** A number, which is a string if it comes from an export: see `parseYaml`. */
-const numeric = z.union([z.number(), z.string().regex(/^\d+$/).transform(Number)])
-
-const submittedVersion = z
-  .object({
-    stage: numeric,
-    submitted: numeric,
-    digest: z.string(),
-    failed: z.array(z.string()),
-    renumbered: z.array(numeric).default([]),
-  })
-  .transform(({ renumbered, ...version }) =>
-    hasOldNumbers(version.stage, renumbered) ? renumberVersion(version) : version,
-  )
-
-const testResult = z.object({ extra_data: submittedVersion })
 
 const exported = z.record(
   z.string(),
@@ -66,7 +62,7 @@ const exported = z.record(
       .array(z.object({ ":name": optionalText, ":sid": optionalText, ":email": optionalText }))
       .default([]),
     ":created_at": rubyTime.optional(),
-    ":results": versionsInResults.default([]),
+    ":results": notesInResults.default([]),
   }),
 )
 
@@ -89,8 +85,8 @@ function readMetadata<T>(file: string, schema: z.ZodType<T>, parseText: (text: s
   }
 }
 
-/** Finds the submissions in an export. If a student is in several submissions, only the latest counts. */
-export function findInExport(path: string): ClassSubmissions {
+/** Finds the submissions in an export.  */
+export function findInExport(path: string): Source {
   const entries = Object.entries(readMetadata(join(path, exportMetadata), exported, parseYaml))
   const folders = new Set(readdirSync(path).filter((name) => name !== exportMetadata && !name.startsWith(".")))
 
@@ -103,18 +99,13 @@ export function findInExport(path: string): ClassSubmissions {
 
   const everyone = named.flatMap(({ people }) => people)
   const present = named.filter(({ name }) => folders.has(name))
-  const all = present.flatMap(({ name, people, about }) => {
+  const work = present.map(({ name, people, about }) => {
     // Students who have nothing but the same name get made-up ids, so that they are kept apart.
-    const distinct = people.map((person, i) =>
+    const authors = people.map((person, i) =>
       isOnlyName(person, everyone) ? { ...person, id: `${name}.${i + 1}` } : person,
     )
-    return submissionsOf(distinct, {
-      folder: join(path, name),
-      submitted: about[":created_at"] ?? null,
-      versions: about[":results"],
-    })
+    return { authors, folder: join(path, name), time: about[":created_at"], countedBefore: about[":results"] }
   })
-  const { submissions, warnings } = latestOfEach(all)
 
   const missing = named.filter(({ name }) => !folders.has(name))
   const aboutMissing = missing.flatMap(({ name, people }) =>
@@ -122,7 +113,7 @@ export function findInExport(path: string): ClassSubmissions {
   )
 
   const skipped = [...folders].filter((folder) => !named.some(({ name }) => name === folder))
-  return { submissions, skipped, warnings: [...warnings, ...aboutMissing] }
+  return { work, skipped, fetched: [], warnings: aboutMissing }
 }
 
 /**
@@ -132,16 +123,16 @@ export function findInExport(path: string): ClassSubmissions {
 export const autograderMetadata = "submission_metadata.json"
 
 const forAutograder = z.object({
-  created_at: time,
+  created_at: z.iso.datetime({ offset: true }),
   users: z.array(z.object({ name: optionalText, sid: optionalText, email: optionalText })).default([]),
-  previous_submissions: z.array(z.object({ results: versionsInResults.default([]) })).default([]),
+  previous_submissions: z.array(z.object({ results: notesInResults.default([]) })).default([]),
 })
 
 /**
  * Finds the submission in an autograder. Its folder is next to the metadata `file`. When an instructor tests the
  * autograder, the metadata lists no users.
  */
-export function findInAutograder(file: string): ClassSubmissions {
+export function findInAutograder(file: string): FoundWork {
   const { created_at, users, previous_submissions } = readMetadata(file, forAutograder, JSON.parse)
   const folder = resolve(dirname(file), "submission")
   if (!existsSync(folder)) throw new UsageError(`${file}: expected the student's files in ${folder}`)
@@ -149,10 +140,8 @@ export function findInAutograder(file: string): ClassSubmissions {
   const people = users.map(({ name, sid, email }) => toPerson(name, sid, email, "submission"))
   if (people.length === 0) people.push(toPerson(null, null, null, "submission"))
 
-  const versions = previous_submissions.flatMap(({ results }) => results)
-  const work = { folder, submitted: Date.parse(created_at), versions }
-  const submissions = submissionsOf(people, work)
-  return { submissions, skipped: [], isPartOfClass: true }
+  const countedBefore = previous_submissions.flatMap(({ results }) => results)
+  return { authors: people, folder, time: Date.parse(created_at), countedBefore }
 }
 
 function toPerson(name: string | null, id: string | null, email: string | null, fallbackName: string): Person {
@@ -162,17 +151,3 @@ function toPerson(name: string | null, id: string | null, email: string | null, 
 /** Whether a student has only a name, and shares it with someone else. */
 const isOnlyName = (person: Person, everyone: readonly Person[]): boolean =>
   person.id === null && person.email === null && everyone.filter((other) => isSamePerson(other, person)).length > 1
-
-function latestOfEach(all: readonly Submission[]): Required<Pick<ClassSubmissions, "submissions" | "warnings">> {
-  const submissions: Submission[] = []
-  const warnings = new Set<string>()
-
-  const newestFirst = all.toReversed().toSorted((a, b) => (b.submitted ?? 0) - (a.submitted ?? 0))
-  for (const submission of newestFirst) {
-    const later = submissions.find((other) => isSamePerson(other, submission))
-    if (later === undefined) submissions.push(submission)
-    else warnings.add(`${formatPerson(later)} is in several submissions; the latest counts: ${basename(later.folder)}`)
-  }
-
-  return { submissions, warnings: [...warnings] }
-}

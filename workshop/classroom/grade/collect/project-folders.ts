@@ -171,7 +171,7 @@ function mapLoneIndex(
   }
 
   const problem = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
-  const hint = index === undefined ? "" : `; \`--projects N\` accepts a standalone index.ts if N is a single project`
+  const hint = index === undefined ? "" : "; a standalone index.ts is accepted only when a single project is collected"
   remarks.push(`no project folder such as \`04-the-log/\`: the submission ${problem}${hint}`)
   return []
 }

@@ -8,7 +8,7 @@ import type { Stage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { messageOf, formatSome } from "../../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type UnpackTotals, listFolder } from "./unpack.ts"
-import { hasCode, hashFiles } from "../../../lib/files.ts"
+import { hasCode } from "../../../lib/files.ts"
 import { isSource, isWanted, limits, whyPathOrSizeIsRejected } from "../../../run/sandbox/graded-files.ts"
 import {
   describeIgnored,
@@ -17,51 +17,7 @@ import {
   withLowerCaseCourseNames,
   type PathMapping,
 } from "./project-folders.ts"
-import type { Person } from "../../people/person.ts"
-import type { SubmittedVersion } from "../run/test-records.ts"
-
-/** One student's work. A pair has two of these, with the same folder. */
-export interface Submission extends Person {
-  /** The others who submitted it. */
-  readonly partners?: readonly Person[]
-  /** A folder or archive that contains the student's `projects/`, at any depth. */
-  readonly folder: string
-  /** In milliseconds since 1970, or `null` if unknown. */
-  readonly submitted: number | null
-  /** The earlier versions of the projects that the platform knows. */
-  readonly versions?: readonly (SubmittedVersion & { readonly stage: number })[]
-  /** The commit that `folder` was made from. By default, it is read from the submission's `.git`. */
-  readonly commit?: string
-}
-
-/** Returns a submission for each of the students who worked together. */
-export function submissionsOf(people: readonly Person[], work: Omit<Submission, keyof Person>): readonly Submission[] {
-  return people.map((person) => ({ ...person, ...work, partners: people.filter((other) => other !== person) }))
-}
-
-/** The submissions of a student and of their partners, in the order of `all`. */
-export function authorsOf(submission: Submission, all: readonly Submission[]): readonly Submission[] {
-  const { folder, partners = [] } = submission
-  return partners.length === 0 ? [submission] : all.filter((other) => other.folder === folder)
-}
-
-/** Keeps one submission of each group of partners. */
-export const withoutPartners = (all: readonly Submission[]): readonly Submission[] =>
-  all.filter((submission) => authorsOf(submission, all)[0] === submission)
-
-/** A class's submissions, and the names of any other files in the folder. */
-export interface ClassSubmissions {
-  readonly submissions: readonly Submission[]
-  readonly skipped: readonly string[]
-  /** Warnings about the submissions, for the instructor. */
-  readonly warnings?: readonly string[]
-  /** The projects whose solutions the students can read, if that is known. */
-  readonly released?: readonly number[]
-  /** Whether these are only some of the class's submissions. An autograder, for example, sees one at a time. */
-  readonly isPartOfClass?: boolean
-  /** Git's message if fetching failed. The branches of the clone may then be out of date. */
-  readonly fetchError?: string | undefined
-}
+import type { FoundWork } from "./source.ts"
 
 /** A submission's files, keyed by paths that start with `projects/`. */
 export type ProjectFiles = ReadonlyMap<string, Buffer>
@@ -69,7 +25,6 @@ export type ProjectFiles = ReadonlyMap<string, Buffer>
 /** The files of a submission that are graded. They are read only once, so later changes on disk have no effect. */
 export interface SubmittedFiles {
   readonly files: ProjectFiles
-  readonly digest: string
   readonly commit: string | null
   /** Notes on the files for the feedback, such as which were ignored and why. */
   readonly remarks: readonly string[]
@@ -91,7 +46,7 @@ const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
  * @param wanted  the projects to grade. If there is only one, a standalone `index.ts` is treated as that project
  */
 export function readSubmission(
-  { folder, commit }: Pick<Submission, "folder" | "commit">,
+  { folder, commit }: Pick<FoundWork, "folder" | "commit">,
   wanted: readonly Stage[],
 ): SubmittedFiles {
   const remarks: string[] = []
@@ -104,10 +59,8 @@ export function readSubmission(
   const files = readSources(gradedFirst, mappings, remarks)
   remarks.push(...describeChangedGivenFiles(files), ...describeCopies(files))
 
-  const sortedFiles = [...files].toSorted(([a], [b]) => (a < b ? -1 : 1))
   return {
     files,
-    digest: hashFiles(sortedFiles),
     commit: commit ?? commitOf(join(folder, repositoryRoot(mappings))),
     remarks: shortenRemarks(remarks, folder),
   }
@@ -238,7 +191,7 @@ function commitOf(folder: string): string | null {
 }
 
 /** Reads a small file. Returns an empty string if it does not exist. */
-function readGitFile(file: string): string {
+export function readGitFile(file: string): string {
   const found = existsSync(file) ? lstatSync(file) : undefined
   return found?.isFile() === true && found.size < maxGitFileBytes ? readFileSync(file, "utf8").trim() : ""
 }

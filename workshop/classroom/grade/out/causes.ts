@@ -1,13 +1,13 @@
 /** Sorts a project's failed tests by their likely cause, so that the feedback reports each mistake once. */
-import type { TestRecord, StageRecord } from "../run/test-records.ts"
+import type { TestRecord } from "../run/test-records.ts"
 
 /** A failed test, and the others that seem to fail for the same reason. */
 export type Cause = [TestRecord, ...TestRecord[]]
 
 export const rulesBrokenIn = ({ blame, rules }: TestRecord): readonly number[] => blame?.rules ?? rules
 
-/** The failure that `workshop test` would show first. Older records do not say which it is. */
-export const firstToFix = ({ checks: tests }: StageRecord): TestRecord | undefined =>
+/** The failure that `workshop test` would show first. If that test was dropped, it is any other. */
+export const firstToFix = (tests: readonly TestRecord[]): TestRecord | undefined =>
   tests.find(({ blame }) => blame?.isFirst) ?? tests.find(({ passed }) => !passed)
 
 /**
@@ -31,8 +31,8 @@ function isExplainedBy(first: TestRecord, test: TestRecord): boolean {
 const maxRulesOfSpecificTest = 3
 
 /** Groups the failed tests, with the one to fix first at the start. Tests of unwritten code are left out. */
-export function causesOf(record: StageRecord): readonly Cause[] {
-  const next = firstToFix(record)
+export function causesOf(tests: readonly TestRecord[]): readonly Cause[] {
+  const next = firstToFix(tests)
 
   function rank(test: TestRecord): number {
     if (test === next) return 0
@@ -40,7 +40,7 @@ export function causesOf(record: StageRecord): readonly Cause[] {
     return rulesBrokenIn(test).length <= maxRulesOfSpecificTest ? 2 : 3
   }
 
-  const failed = record.checks.filter(({ passed, unwritten }) => !passed && !unwritten)
+  const failed = tests.filter(({ passed, unwritten }) => !passed && !unwritten)
   const causes: Cause[] = []
   for (const test of failed.toSorted((a, b) => rank(a) - rank(b))) {
     const known = causes.find(([first]) => isExplainedBy(first, test))

@@ -1,170 +1,114 @@
-/**
- * Writes `grades.csv`, which has a row for each student, with their scores for projects and for exams. Projects and
- * exams may be graded in either order, so each exam's scores are also kept in `exams/NAME.json`. Throughout, `out` is
- * the output folder of `grade`.
- */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
-import { join } from "node:path"
-import * as z from "zod"
-import { filesIn, writeAtomically } from "../../../lib/files.ts"
-import { UsageError } from "../../../lib/usage-error.ts"
-import { formatJson, formatSome } from "../../../lib/text/style.ts"
+/** Formats the scores as tables: `grades.csv` for a spreadsheet, and the files that Canvas and Moodle import. */
 import { formatCsv, type CsvRow } from "../../csv.ts"
-import { compareWithClassList, savedClassList } from "../absent.ts"
-import { replaceGradesFile } from "../edited-grades.ts"
-import { totalOf } from "./feedback.ts"
-import { person, personOf, type Person } from "../../people/person.ts"
-import { matchLists } from "../student-folders.ts"
-import {
-  classRecords,
-  isGraded,
-  studentFolderNamesIn,
-  projectsIn,
-  refuseOutdatedRecords,
-  type StudentRecord,
-} from "../run/test-records.ts"
+import { hasMoodleId } from "../../people/person.ts"
+import type { Collection } from "../facts/facts.ts"
+import { totalOf, type ExamScore, type Gradebook, type Row } from "../score/gradebook.ts"
+import type { GradedProject } from "../score/project-score.ts"
 
-const examMarks = z.object({
-  name: z.string(),
-  /** Tells two exams of the same name apart. */
-  id: z.string(),
-  worth: z.number(),
-  /** Each student's score. It is an empty string if the student handed in no answers. */
-  marks: z.array(person.extend({ mark: z.union([z.number(), z.enum(["", "not graded"])]) })).readonly(),
-})
+/** The columns of `grades.csv` that say who a row is about. */
+export const identityColumns = ["student", "id", "email"]
 
-export type ExamMarks = z.infer<typeof examMarks>
+/** A student who has not sat an exam gets an empty cell, since what that means is for the instructor to decide. */
+function examCell({ outcome }: ExamScore): string | number {
+  return outcome.kind === "missing" ? "" : (outcome.score ?? "pending")
+}
 
-const examsFolder = "exams"
+export function formatGrades({ projects, exams, rows, totalPoints }: Gradebook): string {
+  const heading = [
+    ...identityColumns,
+    ...projects.map(({ stage }) => `project ${stage.n}`),
+    "total",
+    "of",
+    ...exams.flatMap(({ name }) => [name, `${name} of`]),
+  ]
 
-const readJson = (...path: readonly string[]): unknown => JSON.parse(readFileSync(join(...path), "utf8"))
+  const lines = rows.map((row): CsvRow => [
+    row.student.student,
+    row.student.id ?? "",
+    row.student.email ?? "",
+    ...row.projects.map(({ outcome }) => outcome.score ?? "pending"),
+    row.total ?? "pending",
+    totalPoints,
+    ...row.exams.flatMap((score) => [examCell(score), score.exam.points]),
+  ])
 
-const examsIn = (out: string): readonly ExamMarks[] =>
-  filesIn(examsFolder, out)
-    .filter((path) => path.endsWith(".json"))
-    .map((path) => examMarks.parse(readJson(out, path)))
+  return formatCsv([heading, ...lines])
+}
 
-/** @throws UsageError if the folder is in use for something else, or has records that this release cannot read */
-export function requireGradesFolder(option: string, out: string): void {
-  if (!existsSync(out)) return
-  if (!statSync(out).isDirectory()) throw new UsageError(`${option} ${out}: not a folder`)
-  refuseOutdatedRecords(out)
+/**
+ * Formats the scores for Canvas's gradebook, if the roster is an export of it. The importer wants the columns up to
+ * "Section" as it exported them, and takes every later one for an assignment:
+ * https://github.com/instructure/canvas-lms/blob/master/lib/gradebook_importer.rb
+ */
+export function formatForCanvas({ roster, projects, exams, rows }: Gradebook): string | undefined {
+  const identity = roster.heading.slice(0, roster.heading.indexOf("Section") + 1)
+  if (!identity.includes("ID") || !["Student", "LastName"].includes(identity[0] ?? "")) return undefined
 
-  const names = readdirSync(out)
-  if (names.length > 0 && studentFolderNamesIn(out).length === 0 && !names.includes(examsFolder)) {
-    throw new UsageError(
-      `the folder ${out} contains ${formatSome(names)}, but no earlier grades. Name a new folder, or the one with the grades, with ${option}`,
+  // Canvas exports an assignment as "Project 4 (77)", with its id. Without an id, the importer goes by the title.
+  function headingFor(title: string): string {
+    const exported = roster.heading.filter(
+      (each) => each.replace(/ \(\d+\)$/, "").toLowerCase() === title.toLowerCase(),
     )
+    return exported.length === 1 ? (exported[0] ?? title) : title
   }
+
+  const titles = [...projects.map(({ stage }) => `Project ${stage.n}`), ...exams.map(({ name }) => name)]
+  const points = [...projects, ...exams].map((column) => column.points)
+
+  // An empty cell would erase the score in Canvas, so a student with a pending score is left out altogether.
+  const isSettled = (row: Row): boolean =>
+    [...row.projects, ...row.exams].every(({ outcome }) => outcome.kind !== "pending")
+  const lines = rows
+    .filter(isSettled)
+    .map((row): CsvRow => [
+      ...identity.map((_, i) => row.student.cells[i] ?? ""),
+      ...row.projects.map(({ outcome }) => outcome.score ?? ""),
+      ...row.exams.map(examCell),
+    ])
+
+  const pointsLine = [...identity.map((_, i) => (i === 0 ? "Points Possible" : "")), ...points]
+  return formatCsv([[...identity, ...titles.map(headingFor)], pointsLine, ...lines])
 }
 
 /**
- * Adds an exam's scores, or replaces its earlier ones.
- * @returns the students who sat it, but match nobody with scores for projects
+ * Formats a grading worksheet for each Moodle assignment that was collected, by its file name. Moodle numbers the
+ * students anew in each assignment, so the identifiers come from the downloads, and not from the roster. The importer
+ * needs the columns "Identifier", "Grade" and "Last modified (grade)":
+ * https://github.com/moodle/moodle/blob/MOODLE_405_STABLE/mod/assign/feedback/offline/importgradeslib.php
  */
-export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
-  const file = join(out, examsFolder, `${exam.name}.json`)
-  if (existsSync(file) && examMarks.parse(readJson(file)).id !== exam.id) {
-    throw new UsageError(
-      `${out} has the scores of another exam named "${exam.name}". Rename this exam's folder, or delete ${file}`,
+export function formatForMoodle({ projects, rows, authors }: Gradebook): ReadonlyMap<string, string> {
+  const files = new Map<string, string>()
+
+  for (const assignment of moodleAssignments(projects)) {
+    // A student's first id is the one in this assignment. A later download may be that of another one.
+    const participants = assignment.flatMap(({ collections }) => collections.flatMap(moodleAuthorsIn)).toReversed()
+    const ids = new Map(
+      participants.flatMap((author) => (authors.studentsOf(author) ?? []).map((student) => [student, author.id])),
     )
+
+    const lines = rows.flatMap(({ student, projects: scores }): readonly CsvRow[] => {
+      const id = ids.get(student)
+      const grade = totalOf(scores.filter(({ project }) => assignment.includes(project)))
+      return id && grade !== undefined ? [[id, student.student, grade, ""]] : []
+    })
+
+    const name = `moodle-${assignment.map(({ stage }) => stage.n).join("-")}.csv`
+    files.set(name, formatCsv([["Identifier", "Full name", "Grade", "Last modified (grade)"], ...lines]))
   }
 
-  writeAtomically(file, formatJson(exam))
-
-  const examOnly = writeGradesCsv(out, classRecords(out))
-  return examOnly.filter((person) => exam.marks.some(({ student }) => student === person.student))
+  return files
 }
 
-/** One exam's column in `grades.csv`. `byPerson` maps the person in each row to their score. */
-interface ExamColumn {
-  readonly byPerson: ReadonlyMap<Person, ExamMarks["marks"][number]>
-  readonly worth: number
-}
+const moodleAuthorsIn = ({ entries }: Collection) => entries.flatMap(({ authors }) => authors).filter(hasMoodleId)
 
-/**
- * Writes `grades.csv` from the students' records, the saved class list and the saved exams.
- * @returns the students who sat an exam, but match nobody with scores for projects
- */
-export function writeGradesCsv(out: string, students: readonly StudentRecord[]): readonly Person[] {
-  const graded = projectsIn(students)
-  const exams = examsIn(out)
-  const { entries, absent } = compareWithClassList(students, savedClassList(out))
-  const inClass = [...students, ...absent]
-  const { people, columns } = matchExams(students, absent, exams)
+/** Groups the projects by the assignment that they were first collected from. Those of one download share its time. */
+function moodleAssignments(projects: readonly GradedProject[]): readonly (readonly GradedProject[])[] {
+  const byDownload = new Map<number, GradedProject[]>()
 
-  const projectHead = ["commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
-  const head = ["student", "id", "email", ...projectHead, ...exams.flatMap(({ name }) => [name, `${name} of`])]
-
-  const [anyone] = students
-  const nothingHandedIn = ["", "", ...graded.map(() => ""), 0, anyone ? totalOf(anyone).worth : 0]
-
-  const rows = people.map((person, i) => {
-    const record = students[i]
-    const withoutRecord = absent.includes(person) ? nothingHandedIn : projectHead.map(() => "")
-    const projects = record ? projectCells(record, graded) : withoutRecord
-
-    const inExams = columns.map(({ byPerson }) => byPerson.get(person))
-    const examCells = columns.flatMap(({ byPerson, worth }) => [byPerson.get(person)?.mark ?? "", worth])
-    return [...identityCells(person, [entries.get(person), ...inExams]), ...projects, ...examCells]
-  })
-  replaceGradesFile(out, formatCsv([head, ...rows]))
-
-  if (students.length === 0) return []
-  const hasSat = (person: Person): boolean => columns.some(({ byPerson }) => (byPerson.get(person)?.mark ?? "") !== "")
-  return people.slice(inClass.length).filter(hasSat).map(personOf)
-}
-
-/**
- * Decides which row of `grades.csv` each exam score goes in.
- * @returns a column for each exam, and the person in each row: first `students`, then `absent`, and then those who
- *   appear only in an exam
- */
-function matchExams(students: readonly Person[], absent: readonly Person[], exams: readonly ExamMarks[]) {
-  const people = [...students, ...absent]
-  const columns: ExamColumn[] = []
-
-  for (const { marks, worth } of exams) {
-    // Match the scores in two rounds: first to the students who have submissions, and then to the remaining rows, which
-    // come from the class list or from earlier exams. The rounds are separate because the two groups may have different
-    // kinds of id, such as branch names and student numbers.
-    const ofStudents = matchLists(students, marks)
-    const remaining = marks.filter((mark) => ![...ofStudents.values()].includes(mark))
-    const byPerson = new Map([...ofStudents, ...matchLists(people.slice(students.length), remaining)])
-
-    const matched = new Set(byPerson.values())
-    for (const newcomer of marks.filter((mark) => !matched.has(mark))) {
-      people.push(newcomer)
-      byPerson.set(newcomer, newcomer)
-    }
-    columns.push({ byPerson, worth })
+  for (const project of projects) {
+    const first = project.collections.find((collection) => moodleAuthorsIn(collection).length > 0)
+    if (first) byDownload.set(first.time, [...(byDownload.get(first.time) ?? []), project])
   }
 
-  return { people, columns }
-}
-
-/**
- * Returns a row's cells for the name, id and email. A folder of submissions may give only names, so a missing id or
- * email is taken from the person's entries in the class list or the exams.
- */
-function identityCells(person: Person, inLists: readonly (Person | undefined)[]): CsvRow {
-  let { id, email } = person
-  for (const entry of inLists) {
-    id ??= entry?.id ?? null
-    email ??= entry?.email ?? null
-  }
-
-  return [person.student, id ?? "", email ?? ""]
-}
-
-function projectCells(student: StudentRecord, graded: readonly number[]): CsvRow {
-  const { mark, worth } = totalOf(student)
-  const marks = graded.map((n) => {
-    const result = student.stages.find(({ stage }) => stage === n)
-    if (result === undefined) return ""
-    return isGraded(result) ? result.mark : "not graded"
-  })
-
-  const when = student.submitted === null ? "" : new Date(student.submitted).toISOString()
-  return [student.commit ?? "", when, ...marks, mark ?? "not graded", worth]
+  return [...byDownload.values()]
 }

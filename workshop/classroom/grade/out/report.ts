@@ -1,200 +1,216 @@
-/** Formats the HTML pages that `grade` writes: `report.html` for the instructor, and `wall.html` for the class. */
-import { isComplete, formatProgress } from "../../../course/required.ts"
-import { formatFeedback, formatTotal, requiredAndOptionalOf, formatProjectHeading } from "./feedback.ts"
-import { formatPerson } from "../../people/person.ts"
-import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "../run/test-records.ts"
-import { describeLimits, formatLimit } from "./safety.ts"
+/** Formats `report.html`, which shows the instructor the whole class, and `wall.html`, which the class may see. */
+import { specOf } from "../../../course/spec.ts"
 import { count } from "../../../lib/text/style.ts"
-import { formatDocument, html, Markup } from "../../../web/markup.ts"
+import { html, type Markup } from "../../../web/markup.ts"
+import { formatPerson } from "../../people/person.ts"
+import type { Student } from "../../people/roster.ts"
+import type { RunProblem } from "../run/run-missing.ts"
+import type { ExamScore, Gradebook, Row } from "../score/gradebook.ts"
+import type { GradedProject, ProjectScore } from "../score/project-score.ts"
+import { formatTime } from "../settings/times.ts"
+import { rulesBrokenIn } from "./causes.ts"
+import { historyPath } from "./history-page.ts"
+import { aboutInconsistent, openQuestions } from "./open-questions.ts"
+import { formatPage, proseView } from "./page.ts"
+import { formatCap, formatRules } from "./safety.ts"
+import { formatProjectHeading, formatScore, stateOf, states, type State } from "./sentences.ts"
+import { obstaclesIn, summarize, type Obstacle, type ProjectSummary } from "./statistics.ts"
 
-const hues = { red: 0, orange: 40, green: 130 }
+const maxObstacles = 5
 
-const maxCommonFailures = 5
+export function formatReportPage(gradebook: Gradebook, problems: readonly RunProblem[], isLive: boolean): string {
+  const { rows, projects, exams } = gradebook
+  const graded = [count(projects.length, "project"), ...(exams.length > 0 ? [count(exams.length, "exam")] : [])]
 
-/** Formats the class report as a single file, with a row for each student and a column for each project. */
-export function formatReportPage(
-  students: readonly StudentRecord[],
-  graded: readonly number[],
-  isLive = false,
-): string {
-  const columns = graded.map((n) => ({ title: formatProjectHeading(n), records: recordsOf(students, n) }))
+  const links = html`<a href="#glance">At a glance</a> <a href="#stuck">Where it is stuck</a>
+    <a href="#scores">Scores</a> <a href="#collections">Collections</a>`
 
-  const means = columns.map(({ records }) => {
-    if (records.length === 0) return html`<td>–</td>`
-    const sum = records.reduce((total, { points, maxPoints }) => total + points / maxPoints, 0)
-    return formatCell(sum / records.length, `${records.length} graded`)
-  })
+  const body = html`<p class="soft">
+      ${count(rows.length, "student")}, ${graded.join(" and ")}. Keep this page to yourself, since it shows everyone's
+      scores and your private tests.
+    </p>
+    ${questionsView(gradebook, problems)}
+    <h2 id="glance">At a glance</h2>
+    <div class="cards">${projects.map((project) => summaryView(summarize(gradebook, project), gradebook))}</div>
+    <h2 id="stuck">Where the class is stuck</h2>
+    ${stuckView(gradebook)}
+    <h2 id="scores">Scores</h2>
+    <p class="soft">Click a name to see that student's submissions, and why one of them counts.</p>
+    ${scoresView(gradebook)}
+    <h2 id="collections">Collections</h2>
+    ${collectionsView(gradebook)}`
 
-  const rows = students.map((student) => {
-    const name = html`<a href="#${anchor(student)}">${formatPerson(student)}</a>`
-    return html`<tr>
-      <th>${name}</th>
-      ${formatCells(student, graded)}
-      <td>${formatTotal(student)}</td>
-    </tr>`
-  })
+  return formatPage("Your class", body, { isLive, links })
+}
 
-  return formatPage(
-    count(students.length, "student"),
-    html`<p>
-        <strong>Keep this page to yourself.</strong> It shows everyone's scores, and any private tests and seeds. The
-        students' feedback is in <code>students/</code>.
-      </p>
-      ${formatNotGraded(students)}
-      <p>
-        ✔: all of the project's required tests pass. The number is the percentage of the project's points earned, minus
-        the late penalty; optional tests can add to it. Click a name to see what failed.
-      </p>
-      <div class="scroll">
-        <table>
-          <tr>
-            <th>student</th>
-            ${formatHeadings(graded)}
-            <th>total</th>
-          </tr>
-          ${rows}
-          <tr>
-            <th>mean</th>
-            ${means}
-            <td></td>
-          </tr>
-        </table>
-      </div>
-      ${formatLimits(students)}
-      <h2>Where the class is stuck</h2>
-      ${columns.map(({ title, records }) => formatCommonFailures(title, records))}
-      <h2>Individual results</h2>
-      ${students.map((student) => html`<pre id="${anchor(student)}">${formatFeedback(student)}</pre>`)}`,
-    isLive,
+function questionsView(gradebook: Gradebook, problems: readonly RunProblem[]): readonly Markup[] {
+  const all = [...openQuestions(gradebook, problems), aboutInconsistent(gradebook)].filter(
+    ({ cases }) => cases.length > 0,
+  )
+  return all.map(
+    ({ text, cases }) =>
+      html`<div class="question">
+        <p>${proseView(text)}</p>
+        <pre tabindex="0">${cases.join("\n")}</pre>
+      </div>`,
   )
 }
 
-/** Formats each student's progress in large type, without failure details, for a screen that everyone can see. */
-export function formatWallPage(students: readonly StudentRecord[], graded: readonly number[]): string {
-  const rows = students.map(
-    (record) =>
-      html`<tr>
-        <th>${record.student}</th>
-        ${formatCells(record, graded)}
-      </tr>`,
-  )
+const classOf = (state: State): string => state.replace(" ", "-")
 
-  const table = html`<table class="wall">
-    <tr>
-      <th></th>
-      ${formatHeadings(graded)}
-    </tr>
-    ${rows}
-  </table>`
-  return formatPage("Class progress", table, true)
-}
+function summaryView({ project, studentsIn, late, mean }: ProjectSummary, { settings }: Gradebook): Markup {
+  const present = states.filter((state) => studentsIn(state) > 0)
+  const { due } = project.settings
+  const notes = [due !== undefined && `due ${formatTime(due, settings.timeZone)}`, late > 0 && `${late} late`]
 
-const formatHeadings = (graded: readonly number[]): readonly Markup[] =>
-  graded.map((n) => html`<th>${formatProjectHeading(n)}</th>`)
-
-export function formatPage(title: string, body: Markup, isLive = false): string {
-  const refresh = isLive && html`<meta http-equiv="refresh" content="10" />`
-  const styleElement = new Markup(`<style>${style}</style>`)
-  const head = html`${refresh}${styleElement}`
-  return formatDocument(`Raft workshop: ${title}`, head, [html`<h1>${title}</h1>`, body])
-}
-
-const recordsOf = (students: readonly StudentRecord[], n: number): readonly StageRecord[] =>
-  students.flatMap(({ stages }) => stages.filter(isGraded).filter(({ stage }) => stage === n))
-
-function formatNotGraded(students: readonly StudentRecord[]): Markup {
-  const lines = students.flatMap((student) =>
-    notGradedIn(student).map(({ stage, notGraded }) => `${formatPerson(student)}, project ${stage}: ${notGraded}`),
-  )
-  if (lines.length === 0) return html``
-
-  const items = lines.map((line) => html`<li>${line}</li>`)
-  return html`<div class="not-graded">
-    <h2>Not graded</h2>
-    <p>These projects have no score. The next run tries again.</p>
-    <ul>
-      ${items}
+  return html`<section class="card">
+    <h3>${formatProjectHeading(project.stage)}</h3>
+    <p><b class="mean">${mean ?? "–"}</b> <span class="soft">of ${project.points} on average</span></p>
+    <div class="bar" aria-hidden="true">
+      ${present.map((state) => html`<span class="${classOf(state)}" style="flex: ${studentsIn(state)}"></span>`)}
+    </div>
+    <ul class="legend">
+      ${present.map((state) => html`<li class="${classOf(state)}">${studentsIn(state)} ${state}</li>`)}
     </ul>
+    <p class="soft">${notes.filter(Boolean).join(" · ")}</p>
+  </section>`
+}
+
+/** The newest project comes first, since that is what the next lecture is about. */
+function stuckView(gradebook: Gradebook): Markup {
+  const sections = gradebook.projects.toReversed().flatMap((project) => {
+    const obstacles = obstaclesIn(gradebook, project).slice(0, maxObstacles)
+    if (obstacles.length === 0) return []
+
+    return html`<h3>Project ${formatProjectHeading(project.stage)}</h3>
+      ${obstacles.map((obstacle) => obstacleView(obstacle, project, gradebook.rows.length))}`
+  })
+  if (sections.length === 0) return html`<p>Nobody fails a required test in code that they have written.</p>`
+
+  return html`<p class="soft">
+      One mistake fails many tests, so each is counted under the first test that shows it. Open a line to see the rule
+      and the students.
+    </p>
+    ${sections}`
+}
+
+function obstacleView({ test, students }: Obstacle, { stage }: GradedProject, classSize: number): Markup {
+  const broken = rulesBrokenIn(test)
+  const rules = specOf(stage.n).rules.filter(({ number }) => broken.includes(number))
+
+  return html`<details class="obstacle">
+    <summary>
+      <span class="share" style="--share: ${(100 * students.length) / classSize}%">${students.length}</span>
+      <span>
+        <b>${test.id}</b> ${proseView(test.title)} <span class="soft">${broken.length > 0 && formatRules(broken)}</span>
+        ${test.unsafe && html`<span class="tag unsafe">unsafe</span>`}
+        ${test.isPrivate && html`<span class="tag">private</span>`}
+      </span>
+    </summary>
+    ${rules.map(({ number, text }) => html`<p class="rule"><b>Rule ${number}.</b> ${proseView(text)}</p>`)}
+    <p>${students.map((student, i) => html`${i > 0 && ", "}${studentLink(student, `#project-${stage.n}`)}`)}</p>
+  </details>`
+}
+
+function studentLink(student: Student, anchor = ""): Markup {
+  const address = historyPath(student).split("/").map(encodeURIComponent).join("/")
+  return html`<a href="${address}${anchor}">${formatPerson(student)}</a>`
+}
+
+function scoresView({ projects, exams, rows, totalPoints }: Gradebook): Markup {
+  const rowView = (row: Row): Markup =>
+    html`<tr>
+      <th scope="row">${studentLink(row.student)}</th>
+      ${row.projects.map(cellView)}
+      <td><b>${row.total ?? "pending"}</b></td>
+      ${row.exams.map(examCellView)}
+    </tr>`
+
+  return html`<div class="scroll" tabindex="0" role="region" aria-labelledby="scores">
+    <table class="scores">
+      <tr>
+        <th>Student</th>
+        ${projects.map(({ stage, points }) => html`<th>${formatProjectHeading(stage)}<small>of ${points}</small></th>`)}
+        <th>Total<small>of ${totalPoints}</small></th>
+        ${exams.map(({ name, points }) => html`<th>${name}<small>of ${points}</small></th>`)}
+      </tr>
+      ${rows.map(rowView)}
+    </table>
   </div>`
 }
 
-function formatLimits(students: readonly StudentRecord[]): Markup {
-  const lines = students.flatMap((student) =>
-    describeLimits(student.stages).map((line) => `${formatPerson(student)}: ${line}`),
+/** The words in a cell say the same as its colour. */
+function cellView(score: ProjectScore): Markup {
+  const state = stateOf(score)
+  if (state === "pending") return html`<td class="pending">pending</td>`
+
+  const isLate = state !== "by hand" && (score.best?.lateness.days ?? 0) > 0
+  const notes = [state !== "done" && state !== "unfinished" && state, isLate && "late"].filter(Boolean)
+  return html`<td class="${classOf(state)}">
+    ${state === "done" && "✔ "}${score.outcome.score}${notes.length > 0 && html`<small>${notes.join(", ")}</small>`}
+  </td>`
+}
+
+function examCellView({ outcome }: ExamScore): Markup {
+  if (outcome.kind === "missing") return html`<td>–</td>`
+  if (outcome.kind === "pending") return html`<td class="pending">pending</td>`
+  return outcome.kind === "scored"
+    ? html`<td>${outcome.score}</td>`
+    : html`<td class="by-hand">${outcome.score}<small>by hand</small></td>`
+}
+
+function collectionsView({ collections, settings }: Gradebook): Markup {
+  const rows = collections.toReversed().map(
+    ({ id, time, source, entries, voidReason }) =>
+      html`<tr>
+        <td><code>${id}</code></td>
+        <td>${formatTime(time, settings.timeZone)}</td>
+        <td>${source}</td>
+        <td>${entries.filter(({ submission }) => submission !== null).length}</td>
+        <td>${voidReason !== undefined && `void: ${voidReason}`}</td>
+      </tr>`,
   )
-  if (lines.length === 0) return html``
 
-  return html`<h2>Scores capped for safety</h2>
-    <ul>
-      ${lines.map((line) => html`<li>${line}</li>`)}
-    </ul>`
+  return html`<p class="soft">
+      A collection is one look at a source, for one project. Its id begins with the project's number.
+    </p>
+    <div class="scroll" tabindex="0" role="region" aria-labelledby="collections">
+      <table class="list">
+        <tr>
+          <th>Id</th>
+          <th>Time (${settings.timeZone})</th>
+          <th>Source</th>
+          <th>Submissions</th>
+          <th>Note</th>
+        </tr>
+        ${rows}
+      </table>
+    </div>`
 }
 
-function formatCells(student: StudentRecord, graded: readonly number[]): readonly Markup[] {
-  return graded.map((n) => {
-    const record = student.stages.find(({ stage }) => stage === n)
-    if (!record) return html`<td>–</td>`
-    if (!isGraded(record)) return html`<td class="not-graded">not graded</td>`
-    if (record.checks.every(({ unwritten }) => unwritten)) return html`<td>not started</td>`
-
-    const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
-    const parts = requiredAndOptionalOf(record)
-    const limit = formatLimit(record)
-    if (limit !== undefined) {
-      const hue = record.checks.some(({ unsafe }) => unsafe) ? hues.red : hues.orange // however high the score cap is
-      return html`<td style="--hue:${hue}" title="${formatProgress(parts)}">
-        ${Math.round(share * 100)}<small>${limit}</small>
-      </td>`
-    }
-
-    return formatCell(share, formatProgress(parts), isComplete(parts.required))
-  })
-}
-
-/** Formats a cell, coloured on a scale from red to green. The number conveys the same information without colour. */
-function formatCell(share: number, title: string, isDone = false): Markup {
-  const hue = String(Math.round(share * hues.green))
-  return html`<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
-}
-
-/** Lists the required tests that the most students fail. Tests of unwritten functions do not count. */
-function formatCommonFailures(title: string, records: readonly StageRecord[]): Markup {
-  const counts = new Map<string, number>()
-  for (const record of records) {
-    if (commonFailureOf(record) !== undefined) continue
-
-    const failed = requiredAndOptionalOf(record).required.filter(({ passed, unwritten }) => !passed && !unwritten)
-    for (const test of failed) {
-      const label = `${test.id} ${test.title}`
-      counts.set(label, (counts.get(label) ?? 0) + 1)
-    }
+/** Formats each student's progress in large type, without ids or failed tests, for a screen that everyone can see. */
+export function formatWallPage({ projects, rows }: Gradebook): string {
+  function wallCellView(score: ProjectScore): Markup {
+    const cap = score.best && formatCap(score.best.verdict)
+    const state = stateOf(score)
+    return html`<td class="${classOf(state)}">
+      ${state === "done" && "✔ "}${formatScore(score.outcome.score, score.project.points)}
+      ${cap !== undefined && html`<small>${cap}</small>`}
+    </td>`
   }
 
-  const worst = [...counts].toSorted(([, a], [, b]) => b - a).slice(0, maxCommonFailures)
-  if (worst.length === 0) return html``
-
-  const items = worst.map(([what, n]) => html`<li>${what}: ${n} of ${records.length}</li>`)
-  return html`<h3>Project ${title}</h3>
-    <ul>
-      ${items}
-    </ul>`
+  const table = html`<table class="scores wall">
+    <tr>
+      <th>Student</th>
+      ${projects.map(({ stage }) => html`<th>${formatProjectHeading(stage)}</th>`)}
+    </tr>
+    ${rows.map(
+      (row) =>
+        html`<tr>
+          <th scope="row">${row.student.student}</th>
+          ${row.projects.map(wallCellView)}
+        </tr>`,
+    )}
+  </table>`
+  return formatPage("Class progress", table, { isLive: true })
 }
-
-const anchor = ({ folderName }: StudentRecord): string => `student-${Buffer.from(folderName).toString("hex")}`
-
-const style = `
-:root { color-scheme: light dark; font: 16px/1.5 system-ui, sans-serif; }
-body { margin: 2rem auto; max-width: 75rem; padding: 0 1rem; }
-.scroll { overflow-x: auto; }
-th { font-weight: 500; text-align: left; vertical-align: bottom; padding: .3rem .6rem; }
-td { text-align: right; white-space: nowrap; padding: .3rem .6rem; border-radius: 4px; }
-td[style*="hue"] { background: light-dark(hsl(var(--hue) 65% 80%), hsl(var(--hue) 45% 28%)); }
-td small { display: block; white-space: normal; }
-.not-graded { outline: 3px solid light-dark(#b45309, #fbbf24); outline-offset: -3px; font-weight: 600; }
-div.not-graded { padding: .2rem 1.2rem; font-weight: 400; }
-.wall { font-size: 1.8rem; }
-.wall td:not([style*="hue"]) { text-align: left; }
-.sentences :is(th, td) { text-align: left; vertical-align: top; white-space: normal; overflow-wrap: anywhere; }
-.sentences th { width: 25%; }
-pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: .85rem; border-top: 1px solid; padding-top: 1rem; }
-`

@@ -1,10 +1,12 @@
 /**
- * The score cap for a Raft that is unsafe, and the messages about it. `course/safety.ts` lists the tests that decide
- * whether it applies. See ADR 14.
+ * The messages about the score cap for a Raft that is unsafe. `course/safety.ts` lists the tests that decide whether it
+ * applies. See ADR 14.
  */
 import { isSafetyId, safetyTests } from "../../../course/safety.ts"
-import type { TestRecord, Marks, StageRecord, StageResult } from "../run/test-records.ts"
 import { formatNumbered } from "../../../lib/text/list.ts"
+import type { TestRecord } from "../run/test-records.ts"
+import { scoreFor } from "../score/points.ts"
+import type { GradedProject, GradedSubmission, Verdict } from "../score/project-score.ts"
 
 /** Returns the safety tests that failed, each with its entry in `safetyTests`. */
 function failedSafetyTests(tests: readonly TestRecord[]) {
@@ -15,53 +17,19 @@ function failedSafetyTests(tests: readonly TestRecord[]) {
   return failed
 }
 
-/**
- * Limits a project's points, bonus included, unless all its safety tests pass. The limit also applies if a safety test
- * fails only because code is not written. Otherwise, a student could raise their score by deleting unsafe code.
- * @param percent  the limit, as a percentage of `maxPoints`. 100 means that there is none
- */
-export function limitPoints(
-  points: number,
-  maxPoints: number,
-  tests: readonly TestRecord[],
-  percent: number,
-): Pick<Marks, "points" | "limit"> {
-  if (percent === 100 || failedSafetyTests(tests).length === 0) return { points }
-
-  const cap = Math.floor(maxPoints * percent) / 100 // rounded down to hundredths
-  const shouldReport = points > cap || tests.some(({ unsafe }) => unsafe)
-  if (!shouldReport) return { points }
-
-  return { points: Math.min(points, cap), limit: { percent, pointsWithout: points } }
-}
-
 export const formatRules = (rules: readonly number[]): string => {
   const sorted = [...new Set(rules)].toSorted((a, b) => a - b)
   return formatNumbered("rule", sorted.map(String))
 }
 
-/**
- * Returns a short text such as `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the
- * score has no cap.
- */
-export function formatLimit({ limit, checks: tests }: StageRecord): string | undefined {
-  if (!limit) return undefined
+/** Returns a short text such as `unsafe (rules 11 and 14)`, or `undefined` if the score has no cap. */
+export function formatCap({ cap, tests }: Verdict): string | undefined {
+  if (!cap) return undefined
 
   const failed = failedSafetyTests(tests)
   const unsafe = failed.filter((test) => test.unsafe)
   const rules = formatRules((unsafe.length > 0 ? unsafe : failed).flatMap((test) => test.rules))
   return `${unsafe.length > 0 ? "unsafe" : "not yet shown to be safe"} (${rules})`
-}
-
-/** A line for each of a student's projects whose score is capped, with the consequence of its first violation. */
-export function describeLimits(results: readonly StageResult[]): readonly string[] {
-  return results.flatMap((record) => {
-    if ("notGraded" in record || !record.limit) return []
-
-    const consequence = failedSafetyTests(record.checks).find(({ unsafe }) => unsafe)?.consequence
-    const line = `project ${record.stage} is ${formatLimit(record) ?? ""}, so it gets at most ${record.limit.percent}%.`
-    return [consequence === undefined ? line : `${line} ${consequence}`]
-  })
 }
 
 /**
@@ -78,15 +46,15 @@ function formatTests<T extends Pick<TestRecord, "id">>(tests: readonly T[], form
 }
 
 /** The part of a project's feedback that explains its score cap. Empty if it has none. */
-export function formatLimitFeedback(record: StageRecord): readonly string[] {
-  const { limit, checks: tests, stage, maxPoints } = record
-  if (!limit) return []
+export function formatCapFeedback({ stage, points }: GradedProject, submission: GradedSubmission): readonly string[] {
+  const { cap, tests, score } = submission.verdict
+  if (!cap) return []
 
   const failed = failedSafetyTests(tests)
   const unsafe = failed.filter((test) => test.unsafe)
-  const most = `at most ${limit.percent}% of its points`
-  const isCapped = limit.pointsWithout > record.points
-  const cost = isCapped ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
+  const most = `at most ${cap.percent}% of its points`
+  const scoreWithout = scoreFor(cap.shareWithout, points, submission.lateness.penaltyPercent)
+  const cost = scoreWithout > score ? ` Without that limit, it would have ${scoreWithout} of ${points}.` : ""
 
   const formatItem = ({ id, rules, title }: (typeof failed)[number]): string =>
     `- Test ${id} (${formatRules(rules)}) asks that ${title}.`
@@ -104,10 +72,10 @@ export function formatLimitFeedback(record: StageRecord): readonly string[] {
     formatTests(unsafe, (test) => `${formatItem(test)} ${test.consequence}`),
   ]
 
-  const buildsOnEarlierRaft = stage > 4
+  const buildsOnEarlierRaft = stage.n > 4
   if (buildsOnEarlierRaft) {
     paragraphs.push(
-      `If it was graded on your earlier projects, the mistake may be in one of them: try \`npx workshop blame ${stage}\`.\n`,
+      `If it was graded on your earlier projects, the mistake may be in one of them: try \`npx workshop blame ${stage.n}\`.\n`,
     )
   }
   return paragraphs

@@ -1,69 +1,92 @@
-/** Writes the files in the output folder of `grade`, from the students' records. */
-import { mkdirSync, writeFileSync } from "node:fs"
+/** Writes a course's folder `out/` from the gradebook. Everything in it is replaced each time. */
+import { chmodSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { compareWithClassList, savedClassList } from "../absent.ts"
+import { writeAtomically } from "../../../lib/files.ts"
+import type { RunProblem } from "../run/run-missing.ts"
+import type { Gradebook, Row } from "../score/gradebook.ts"
+import { formatTime } from "../settings/times.ts"
+import { recordChanges, type ScoreChange } from "./changes.ts"
+import { formatFeedback } from "./feedback.ts"
+import { formatForCanvas, formatForMoodle, formatGrades } from "./grades-csv.ts"
+import { formatHistoryPage, historyPath, historyStylesPath } from "./history-page.ts"
+import { pageStyles } from "./page.ts"
 import { formatReportPage, formatWallPage } from "./report.ts"
-import { formatFeedback, formatOverview, formatStageFeedback, formatProjectHeading, totalOf } from "./feedback.ts"
-import { writeGradesCsv } from "./grades-csv.ts"
-import type { Person } from "../../people/person.ts"
-import { feedbackFolderOf, isGraded, projectsIn, type StudentRecord } from "../run/test-records.ts"
-import { forStudent } from "../run/secrets.ts"
-import { renumberedProjects } from "../../../course/renumbered.ts"
-import { formatJson } from "../../../lib/text/style.ts"
 
-/**
- * Writes the HTML report, the CSV file and each student's feedback. `isLive` adds `wall.html` and makes the pages
- * auto-refresh.
- * @returns the students who sat an exam, but match none of these
- */
-export function writeReports(out: string, students: readonly StudentRecord[], isLive = false): readonly Person[] {
-  const stages = projectsIn(students)
-  writeFileSync(join(out, "addresses.tsv"), formatAddresses(students, savedClassList(out)))
-  writeFileSync(join(out, "report.html"), formatReportPage(students, stages, isLive))
-  if (isLive) writeFileSync(join(out, "wall.html"), formatWallPage(students, stages))
+export interface OutOptions {
+  /** Why this run's submissions without a result have none. */
+  readonly problems: readonly RunProblem[]
+  /** Whether to add `wall.html`, and make the pages refresh themselves. */
+  readonly isLive: boolean
+}
 
-  for (const student of students) {
-    const folder = feedbackFolderOf(out, student.folderName)
-    mkdirSync(folder, { recursive: true })
+/** @returns the scores that differ from those that were in the folder */
+export function writeOut(out: string, gradebook: Gradebook, options: OutOptions): readonly ScoreChange[] {
+  const grades = formatGrades(gradebook)
+  const changes = recordChanges(out, grades, formatTime(Date.now(), gradebook.settings.timeZone))
 
-    const visible = forStudent(student)
-    writeFileSync(join(folder, "feedback.md"), formatFeedback(visible))
-    writeFileSync(join(folder, "results.json"), formatJson(toGradescope(visible)))
+  // A spreadsheet then opens the file as read-only, before anybody has typed a correction into it.
+  writeAtomically(join(out, "grades.csv"), grades)
+  chmodSync(join(out, "grades.csv"), 0o444)
+
+  const files = filesFor(gradebook, options)
+  for (const [path, text] of files) {
+    const file = join(out, path)
+    if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeAtomically(file, text)
   }
 
-  return writeGradesCsv(out, students)
+  removeOutdated(out, new Set(files.keys()))
+  return changes
+}
+
+function filesFor(gradebook: Gradebook, { problems, isLive }: OutOptions): ReadonlyMap<string, string> {
+  const addresses = gradebook.rows.map(({ student }) => `${student.folderName}\t${student.email ?? ""}\n`)
+  const files = new Map([
+    ["report.html", formatReportPage(gradebook, problems, isLive)],
+    ["addresses.tsv", addresses.join("")],
+    ["clones.tsv", gradebook.rows.map(formatClone).join("")],
+    [historyStylesPath, pageStyles()],
+    ...formatForMoodle(gradebook),
+  ])
+
+  const canvas = formatForCanvas(gradebook)
+  if (canvas !== undefined) files.set("canvas.csv", canvas)
+  if (isLive) files.set("wall.html", formatWallPage(gradebook))
+
+  for (const row of gradebook.rows) {
+    files.set(`students/${row.student.folderName}/feedback.md`, formatFeedback(gradebook, row))
+    files.set(historyPath(row.student), formatHistoryPage(gradebook, row))
+  }
+
+  return files
 }
 
 /**
- * Formats `addresses.tsv`, which has each student's folder name and email address. If the submission gives no address,
- * as with a branch or a folder, it is taken from the class list.
+ * Tells `push.sh` which clone a student's latest work came from. A team's repository gets nothing, since each member's
+ * feedback is their own.
  */
-function formatAddresses(students: readonly StudentRecord[], classList: readonly Person[]): string {
-  const { entries } = compareWithClassList(students, classList)
-  const lines = students.map(
-    (student) => `${student.folderName}\t${student.email ?? entries.get(student)?.email ?? ""}\n`,
-  )
-  return lines.join("")
+function formatClone({ student, projects }: Row): string {
+  const submissions = projects.flatMap((score) => score.submissions).filter(({ standing }) => standing.kind !== "void")
+  const sightings = submissions
+    .map(({ sighting }) => sighting)
+    .toSorted((a, b) => a.collection.time - b.collection.time)
+
+  const latest = sightings.findLast(({ entry, students }) => entry.repository !== null && students.length === 1)
+  return latest ? `${student.folderName}\t${latest.entry.authors[0]?.student ?? ""}\n` : ""
 }
 
-/** Gradescope's format, with a test for each project: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
-function toGradescope(student: StudentRecord): unknown {
-  const tests = student.stages.map((record) => ({
-    name: formatProjectHeading(record.stage),
-    score: isGraded(record) ? record.mark : undefined,
-    max_score: isGraded(record) ? record.worth : undefined,
-    output: formatStageFeedback(record, student.stages),
-    output_format: "md",
-    // Gradescope gives this back with the next submission.
-    extra_data: { stage: record.stage, ...record.version, renumbered: renumberedProjects },
-  }))
+/** Removes what we wrote earlier and would not write now, so that nobody sends or uploads old scores. */
+function removeOutdated(out: string, written: ReadonlySet<string>): void {
+  const namesIn = (folder: string): readonly string[] =>
+    existsSync(join(out, folder)) ? readdirSync(join(out, folder)) : []
 
-  return {
-    score: totalOf(student).mark ?? undefined,
-    output: formatOverview(student),
-    output_format: "md",
-    visibility: "visible",
-    stdout_visibility: "hidden", // what `grade` prints is for the instructor
-    tests,
-  }
+  const outdated = [
+    ...namesIn(".").filter((name) => /^(canvas|moodle-[\d-]+)\.csv$/.test(name) && !written.has(name)),
+    ...namesIn("history")
+      .map((name) => `history/${name}`)
+      .filter((path) => path.endsWith(".html") && !written.has(path)),
+    ...namesIn("students")
+      .map((name) => `students/${name}`)
+      .filter((path) => !written.has(`${path}/feedback.md`)),
+  ]
+  for (const path of outdated) rmSync(join(out, path), { recursive: true, force: true })
 }

@@ -3,8 +3,7 @@ import { groupOf, isOptional } from "../../../course/required.ts"
 import { readSpec } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { pathFrom } from "../settings/private-files.ts"
-import { nothingPrivate, type PrivateFolder } from "../settings/private.ts"
+import { nothingPrivate, type PrivateTests } from "../settings/private.ts"
 import { SubmissionGrader } from "./submission-grader.ts"
 import type { TestInfo } from "../../../suite/protocol.ts"
 
@@ -14,19 +13,18 @@ import type { TestInfo } from "../../../suite/protocol.ts"
  * @throws UsageError if a file adds no test, or one that would distort the scores
  */
 export async function requireUsefulFiles(
-  privateFolder: PrivateFolder,
+  privateTests: PrivateTests,
   stage: Stage,
   publicTests: readonly TestInfo[],
 ): Promise<void> {
   const spec = readSpec(stage)
 
-  for (const file of privateFolder.tests(stage)) {
-    const loaded = await testsWith(privateFolder, file, stage)
+  for (const file of privateTests.tests(stage)) {
+    const loaded = await testsWith(privateTests, file, stage)
     const added = loaded.filter(({ id }) => !publicTests.some((test) => test.id === id))
-    const location = `--private ${privateFolder.folder}: ${pathFrom(privateFolder.folder, file)}`
     if (added.length === 0) {
       throw new UsageError(
-        `${location} adds no test; expected group(…) and test(…) to run when it loads. A helper's name must not end in .test.ts`,
+        `${file} adds no test; expected group(…) and test(…) to run when it loads. A helper's name must not end in .test.ts`,
       )
     }
 
@@ -36,14 +34,14 @@ export async function requireUsefulFiles(
     const unexpected = added.find((test) => spec.hasChapters && !isOptional(spec, test) && isNewGroup(test))
     if (unexpected) {
       throw new UsageError(
-        `${location}: test ${unexpected.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
+        `${file}: test ${unexpected.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
       )
     }
   }
 }
 
 /** Lists the tests of a project's suite with one private file added. */
-async function testsWith({ folder }: PrivateFolder, file: string, stage: Stage): Promise<readonly TestInfo[]> {
+async function testsWith({ folder }: PrivateTests, file: string, stage: Stage): Promise<readonly TestInfo[]> {
   const only = { ...nothingPrivate, folder, tests: () => [file], hasBugs: false }
   const grader = new SubmissionGrader({ on: "mine", seconds: 0, memory: 0, trust: false, private: only })
 

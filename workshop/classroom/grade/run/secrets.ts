@@ -7,15 +7,7 @@ import type { Stage } from "../../../course/stages.ts"
 import type { TestOutcome } from "../../../run/outcome.ts"
 import type { TestInfo, FailureKind } from "../../../suite/protocol.ts"
 import type { ProjectFiles } from "../collect/read-submission.ts"
-import {
-  isGraded,
-  notPublic,
-  toTestRecord,
-  toTestRecords,
-  type TestRecord,
-  type StageResult,
-  type StudentRecord,
-} from "./test-records.ts"
+import { notPublic, toTestRecord, toTestRecords, type TestRecord } from "./test-records.ts"
 import type { SubmissionGrader } from "./submission-grader.ts"
 
 /**
@@ -42,11 +34,12 @@ export async function withPublicMessages(
   const publicOutcomes = outcomes.map((outcome) => withPublicFailure(outcome, rerun))
   const blamed = toTestRecords(stage, publicOutcomes)
 
-  return outcomes.map((outcome, i) => {
-    const isPrivate = !publicIds.has(outcome.id)
-    const record = toTestRecord(outcome)
+  return toTestRecords(stage, outcomes).map((record, i) => {
+    const isPrivate = !publicIds.has(record.id)
     if (isPrivate) record.isPrivate = true
-    if (!outcome.failure) return record
+
+    const failure = outcomes[i]?.failure
+    if (!failure) return record
 
     const why = isPrivate
       ? "The details of this test are private. Read the rules again, and look for a case that your code misses."
@@ -54,7 +47,7 @@ export async function withPublicMessages(
     return {
       ...record,
       blame: blamed[i]?.blame,
-      publicMessage: messages.get(outcome.id) ?? common ?? `${describeKind(outcome.failure.kind)} ${why}`,
+      publicMessage: messages.get(record.id) ?? common ?? `${describeKind(failure.kind)} ${why}`,
     }
   })
 }
@@ -76,24 +69,10 @@ function describeKind(kind: FailureKind): string {
   return kind === "mutated" ? "Your code changed an argument." : "Your code did not give the expected result."
 }
 
-/** A record with only what its student may see. Everything that a student gets must be made from this. */
-export const forStudent = (record: StudentRecord): StudentRecord => ({
-  ...record,
-  stages: record.stages.map(withoutSecrets),
-})
-
-function withoutSecrets(result: StageResult): StageResult {
-  // Hide why a project was not graded, unless it only needs `--trust`. The reason can name the instructor's files, and
-  // a student can do nothing about it.
-  if (!isGraded(result)) {
-    return result.needsTrust ? result : { ...result, notGraded: "grading failed; your instructor can see why" }
-  }
-
-  if (result.hasSecrets !== true) return result
-  return { ...result, checks: result.checks.map(toPublicTest) }
-}
-
-function toPublicTest({ message, publicMessage = "", ...test }: TestRecord): TestRecord {
-  const title = test.isPrivate ? "a private test by your instructor" : test.title
-  return message === undefined ? { ...test, title } : { ...test, title, message: publicMessage }
+/** Returns only what the student may see of a run with secrets. Everything that they get must be made from this. */
+export function withoutSecrets(tests: readonly TestRecord[]): readonly TestRecord[] {
+  return tests.map(({ message, publicMessage = "", ...test }) => {
+    const title = test.isPrivate ? "a private test by your instructor" : test.title
+    return message === undefined ? { ...test, title } : { ...test, title, message: publicMessage }
+  })
 }

@@ -26,7 +26,7 @@ import { NotGraded } from "../../../run/time/watchdog.ts"
 import { ruleProblems } from "../../../verify/judge.ts"
 import type { TestInfo, Failure, FailureKind, TestConfig } from "../../../suite/protocol.ts"
 import { languageUsed, referenceSubmission } from "./reference-submission.ts"
-import type { PrivateFolder } from "../settings/private.ts"
+import type { PrivateTests } from "../settings/private.ts"
 import type { ProjectFiles } from "../collect/read-submission.ts"
 import { exerciseTestedBy } from "../../../course/exercises.ts"
 
@@ -35,7 +35,7 @@ export interface GraderOptions {
   /** The time that each project in a submission may use. */
   readonly seconds: number
   readonly config?: Partial<TestConfig>
-  readonly private: PrivateFolder
+  readonly private: PrivateTests
   /** In MiB. */
   readonly memory: number
   /**
@@ -46,12 +46,12 @@ export interface GraderOptions {
 }
 
 /**
- * Thrown for a submission that cannot run in the sandbox. A submission in Python or Go needs `--trust`, since the
+ * Thrown for a submission that cannot run in the sandbox. A submission in Python or Go must be trusted, since the
  * sandbox cannot run an interpreter or a compiler.
  */
 export class NeedsTrust extends NotGraded {
   constructor(language: string) {
-    super(`it uses ${language}, which the instructor grades separately`)
+    super(`it uses ${language}, which cannot run in the sandbox`)
   }
 }
 
@@ -125,7 +125,7 @@ export class SubmissionGrader {
       const advice = oldNumbers.has(stage.n)
         ? `\nIf you wrote these tests for release 5, also convert their rule numbers and ids: see ${renumberingPage}`
         : ""
-      throw new UsageError(`--private ${folder}: project ${stage.n}: ${problem}${advice}`)
+      throw new UsageError(`${folder}: project ${stage.n}: ${problem}${advice}`)
     }
   }
 
@@ -211,11 +211,8 @@ export class SubmissionGrader {
   }
 
   #test(stage: Stage, subject: Subject, all: readonly TestInfo[]): Promise<readonly TestOutcome[]> {
-    const { on, seconds, memory, config, trust, private: privateFolder } = this.#options
-    const readable =
-      privateFolder.folder === ""
-        ? []
-        : [privateFolder.folder, ...privateFolder.files.filter((file) => !file.startsWith(privateFolder.folder))]
+    const { on, seconds, memory, config, trust } = this.#options
+    const { readable } = this.#options.private
     const untrusted = !trust && stage.kind !== "store" // projects 10 and 11 are too large to reload for every test
 
     return withCleanUp(async (after) => {

@@ -1,31 +1,37 @@
-/** A student's record, `records/NAME/result.json`: its format, and how it is made, read and written. */
-import { existsSync, readFileSync, readdirSync } from "node:fs"
+/** What a result stores about each test, and how that is made from the outcome of a run. */
 import { homedir } from "node:os"
-import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import * as z from "zod"
-import { writeAtomically } from "../../../lib/files.ts"
-import { currentRules, currentTestId, hasOldNumbers, renumberedProjects } from "../../../course/renumbered.ts"
-import { showsSafetyViolation } from "../../../course/safety.ts"
-import { type Failure, detailsOf } from "../../../suite/protocol.ts"
-import { formatJson } from "../../../lib/text/style.ts"
-import { root } from "../../../lib/root.ts"
-import { UsageError } from "../../../lib/usage-error.ts"
+import { splitRequired, type RequiredAndOptional } from "../../../course/required.ts"
+import { isSafetyId, showsSafetyViolation } from "../../../course/safety.ts"
+import { readSpec } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
-import { brokenRules, nextToFix, passes, type TestOutcome } from "../../../run/outcome.ts"
-import { person } from "../../people/person.ts"
 import { formatLocation } from "../../../lib/location.ts"
+import { root } from "../../../lib/root.ts"
+import { brokenRules, nextToFix, passes, type TestOutcome } from "../../../run/outcome.ts"
+import { type Failure, detailsOf } from "../../../suite/protocol.ts"
+import { trivialPassesIn } from "./trivial-tests.ts"
 
 const maxMessageLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
 
-const test = z.object({
+/**
+ * A record has all that a score depends on, such as whether the test is optional. Looking that up later would let a new
+ * version of the workshop change a score.
+ */
+export const testRecord = z.object({
   id: z.string(),
   title: z.string(),
   rules: z.array(z.number()),
   points: z.number(),
   passed: z.boolean(),
   message: z.string().optional(),
+  /** Whether it counts only for the bonus. */
+  isOptional: z.literal(true).optional(),
+  /** Whether it passes only because the code does nothing, and so earns no points: see `trivial-tests.ts`. */
+  isTrivialPass: z.literal(true).optional(),
+  /** Whether the project's score is capped unless it passes. */
+  isSafety: z.literal(true).optional(),
   /** Whether it failed because it needs code that is not written yet. */
   unwritten: z.literal(true).optional(),
   /** Whether the instructor added it. */
@@ -43,103 +49,16 @@ const test = z.object({
     .optional(),
 })
 
-const marks = z.object({
-  points: z.number(),
-  /** The points for the required tests. With the bonus for optional tests, `points` can be higher. */
-  maxPoints: z.number(),
-  /** Present if a safety test limits `points` to a percentage of `maxPoints`. */
-  limit: z.object({ percent: z.number(), pointsWithout: z.number() }).optional(),
-  /** The score that the project gets if all its required tests pass. */
-  worth: z.number(),
-  /** The late penalty, as a percentage. */
-  late: z.number(),
-  /** The project's score: `points` scaled to `worth`, minus the late penalty. */
-  mark: z.number(),
-})
+export type TestRecord = z.infer<typeof testRecord>
 
-/**
- * A version of a project: when it was submitted, a hash of the submission's files, and the ids of the tests that it
- * failed.
- */
-const version = z.object({ submitted: z.number().nullable(), digest: z.string(), failed: z.array(z.string()) })
-
-/** The options of `grade` that change a score, and that are easy to forget from one week to the next. */
-const recordedOptions = z.object({
-  // Release 5 wrote "ours" for "reference".
-  on: z.enum(["mine", "reference", "ours"]).transform((on) => (on === "mine" ? on : "reference")),
-  hasPrivateFolder: z.boolean(),
-})
-
-const stageRecord = marks.extend({
-  stage: z.number(),
-  /** A hash of everything that the result depends on. If it has not changed, the project is not run again. */
-  key: z.string(),
-  commit: z.string().nullable(),
-  /** The result of each test. */
-  checks: z.array(test),
-  /** The submitted version whose time decides the late penalty: see `lateness.ts`. */
-  version: version.optional(),
-  /** Whether texts in this result must be kept from the student: see `secrets.ts`. */
-  hasSecrets: z.boolean().optional(),
-  /** The student's deadline, in milliseconds since 1970. */
-  due: z.object({ time: z.number(), isExtended: z.boolean() }).optional(),
-  /** The options with which the project was graded. They are missing in records of release 4.0.0. */
-  options: recordedOptions.optional(),
-})
-
-/** A project that has no score, for a reason that is not the submission's fault. The next run tries again. */
-const notGradedRecord = z.object({
-  stage: z.number(),
-  worth: z.number(),
-  /** The reason, for the instructor. */
-  notGraded: z.string(),
-  hasSecrets: z.boolean().optional(),
-  needsTrust: z.boolean(),
-  /** The version from an earlier run, which is kept so that its submission time is not lost. */
-  version: version.optional(),
-})
-
-const studentRecord = person.extend({
-  commit: z.string().nullable(),
-  submitted: z.number().nullable(),
-  remarks: z.array(z.string()).readonly(),
-  stages: z.array(z.union([stageRecord, notGradedRecord])),
-})
-
-/** The file also says which numbering its rules and tests have: see `renumberedProjects`. */
-const recordInFile = studentRecord.extend({ renumbered: z.array(z.number()).default([]) })
-
-export type SubmittedVersion = z.infer<typeof version>
-export type RecordedOptions = z.infer<typeof recordedOptions>
-export type Marks = z.infer<typeof marks>
-export type TestRecord = z.infer<typeof test>
-export type StageRecord = z.infer<typeof stageRecord>
-export type NotGradedRecord = z.infer<typeof notGradedRecord>
-export type StageResult = StageRecord | NotGradedRecord
-export type StudentRecord = z.infer<typeof studentRecord> & {
-  /** The name of the student's folders in `records/` and `students/`. It is not stored in the file. */
-  readonly folderName: string
-  /**
-   * The total worth of the projects that other students have handed in, and this student has not. It is not stored in
-   * the file either.
-   */
-  readonly missed?: number
-}
-
-export const isGraded = (result: StageResult): result is StageRecord => !("notGraded" in result)
-
-export const notGradedIn = ({ stages }: StudentRecord): readonly NotGradedRecord[] =>
-  stages.filter((result) => "notGraded" in result)
-
-/** The numbers of the projects that any of these students has a result for, in order. */
-export function projectsIn(students: readonly StudentRecord[]): readonly number[] {
-  const graded = new Set(students.flatMap(({ stages }) => stages.map(({ stage }) => stage)))
-  return [...graded].toSorted((a, b) => a - b)
+export function requiredAndOptionalIn(tests: readonly TestRecord[]): RequiredAndOptional<TestRecord> {
+  return { required: tests.filter((test) => !test.isOptional), optional: tests.filter((test) => test.isOptional) }
 }
 
 export function toTestRecord({ id, title, rules, points, failure }: TestOutcome): TestRecord {
   const record: TestRecord = { id, title, rules: [...rules], points, passed: failure === undefined }
 
+  if (isSafetyId(id)) record.isSafety = true
   if (showsSafetyViolation(id, failure)) record.unsafe = true
   if (failure) record.message = formatFailure(failure)
   if (failure?.kind === "not-written") record.unwritten = true
@@ -155,12 +74,26 @@ export function toTestRecords(stage: Stage, tests: readonly TestOutcome[]): Test
   const reproducible = { ...outcome, tests: tests.filter(({ failure }) => failure?.summary !== notPublic) }
   const first = nextToFix(passes(reproducible) ? outcome : reproducible)
 
-  return tests.map((test) => {
+  const records = tests.map((test) => {
     if (!test.failure) return toTestRecord(test)
 
     const blame = { rules: brokenRules(outcome, test), error: errorOf(test.failure), isFirst: test.id === first?.id }
     return { ...toTestRecord(test), blame }
   })
+
+  return withWhatCounts(stage, records)
+}
+
+/** Marks the tests that are optional, and those whose pass earns nothing. */
+export function withWhatCounts(stage: Stage, tests: readonly TestRecord[]): TestRecord[] {
+  const trivial = trivialPassesIn(stage, tests)
+  const { optional } = splitRequired(readSpec(stage), tests)
+
+  return tests.map((test) => ({
+    ...test,
+    ...(optional.includes(test) && { isOptional: true }),
+    ...(trivial.includes(test) && { isTrivialPass: true }),
+  }))
 }
 
 /** The placeholder for the summary of a failure that occurs only with the instructor's private tests or seeds. */
@@ -189,7 +122,7 @@ function studentLine(location = ""): string | undefined {
 }
 
 /** Returns the failure shared by all tests, if there is one (for example, the project does not load). */
-export function commonFailureOf({ checks: [first, ...others] }: StageRecord): string | undefined {
+export function commonFailureOf([first, ...others]: readonly TestRecord[]): string | undefined {
   const isCommon = others.length > 0 && others.every(({ message }) => message === first?.message)
   return isCommon && first?.unwritten === undefined ? first?.message : undefined
 }
@@ -217,108 +150,4 @@ function withoutPaths(text: string): string {
 function printable(raw: string): string {
   const text = withoutPaths(raw.slice(0, 2 * maxMessageLength)).replace(unprintable, "\ufffd")
   return text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text
-}
-
-/** The folder with the files that a student may get. */
-export const feedbackFolderOf = (out: string, folderName: string): string => join(out, "students", folderName)
-
-/**
- * The path of a student's record. It is outside the folder with their feedback, because it has all details of the
- * private tests.
- */
-const recordFile = (out: string, folderName: string): string => join(out, "records", folderName, "result.json")
-
-/**
- * Refuses an output folder with records from before release 4, which were kept in the folder with the student's
- * feedback. Ignoring such a record would drop its scores from the reports.
- * @throws UsageError if `out` has one
- */
-export function refuseOutdatedRecords(out: string): void {
-  for (const folderName of studentFolderNamesIn(out)) {
-    const outdated = join(feedbackFolderOf(out, folderName), "result.json")
-    if (!existsSync(outdated) || existsSync(recordFile(out, folderName))) continue
-
-    throw new UsageError(
-      `${outdated} is from before release 4, and is no longer read. Nothing was changed. Grade this student once with release 4.0.0, which converts the file, or use a new folder`,
-    )
-  }
-}
-
-export function readRecord(out: string, folderName: string): StudentRecord | undefined {
-  const file = recordFile(out, folderName)
-  if (!existsSync(file)) return undefined
-
-  const parsed = recordInFile.safeParse(JSON.parse(readFileSync(file, "utf8")))
-  if (!parsed.success) return undefined
-
-  const { renumbered, ...record } = parsed.data
-  const stages = record.stages.map((result) =>
-    hasOldNumbers(result.stage, renumbered) ? renumberResult(result) : result,
-  )
-  return { ...record, stages, folderName }
-}
-
-/**
- * Converts a result from before its project was renumbered, so that the rest of the grader only ever sees today's rule
- * numbers and test ids.
- */
-function renumberResult(result: StageResult): StageResult {
-  const version = result.version && renumberVersion(result.version)
-  if ("notGraded" in result) return { ...result, version }
-
-  return { ...result, version, checks: result.checks.map((test) => renumberTest(result.stage, test)) }
-}
-
-export function renumberVersion<Version extends SubmittedVersion>(version: Version): Version {
-  return { ...version, failed: version.failed.map(currentTestId) }
-}
-
-function renumberTest(project: number, test: TestRecord): TestRecord {
-  const { id, rules, blame, message, publicMessage } = test
-
-  return {
-    ...test,
-    id: currentTestId(id),
-    rules: currentRules(project, rules),
-    blame: blame && { ...blame, rules: currentRules(project, blame.rules) },
-    message: labelOldRules(message),
-    publicMessage: labelOldRules(publicMessage),
-  }
-}
-
-/** A message is prose that may cite any project's rules, so its numbers are labelled and not converted. */
-function labelOldRules(message: string | undefined): string | undefined {
-  return message?.replace(/\brules? \d/g, "release 5's $&")
-}
-
-export function writeRecord(out: string, { folderName, ...record }: StudentRecord): void {
-  writeAtomically(recordFile(out, folderName), formatJson({ ...record, renumbered: renumberedProjects }))
-}
-
-/** The names of all students' folders in `out`, sorted. */
-export function studentFolderNamesIn(out: string): readonly string[] {
-  const folders = ["records", "students"].map((name) => join(out, name)).filter(existsSync)
-  const names = new Set(folders.flatMap((folder) => readdirSync(folder)))
-  return [...names].toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
-}
-
-export const allRecords = (out: string): readonly StudentRecord[] =>
-  studentFolderNamesIn(out)
-    .map((folderName) => readRecord(out, folderName))
-    .filter((record) => record !== undefined)
-
-/**
- * Returns all records, prepared for the reports. If a student has not handed in a project that others have, it counts
- * as 0 points, and is still part of the total that the student could have earned.
- */
-export function classRecords(out: string): readonly StudentRecord[] {
-  const students = allRecords(out)
-  const results = students.flatMap(({ stages }) => stages)
-  const projects = projectsIn(students).flatMap((n) => results.find(({ stage }) => stage === n) ?? [])
-
-  return students.map((student) => {
-    const lacking = projects.filter(({ stage }) => !student.stages.some((own) => own.stage === stage))
-    const remarks = [...student.remarks, ...lacking.map(({ stage }) => `Nothing was handed in for project ${stage}.`)]
-    return { ...student, remarks, missed: lacking.reduce((sum, { worth }) => sum + worth, 0) }
-  })
 }

@@ -9,7 +9,6 @@ import { groupOf } from "../../../course/required.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { root } from "../../../lib/root.ts"
-import type { TestRecord } from "./test-records.ts"
 
 const testIds = z.array(z.string())
 
@@ -32,18 +31,23 @@ const readTrivialTests = memoize((stage: Stage) => {
   return schema.parse(json)
 })
 
-/** Returns the tests, with those that passed only trivially counted as failed. */
-export function withoutTrivialPasses(stage: Stage, tests: readonly TestRecord[]): readonly TestRecord[] {
+interface Verdict {
+  readonly id: string
+  readonly passed: boolean
+}
+
+/** Returns the tests that passed only trivially. */
+export function trivialPassesIn<Test extends Verdict>(stage: Stage, tests: readonly Test[]): readonly Test[] {
   const { passTrivially, countOnlyWithOneOf } = readTrivialTests(stage)
   const passed = tests.filter((test) => test.passed)
   const workingGroups = new Set(passed.filter(({ id }) => !passTrivially.includes(id)).map(groupOf))
 
-  function counts(test: TestRecord): boolean {
+  function counts(test: Test): boolean {
     if (passTrivially.includes(test.id) && !workingGroups.has(groupOf(test))) return false
 
     const companions = countOnlyWithOneOf[test.id]
     return companions === undefined || passed.some(({ id }) => companions.includes(id))
   }
 
-  return tests.map((test) => (counts(test) ? test : { ...test, passed: false }))
+  return passed.filter((test) => !counts(test))
 }

@@ -1,119 +1,103 @@
 /**
- * Works out a student's deadline, including extensions, and which of their submissions decides whether a project was
- * late.
+ * Works out a student's deadline, and what is known about when their work arrived. Work is late only as far as that can
+ * be proved. A commit's date proves nothing, since its author can choose it.
  */
-import { UsageError } from "../../../lib/usage-error.ts"
-import { count, formatSome } from "../../../lib/text/style.ts"
-import type { Extension, Scheme } from "./points.ts"
-import { findPeople, formatPerson } from "../../people/person.ts"
-import { authorsOf, type ClassSubmissions, type Submission } from "../collect/read-submission.ts"
-import type { TestRecord, StageRecord, SubmittedVersion } from "../run/test-records.ts"
+import type { Collection, Entry } from "../facts/facts.ts"
+import type { Extension, ProjectSettings, Settings } from "../settings/settings.ts"
+import { addDays, daysBegun, moveAlong } from "../settings/times.ts"
 
-const msPerMinute = 60_000
-const minutesPerDay = 24 * 60
-const msPerDay = minutesPerDay * msPerMinute
-
-/**
- * The extensions of a student and of their partners.
- * @param all  the class, since a name may mean someone else in it
- */
-export function extensionsOf(submission: Submission, all: readonly Submission[], scheme: Scheme): readonly Extension[] {
-  const authors = authorsOf(submission, all)
-  return scheme.extensions.filter(({ student }) => findPeople(all, student).some((person) => authors.includes(person)))
+export interface Deadline {
+  /** Later work gets the late penalty. */
+  readonly due: number | undefined
+  /** Later work earns nothing. */
+  readonly closes: number | undefined
+  readonly isExtended: boolean
 }
 
 /**
- * Returns the scheme with a student's own deadlines. If several extensions apply to a project, the latest deadline
- * counts.
+ * Returns a project's deadline after some extensions. They do not add up: the one that gives the most time counts. The
+ * closing date moves as far as the due date does.
  */
-export function withExtensions(scheme: Scheme, extensions: readonly Extension[]): Scheme {
-  const deadlines = Object.entries(scheme.due).map(([n, usual = ""]) => {
-    const applicable = extensions.filter(({ projects }) => projects?.includes(Number(n)) ?? true)
-    const times = applicable.map(({ until, days = 0 }) => Date.parse(until ?? usual) + days * msPerDay)
-    const latest = Math.max(...times)
-    return [n, latest > Date.parse(usual) ? new Date(latest).toISOString() : usual] as const
-  })
-  return { ...scheme, due: Object.fromEntries(deadlines) }
+export function deadlineWith(
+  { due, closes }: ProjectSettings,
+  extensions: readonly Extension[],
+  timeZone: string,
+): Deadline {
+  const usual = due ?? closes
+  if (usual === undefined) return { due, closes, isExtended: false }
+
+  const extended = Math.max(usual, ...extensions.map(({ until, days = 0 }) => until ?? addDays(usual, days, timeZone)))
+  if (extended === usual) return { due, closes, isExtended: false }
+
+  const move = (time: number | undefined) =>
+    time === undefined ? undefined : moveAlong(time, usual, extended, timeZone)
+  return { due: move(due), closes: move(closes), isExtended: true }
 }
+
+/** Whether an extension gives more time for a project. */
+export function moves({ projects, until = Infinity }: Extension, project: number, settings: Settings): boolean {
+  const usual = settings.projects[project]?.due ?? settings.projects[project]?.closes
+  return (projects?.includes(project) ?? true) && usual !== undefined && until > usual
+}
+
+/** When a submission was handed in. */
+export type Arrival =
+  | { readonly kind: "exact"; readonly time: number; readonly by: "platform" | "instructor" }
+  /** At `time`, the student's repository was fetched, and did not have this submission yet. */
+  | { readonly kind: "after"; readonly time: number }
+  | { readonly kind: "unknown" }
+
+/** A collection in which a student had a certain submission. */
+export interface Sighting {
+  readonly collection: Collection
+  readonly entry: Entry
+}
+
+/** All sightings of one student's submission, oldest first. */
+export type Sightings = readonly [Sighting, ...Sighting[]]
 
 /**
- * Returns a warning for each extension that may not do what was meant.
- * @throws UsageError if one could be for two students
+ * Says what the facts prove about a submission's time.
+ * @param collections  all collections of the project that count, oldest first
  */
-export function checkExtensions(
-  { submissions, isPartOfClass = false }: ClassSubmissions,
-  scheme: Scheme,
-): readonly string[] {
-  return scheme.extensions.flatMap(({ student }) => {
-    const found = findPeople(submissions, student)
-    const description = `grading.json: the extension for "${student}"`
-    if (new Set(found.map(({ folder }) => folder)).size > 1) {
-      throw new UsageError(
-        `${description} could be for ${formatSome(found.map(formatPerson))}; use the id or the email`,
-      )
-    }
+export function arrivalOf(sightings: Sightings, collections: readonly Collection[]): Arrival {
+  // If we had the work before the platform's time, that is only the time at which it was handed in once more.
+  const time = Math.min(...sightings.map(({ entry }) => entry.time ?? Infinity))
+  const wasHereBefore = sightings.some(({ entry, collection }) => entry.time === null && collection.time < time)
+  if (!wasHereBefore) return { kind: "exact", time, by: "platform" }
 
-    if (!isPartOfClass) {
-      return found.length === 0 ? [`${description} has no effect: nobody has this id, email or name`] : []
-    }
-
-    // An autograder sees one submission at a time, so it cannot tell whether a name is unique in the class.
-    const isByName = found.some((person) => person.student.toLowerCase() === student.toLowerCase())
-    return isByName ? [`${description} also applies to anyone else with this name; use the id or the email`] : []
-  })
+  // A download proves nothing by what it lacks, since it may have been made long before it was collected.
+  const [first] = sightings
+  const repositories = sightings.flatMap(({ entry }) => entry.repository ?? [])
+  const lastWithout = collections.findLast(
+    ({ time, fetched }) => time < first.collection.time && repositories.some((address) => fetched.includes(address)),
+  )
+  return lastWithout ? { kind: "after", time: lastWithout.time } : { kind: "unknown" }
 }
 
-export function toVersion(submitted: number | null, digest: string, tests: readonly TestRecord[]): SubmittedVersion {
-  return { submitted, digest, failed: tests.filter(({ passed }) => !passed).map(({ id }) => id) }
-}
-
-/**
- * Returns the version whose submission time decides the late penalty. Each submission contains all projects, including
- * those that were due in earlier weeks. So a project keeps the time of an earlier version, unless the student has since
- * made it pass a test that failed in that version.
- * @param tests  the results of `now`. A test that is no longer among them, perhaps because its id has changed, is not
- *   one that the student has made pass
- */
-export function versionThatCounts(
-  now: SubmittedVersion,
-  earlier: readonly SubmittedVersion[],
-  tests: readonly Pick<TestRecord, "id" | "passed">[],
-): SubmittedVersion {
-  let earliest = now
-
-  for (const { submitted, digest, failed } of earlier) {
-    if (submitted === null || submitted >= (earliest.submitted ?? Infinity)) continue
-
-    const wasAsGood = !tests.some(({ id, passed }) => passed && failed.includes(id))
-    if (digest === now.digest) earliest = { ...now, submitted }
-    else if (wasAsGood) earliest = { submitted, digest, failed }
+/** The earliest moment at which the submission can have been handed in. */
+function earliestTime(arrival: Arrival): number {
+  switch (arrival.kind) {
+    case "exact":
+      return arrival.time
+    case "after":
+      return arrival.time + 1
+    case "unknown":
+      return -Infinity
   }
-
-  return earliest
 }
 
-/** A sentence about a project's deadline, or nothing if it has none. */
-export function describeLateness({ due, version, late }: StageRecord): string {
-  if (due === undefined) return ""
-
-  const deadline = `the deadline${due.isExtended ? " with your extension" : ""} was ${formatTime(due.time)}`
-  const submitted = version?.submitted ?? null
-  if (submitted === null) return `The time of your submission is not known, so there is no late penalty; ${deadline}.\n`
-
-  const minutesLate = Math.ceil((submitted - due.time) / msPerMinute)
-  if (minutesLate <= 0) return `Submitted ${formatTime(submitted)}, on time: ${deadline}.\n`
-
-  const cost = late === 0 ? "There is no penalty." : `That costs ${late}% of the points.`
-  return `Submitted ${formatTime(submitted)}, ${formatDuration(minutesLate)} late: ${deadline}. ${cost}\n`
+export function cameAfterClosing(arrival: Arrival, { closes = Infinity }: Deadline): boolean {
+  return earliestTime(arrival) > closes
 }
 
-/** Such as `2026-12-03 18:00 UTC`. */
-const formatTime = (time: number): string => `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`
+export interface Lateness {
+  /** A day that has begun counts in full. */
+  readonly days: number
+  readonly penaltyPercent: number
+}
 
-function formatDuration(minutes: number): string {
-  const parts = { day: Math.floor(minutes / minutesPerDay), hour: Math.floor(minutes / 60) % 24, minute: minutes % 60 }
-  return Object.entries(parts)
-    .filter(([, n]) => n > 0)
-    .map(([unit, n]) => count(n, unit))
-    .join(" ")
+export function latenessOf(arrival: Arrival, { due }: Deadline, { late, timeZone }: Settings): Lateness {
+  const days = due === undefined ? 0 : daysBegun(due, earliestTime(arrival), timeZone)
+  return { days, penaltyPercent: Math.min(late.maxPercent, days * late.percentPerDay) }
 }

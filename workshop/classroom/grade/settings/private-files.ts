@@ -1,29 +1,34 @@
-/** The files of an instructor's private folder, and which of them are used. */
+/** Finds the files of an instructor's own tests in a course folder, and says which of them are used. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { dirname, join, relative, resolve } from "node:path"
 import { isWorkshopCode } from "../../../run/bundle-suite.ts"
-
-/**
- * The file with an instructor's own exam questions. Only `exam make` reads it. It plays no part in grading projects,
- * and is not packed for Gradescope.
- */
-export const questionsFile = "questions.json"
+import { courseFiles } from "./layout.ts"
 
 const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
 
+/** Whether a path in the course folder has students' work, names or scores, or the seeds. */
+export function isAboutStudents(path: string): boolean {
+  const { settings, roster, submissions, results, out } = courseFiles
+  return [settings, roster, submissions, results, out].includes(path.split("/")[0] ?? "")
+}
+
 /**
- * All files, relative to the folder. Links are followed. Packages and hidden files, such as an editor's, are left out.
+ * The files in a course folder that could be the instructor's tests, relative to it. Links are followed. Packages and
+ * hidden files, such as an editor's, are left out.
  */
-export function filesBelow(folder: string, ancestors: readonly string[] = []): readonly string[] {
+export function instructorsFilesIn(folder: string, ancestors: readonly string[] = []): readonly string[] {
   const real = realpathSync(folder)
   if (ancestors.includes(real)) return []
 
-  const names = readdirSync(folder).filter((name) => !/^\.|~$|^node_modules$/.test(name))
+  const isSkipped = (name: string): boolean =>
+    /^\.|~$|\.tmp$|^node_modules$/.test(name) || (ancestors.length === 0 && isAboutStudents(name))
+  const names = readdirSync(folder).filter((name) => !isSkipped(name))
+
   return names.toSorted().flatMap((name) => {
     const path = join(folder, name)
     if (!existsSync(path)) throw new Error(`${path} is a link to a file that does not exist`)
     return statSync(path).isDirectory()
-      ? filesBelow(path, [...ancestors, real]).map((file) => `${name}/${file}`)
+      ? instructorsFilesIn(path, [...ancestors, real]).map((file) => `${name}/${file}`)
       : [name]
   })
 }
@@ -54,20 +59,14 @@ export function withImports(paths: readonly string[]): ReadonlySet<string> {
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile()
 
-const nameOfGradingFile = /^bugs\/|\.(diff|patch)$|\.(test|spec)\.|(^|\/)grading\.js/i
+const nameOfGradingFile = /^bugs\/|\.(diff|patch)$|\.(test|spec)\./i
 const importOfSuite = /["']#(suite|tests\/)/
-const keyOfScheme = /"(worth|further|due|late|extensions|seeds)"\s*:/
 
 /** Whether a file looks as if it should affect grading. Notes, class lists and the like do not. */
 export function seemsMeantToCount(folder: string, file: string): boolean {
-  const contains = (pattern: RegExp): boolean => pattern.test(readFileSync(join(folder, file), "latin1"))
-
   if (/\.md$/i.test(file)) return false
   if (nameOfGradingFile.test(file)) return true
-  if (isCode(file)) return file.startsWith("tests/") || contains(importOfSuite)
-
-  const hasScheme = existsSync(join(folder, "grading.json"))
-  return !hasScheme && /\.json\w?$/i.test(file) && contains(keyOfScheme)
+  return isCode(file) && (file.startsWith("tests/") || importOfSuite.test(readFileSync(join(folder, file), "latin1")))
 }
 
 /** A path as it is written in messages and archives. */

@@ -1,25 +1,20 @@
 #!/bin/sh
 # Pushes each student's feedback to the branch `feedback` of their own repository. In a shared repository, everyone
 # could read it.
-# Usage: sh push.sh GRADES SUBMISSIONS, where the folder SUBMISSIONS has a clone for each student.
+# Usage: sh push.sh course/out CLONES, where CLONES is the folder of clones that you collect from. This runs git in each
+# of them, so use it only on clones that you have made yourself.
 set -eu
-grades=${1:?expected the folder with the grades}
-submissions=${2:?expected the folder with the clones}
-shared=$(for folder in "$submissions"/*/; do git -C "$folder" remote get-url origin; done | sort | uniq -d)
+grades=${1:?expected the folder course/out}
+clones=${2:?expected the folder with the clones}
+tab=$(printf '\t')
+shared=$(for folder in "$clones"/*/; do git -C "$folder" remote get-url origin; done | sort | uniq -d)
 [ -z "$shared" ] || { echo "$shared: several students share this repository, and could read each other's feedback. Use mail.sh" >&2; exit 1; }
-for folder in "$submissions"/*/; do
-  name=$(basename "$folder")
-  # A student's folder in GRADES can have another name than their clone, so the feedback is found by its heading.
-  feedback=
-  for each in "$grades"/students/*/feedback.md; do
-    heading=$(head -n 1 "$each")
-    [ "${heading%: *}" = "# $name" ] || continue
-    [ -z "$feedback" ] || { echo "$name: both $feedback and $each have this name" >&2; exit 1; }
-    feedback=$each
-  done
-  [ -n "$feedback" ] || { echo "$name: no feedback in $grades/students; grade $submissions first" >&2; exit 1; }
-  file=$(git -C "$folder" hash-object -w --stdin < "$feedback")
+# Each line has the name of a student's folder, and that of the clone which their latest work came from.
+while IFS=$tab read -r student name; do
+  folder=$clones/$name
+  [ -d "$folder/.git" ] || { echo "$student: $folder is not a clone" >&2; exit 1; }
+  file=$(git -C "$folder" hash-object -w --stdin < "$grades/students/$student/feedback.md")
   tree=$(printf '100644 blob %s\tfeedback.md\n' "$file" | git -C "$folder" mktree)
   commit=$(git -C "$folder" commit-tree -m "Feedback" "$tree")
-  git -C "$folder" push --force origin "$commit:refs/heads/feedback"
-done
+  git -C "$folder" push --force origin "$commit:refs/heads/feedback" < /dev/null
+done < "$grades/clones.tsv"

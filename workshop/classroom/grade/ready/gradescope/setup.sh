@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Gradescope runs this once, when the autograder's image is built. See docs/teach/grading.md.
+# Gradescope runs this once, when the autograder's image is built. See docs/teach/platforms.md.
 set -euo pipefail
 apt-get update
 apt-get install -y --no-install-recommends nodejs npm # add python3 or golang-go if your students use them

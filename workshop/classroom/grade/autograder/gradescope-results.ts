@@ -1,0 +1,71 @@
+/** Formats a result as Gradescope's `results.json`: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
+import type { CountedBefore } from "../collect/gradescope.ts"
+import { formatOverview, formatProjectFeedback } from "../out/feedback.ts"
+import { formatProjectHeading, formatScore } from "../out/sentences.ts"
+import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"
+import { cameAfterClosing, latenessOf, type Deadline } from "../score/lateness.ts"
+import { scoreFor } from "../score/points.ts"
+import type { ProjectScore } from "../score/project-score.ts"
+import type { Settings } from "../settings/settings.ts"
+import { formatTime } from "../settings/times.ts"
+
+/**
+ * Returns the contents of the file, with a test for each project. As in a course folder, the best submission counts.
+ * The earlier ones are known from the notes that we left in their results.
+ */
+export function toGradescope(gradebook: Gradebook, row: Row, countedBefore: readonly CountedBefore[]): object {
+  const { settings } = gradebook
+
+  const tests = row.projects.map((score) => {
+    const { project } = score
+    const earlier = betterThan(score, countedBefore, settings)
+    const counted: ProjectScore = earlier ? { ...score, outcome: { kind: "scored", score: earlier.score } } : score
+
+    const aboutEarlier = earlier
+      ? `Your submission of ${formatTime(earlier.note.time, settings.timeZone)} counts, because this one gets only ${formatScore(score.outcome.score, project.points)}. The following is about this one.\n\n`
+      : ""
+
+    const test = {
+      name: formatProjectHeading(project.stage),
+      score: counted.outcome.score,
+      max_score: project.points,
+      output: aboutEarlier + formatProjectFeedback(settings, row, score),
+      output_format: "md",
+      extra_data: earlier?.note ?? noteFor(score),
+    }
+    return { counted, test }
+  })
+
+  const projects = tests.map(({ counted }) => counted)
+  const total = totalOf(projects)
+
+  return {
+    score: total,
+    output: formatOverview(gradebook, { ...row, projects, total }),
+    output_format: "md",
+    visibility: "visible",
+    stdout_visibility: "hidden", // an error can name the instructor's files
+    tests: tests.map(({ test }) => test),
+  }
+}
+
+/** Finds the best of the earlier submissions, if it is better than the present one. */
+function betterThan(score: ProjectScore, countedBefore: readonly CountedBefore[], settings: Settings) {
+  const { project, outcome, deadline } = score
+
+  const notes = countedBefore.filter((note) => note.project === project.stage.n)
+  const scored = notes.map((note) => ({ note, score: scoreOf(note, project.points, deadline, settings) }))
+  const [best] = scored.toSorted((a, b) => b.score - a.score)
+  return best && best.score > (outcome.score ?? 0) ? best : undefined
+}
+
+function scoreOf({ share, time }: CountedBefore, points: number, deadline: Deadline, settings: Settings): number {
+  const arrival = { kind: "exact", time, by: "platform" } as const
+  if (cameAfterClosing(arrival, deadline)) return 0
+  return scoreFor(share, points, latenessOf(arrival, deadline, settings).penaltyPercent)
+}
+
+function noteFor({ project, best }: ProjectScore): CountedBefore | undefined {
+  if (best?.arrival.kind !== "exact") return undefined
+  return { project: project.stage.n, submission: best.id, time: best.arrival.time, share: best.verdict.share }
+}

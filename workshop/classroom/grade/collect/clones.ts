@@ -1,0 +1,77 @@
+/** Fetches the students' own repositories, when the source is a folder with a clone of each. */
+import { realpathSync } from "node:fs"
+import { dirname, join, resolve } from "node:path"
+import { git } from "../../../lib/git.ts"
+import { progressLine } from "../../../lib/text/output.ts"
+import { formatSome, oneLine } from "../../../lib/text/style.ts"
+import { archiveProjects, fetchInto, originOf, type Origin } from "./git-origin.ts"
+import { readGitFile } from "./read-submission.ts"
+import { formatAuthors, type FoundWork, type Source } from "./source.ts"
+
+/** A clone, and the branch that is checked out in it. */
+interface Clone extends Origin {
+  readonly branch: string
+}
+
+/**
+ * Replaces the files of each clone by what its student has pushed. The clone itself is not changed.
+ *
+ * Students also upload their clones, with work that they never pushed, so a folder is taken for the instructor's clones
+ * only if most of its entries come from different places. Uploaded clones all come from the kit.
+ * @param folder  the folder that `source` was found in
+ */
+export function withClonesFetched(source: Source, folder: string, scratch: string): Source {
+  const clones = distinctClones(source.work, folder)
+  if (clones.size <= source.work.length / 2) return source
+
+  const repository = join(scratch, "clones.git")
+  const fetched: string[] = []
+  const failures: string[] = []
+  const line = progressLine()
+
+  const work = source.work.map((found, i) => {
+    const clone = clones.get(found)
+    if (!clone) return found
+
+    line.show(() => `fetching ${i + 1} of ${source.work.length} repositories`)
+    const ref = `refs/clones/${i}`
+    const error = fetchInto(repository, clone, `+refs/heads/${clone.branch}:${ref}`)
+    if (error !== undefined) {
+      failures.push(`${formatAuthors(found)} (${oneLine(error)})`)
+      return { ...found, repository: clone.address }
+    }
+
+    const commit = git(repository, ["rev-parse", ref])
+    const archive = archiveProjects(repository, commit, scratch)
+    if (archive === undefined) return found
+
+    fetched.push(clone.address)
+    return { ...found, folder: archive, commit, repository: clone.address }
+  })
+  line.clear()
+
+  const warning = `these cannot be fetched, so their clones were collected as they are, and may be behind: ${formatSome(failures)}`
+  return { ...source, work, fetched, warnings: failures.length > 0 ? [...source.warnings, warning] : source.warnings }
+}
+
+/** Finds the work that is a clone of a branch which no other clone has. */
+function distinctClones(work: readonly FoundWork[], folder: string): ReadonlyMap<FoundWork, Clone> {
+  const all = work.flatMap((found) => {
+    const clone = cloneIn(found, folder)
+    return clone ? [{ found, clone }] : []
+  })
+
+  const isSame = (a: Clone, b: Clone): boolean => a.address === b.address && a.branch === b.branch
+  const distinct = all.filter((one) => !all.some((other) => other !== one && isSame(one.clone, other.clone)))
+  return new Map(distinct.map(({ found, clone }) => [found, clone]))
+}
+
+function cloneIn({ authors, folder: path }: FoundWork, folder: string): Clone | undefined {
+  // What a platform has named, or what was unpacked from an archive, is an upload.
+  const isUpload = authors.some(({ id, email }) => id !== null || email !== null) || dirname(path) !== resolve(folder)
+  if (isUpload) return undefined
+
+  const branch = /^ref: refs\/heads\/(\w[\w./-]*)$/.exec(readGitFile(join(path, ".git/HEAD")))?.[1]
+  const origin = branch === undefined ? undefined : originOf(path, realpathSync(folder))
+  return origin && branch !== undefined ? { ...origin, branch } : undefined
+}

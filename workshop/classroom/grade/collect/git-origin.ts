@@ -1,0 +1,87 @@
+/**
+ * Fetches the repository that a clone comes from, without running git in the clone. A `.git` folder may have been
+ * uploaded by a student, and its configuration can make git start any program. So we only read the address from it, and
+ * fetch into a repository of our own.
+ */
+import { existsSync, lstatSync, mkdirSync, realpathSync } from "node:fs"
+import { join, resolve, sep } from "node:path"
+import { fileURLToPath } from "node:url"
+import { git, reasonOf, tryGit } from "../../../lib/git.ts"
+import { stateFolder } from "../../../lib/root.ts"
+
+export interface Origin {
+  /** What git fetches from. It may contain a password, so it is never stored or shown. */
+  readonly url: string
+  /** Names the repository, and is the same whether it is reached by SSH or HTTPS. */
+  readonly address: string
+}
+
+/** `https://user@host:port/path`, and the same for SSH and git's own protocol. */
+const urlWithScheme = /^(?:https?|ssh|git):\/\/(?:[^/]*@)?(?<host>\w[\w.-]*)(?::\d+)?\/(?<path>\S+)$/
+
+/** `user@host:path`. Git takes `name::…` for the name of a program, so the path must not begin with a colon. */
+const scpLikeUrl = /^(?:\w[\w.-]*@)?(?<host>\w[\w.-]*):(?!:|\/\/)\/?(?<path>\S+)$/
+
+/**
+ * Reads the address of a clone's `origin`.
+ * @param source  the folder that students may have put files in. A repository in there is not fetched either
+ * @returns `undefined` if the folder is not a clone, or has no address that is safe to fetch
+ */
+export function originOf(clone: string, source: string): Origin | undefined {
+  const config = resolve(clone, ".git/config")
+  if (!existsSync(config) || !lstatSync(config).isFile()) return undefined
+
+  mkdirSync(stateFolder, { recursive: true })
+  const url = tryGit(stateFolder, ["config", "--file", config, "--no-includes", "--get", "remote.origin.url"])
+  if (url === undefined) return undefined
+
+  const { host, path } = (urlWithScheme.exec(url) ?? scpLikeUrl.exec(url))?.groups ?? {}
+  if (host !== undefined && path !== undefined) {
+    return { url, address: `${host}/${path.replace(/(\.git)?\/?$/, "")}`.toLowerCase() }
+  }
+
+  return localOrigin(url.startsWith("file:///") ? fileURLToPath(url) : resolve(clone, url), source)
+}
+
+function localOrigin(path: string, source: string): Origin | undefined {
+  const place = existsSync(path) ? realpathSync(path) : path
+  const isInSource = (place + sep).startsWith(realpathSync(source) + sep)
+  return isInSource ? undefined : { url: place, address: place }
+}
+
+const fetchTimeoutMs = 300_000
+
+/**
+ * Fetches into a bare repository, which is created if necessary.
+ * @returns git's message if that fails
+ */
+export function fetchInto(repository: string, { url }: Origin, refspec: string): string | undefined {
+  function attempt(): string | undefined {
+    try {
+      mkdirSync(repository, { recursive: true })
+      if (!existsSync(join(repository, "HEAD"))) git(repository, ["init", "--quiet", "--bare"])
+
+      const fetch = ["fetch", "--quiet", "--prune", "--no-tags", "--no-auto-gc", "--", url, refspec]
+      git(repository, ["-c", "core.logAllRefUpdates=true", "--git-dir=.", ...fetch], { timeoutMs: fetchTimeoutMs })
+      return undefined
+    } catch (error) {
+      return reasonOf(error).replaceAll(url, "its origin")
+    }
+  }
+
+  // The first attempt can fail only because another run is updating the same references.
+  return attempt() && attempt()
+}
+
+/**
+ * Writes a commit's `projects/` to an archive in the folder `scratch`, and returns its path.
+ * @returns `undefined` if the commit has no such folder
+ */
+export function archiveProjects(repository: string, commit: string, scratch: string): string | undefined {
+  const archive = join(scratch, `${commit}.tar`)
+  if (existsSync(archive)) return archive
+  if (git(repository, ["ls-tree", "--name-only", commit, "projects"]) === "") return undefined
+
+  git(repository, ["archive", "--format=tar", `--output=${archive}`, commit, "projects"])
+  return archive
+}

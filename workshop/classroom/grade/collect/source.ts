@@ -1,0 +1,33 @@
+/** What a look at a source finds, whether that is a platform's download, a folder or a git repository. */
+import { formatPerson, type Person } from "../../people/person.ts"
+import type { CountedBefore } from "./gradescope.ts"
+
+/** The work of one student, or of a pair. Its files have not been read yet. */
+export interface FoundWork {
+  /** The authors, as the source names them. */
+  readonly authors: readonly Person[]
+  /** A folder or archive that contains the student's `projects/`, at any depth. */
+  readonly folder: string
+  /** When it was handed in, in milliseconds since 1970, if the platform says so. */
+  readonly time?: number | undefined
+  /** The earlier submissions that Gradescope remembers. */
+  readonly countedBefore?: readonly CountedBefore[]
+  /** The commit that `folder` was made from. By default, it is read from the work's `.git`. */
+  readonly commit?: string
+  /** The address of the repository that the work is from. */
+  readonly repository?: string
+}
+
+export interface Source {
+  readonly work: readonly FoundWork[]
+  /** The names of the files or branches that are nobody's work. */
+  readonly skipped: readonly string[]
+  /** The addresses of the repositories that were fetched successfully. */
+  readonly fetched: readonly string[]
+  /** Warnings about the work, for the instructor. */
+  readonly warnings: readonly string[]
+  /** The projects whose solutions the students can read, if that is known. */
+  readonly released?: readonly number[]
+}
+
+export const formatAuthors = ({ authors }: Pick<FoundWork, "authors">): string => authors.map(formatPerson).join(" & ")

@@ -1,0 +1,185 @@
+/**
+ * Keeps a course's facts in its folders `submissions/` and `results/`, as one file for each fact.
+ *
+ * A file appears in one step and is never changed, and its name ends in a checksum of its contents. So two runs cannot
+ * overwrite each other, a run that is killed leaves nothing half done, and two copies of the folder are merged by
+ * copying one into the other. It needs no locks, which would not reach across machines anyway.
+ */
+import { existsSync, readdirSync, readFileSync } from "node:fs"
+import { basename, join } from "node:path"
+import AdmZip from "adm-zip"
+import { parseStage } from "../../../course/stages.ts"
+import { hashFiles, writeAtomically } from "../../../lib/files.ts"
+import { formatJson } from "../../../lib/text/style.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import type { ProjectFiles } from "../collect/read-submission.ts"
+import { courseFiles } from "../settings/layout.ts"
+import {
+  collection,
+  examMarking,
+  result,
+  type Collection,
+  type ExamMarking,
+  type Facts,
+  type Result,
+  type RunId,
+} from "./facts.ts"
+
+const checksumOf = (bytes: Uint8Array): string => hashFiles([["", bytes]]).slice(0, 8)
+
+/** Matches `NAME.CHECKSUM.json`, but not the temporary file of a run that was killed. */
+const factFile = /^(?<name>[\w-]+)\.(?<checksum>[0-9a-f]{8})\.(?:json|zip)$/
+
+/** A fixed date for the files in an archive, so that the same submission usually gives the same bytes. */
+const archiveDate = new Date(2000, 0, 1)
+
+export class FactStore {
+  readonly #folder: string
+  /** The results that have been read, by path. Since a file never changes, each is read only once. */
+  readonly #results = new Map<string, Result>()
+
+  constructor(courseFolder: string) {
+    this.#folder = courseFolder
+  }
+
+  get #collections(): string {
+    return join(this.#folder, courseFiles.collections)
+  }
+
+  get #markings(): string {
+    return join(this.#folder, courseFiles.results, "exams")
+  }
+
+  #folderOf(kind: "submissions" | "results", project: number): string {
+    return join(this.#folder, courseFiles[kind], parseStage(String(project)).name)
+  }
+
+  /**
+   * Adds a collection, after the submissions that it names. If the run is killed in between, the collection has simply
+   * not happened.
+   * @param submissions  the files of each submission, by its id
+   * @returns how many of the submissions the course did not have yet
+   */
+  addCollection(fact: Collection, submissions: ReadonlyMap<string, ProjectFiles>): number {
+    const folder = this.#folderOf("submissions", fact.project)
+    const stored = listFacts(folder)
+    const missing = [...submissions].filter(([id]) => !stored.get(id)?.some(isIntact))
+
+    for (const [id, files] of missing) addFile(folder, id, "zip", toArchive(files))
+    addFile(this.#collections, `${toName(fact.time)}_${fact.id}`, "json", Buffer.from(formatJson(fact)))
+    return missing.length
+  }
+
+  addResult(run: RunId, fact: Result): void {
+    addFile(this.#folderOf("results", run.project), nameOf(run), "json", Buffer.from(formatJson(fact)))
+  }
+
+  addMarking(fact: ExamMarking): void {
+    addFile(this.#markings, `${toName(fact.time)}_${fact.id}`, "json", Buffer.from(formatJson(fact)))
+  }
+
+  /** The path of the archive with a submission's files, or `undefined` if this copy of the folder lacks it. */
+  archiveOf(project: number, submission: string): string | undefined {
+    return listFacts(this.#folderOf("submissions", project)).get(submission)?.find(isIntact)
+  }
+
+  filesOf(project: number, submission: string): ProjectFiles | undefined {
+    const archive = this.archiveOf(project, submission)
+    if (archive === undefined) return undefined
+    return new Map(new AdmZip(archive).getEntries().map((entry) => [entry.entryName, entry.getData()]))
+  }
+
+  /** Whether a result has appeared by now, perhaps from another assistant's run. */
+  hasResult(run: RunId): boolean {
+    return listFacts(this.#folderOf("results", run.project)).get(nameOf(run))?.some(isIntact) ?? false
+  }
+
+  /**
+   * Reads the facts as they are now. A damaged result is treated as missing, since running the suite again repairs it.
+   * @throws UsageError if a collection or an exam's marking is damaged, since nothing can compute those again
+   */
+  read(): Facts {
+    const collections = readAll(this.#collections).map((json) => collection.parse(json))
+    const markings = readAll(this.#markings).map((json) => examMarking.parse(json))
+
+    const projects = new Set(collections.map(({ project }) => project))
+    const results = new Map([...projects].map((project) => [project, listFacts(this.#folderOf("results", project))]))
+
+    const resultsOf = (run: RunId): readonly Result[] => {
+      const paths = results.get(run.project)?.get(nameOf(run)) ?? []
+      return paths.flatMap((path) => this.#readResult(path) ?? [])
+    }
+
+    return { collections, markings, resultsOf }
+  }
+
+  #readResult(path: string): Result | undefined {
+    const known = this.#results.get(path)
+    if (known) return known
+
+    const bytes = readIntact(path)
+    if (bytes === undefined) return undefined
+
+    const fact = result.parse(JSON.parse(String(bytes)))
+    this.#results.set(path, fact)
+    return fact
+  }
+
+  /** Returns a text that is different whenever a fact has been added. */
+  listing(): string {
+    const folders = [courseFiles.submissions, courseFiles.results].map((name) => join(this.#folder, name))
+    const names = folders
+      .filter(existsSync)
+      .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }))
+    return names
+      .filter((name) => factFile.test(basename(name)))
+      .toSorted()
+      .join("\n")
+  }
+}
+
+const nameOf = ({ submission, conditions }: RunId): string => `${submission}_${conditions}`
+
+/** Formats a time as `2027-02-05T235900123Z`, so that sorting names sorts by time. */
+const toName = (time: number): string => new Date(time).toISOString().replace(/[:.]/g, "")
+
+function addFile(folder: string, name: string, extension: "json" | "zip", bytes: Buffer): void {
+  writeAtomically(join(folder, `${name}.${checksumOf(bytes)}.${extension}`), bytes)
+}
+
+/** Lists the paths of the facts in a folder, sorted, by their names without the checksum. */
+function listFacts(folder: string): ReadonlyMap<string, readonly string[]> {
+  const paths = new Map<string, string[]>()
+
+  for (const file of existsSync(folder) ? readdirSync(folder).toSorted() : []) {
+    const name = factFile.exec(file)?.groups?.name
+    if (name !== undefined) paths.set(name, [...(paths.get(name) ?? []), join(folder, file)])
+  }
+
+  return paths
+}
+
+/** Returns `undefined` if the contents do not match the checksum, as after an edit or an interrupted copy. */
+function readIntact(path: string): Buffer | undefined {
+  const bytes = readFileSync(path)
+  return factFile.exec(basename(path))?.groups?.checksum === checksumOf(bytes) ? bytes : undefined
+}
+
+const isIntact = (path: string): boolean => readIntact(path) !== undefined
+
+function readAll(folder: string): readonly unknown[] {
+  return [...listFacts(folder).values()].flat().map((path): unknown => {
+    const bytes = readIntact(path)
+    if (bytes !== undefined) return JSON.parse(String(bytes))
+
+    throw new UsageError(
+      `${path} was edited or is damaged. Restore it from another copy of the course folder, and make corrections in ${courseFiles.settings}`,
+    )
+  })
+}
+
+function toArchive(files: ProjectFiles): Buffer {
+  const zip = new AdmZip()
+  for (const [path, bytes] of files) zip.addFile(path, bytes).header.time = archiveDate
+  return zip.toBuffer()
+}

@@ -1,0 +1,75 @@
+/**
+ * The facts that a course folder keeps: what was handed in, and what each test did on it. A fact never changes, and has
+ * no score in it, so no setting can make it out of date. Times are in milliseconds since 1970.
+ */
+import * as z from "zod"
+import { person } from "../../people/person.ts"
+import { testRecord } from "../run/test-records.ts"
+
+/** What a collection found for one student, or for a pair. */
+const entry = z.object({
+  /** The authors, as the source names them. The roster says who they are. */
+  authors: z.array(person).readonly(),
+  /** The submission's id, which is a digest of its files. `null` if the project is not among the files. */
+  submission: z.string().nullable(),
+  /** When it was handed in, if the platform says so. */
+  time: z.number().nullable(),
+  commit: z.string().nullable(),
+  /** The address of the git repository that the work is from, if it is from one. */
+  repository: z.string().nullable(),
+  /** Notes on the files for the feedback, such as which were ignored and why. */
+  remarks: z.array(z.string()).readonly(),
+})
+
+/** One look at a source, for one project. */
+export const collection = z.object({
+  /** The project and a digest of the entries. Collecting the same work again gives the same id. */
+  id: z.string(),
+  project: z.number(),
+  /** When the look began. */
+  time: z.number(),
+  /** The source, as the instructor named it. */
+  source: z.string(),
+  /** The repositories that were fetched successfully. Work that is not in `entries` was not in them at `time`. */
+  fetched: z.array(z.string()).readonly(),
+  entries: z.array(entry).readonly(),
+})
+
+/** One run of a suite on a submission. */
+export const result = z.object({
+  tests: z.array(testRecord).readonly(),
+  /** Whether the run had private tests or seeds, so that its messages must be kept from the student. */
+  hasSecrets: z.boolean(),
+})
+
+/** One run of `exam mark`, with the papers that it had answers for. */
+export const examMarking = z.object({
+  /** Tells two exams apart, whatever their folders are called. */
+  id: z.string(),
+  name: z.string(),
+  time: z.number(),
+  maxPoints: z.number(),
+  /** `points` is `null` while a person still has to grade one of the paper's answers. */
+  papers: z.array(z.object({ author: person, points: z.number().nullable() })).readonly(),
+})
+
+export type Entry = Readonly<z.infer<typeof entry>>
+export type Collection = Readonly<z.infer<typeof collection>>
+export type Result = Readonly<z.infer<typeof result>>
+export type ExamMarking = Readonly<z.infer<typeof examMarking>>
+
+/** Names a result by everything that it depends on. */
+export interface RunId {
+  readonly project: number
+  readonly submission: string
+  /** A digest of the suites and of the settings that a suite runs with: see `run/run-id.ts`. */
+  readonly conditions: string
+}
+
+/** All facts of a course at one moment. Collections and markings are sorted by their time. */
+export interface Facts {
+  readonly collections: readonly Collection[]
+  readonly markings: readonly ExamMarking[]
+  /** There are several results if two machines ran the same submission. They are in the same order everywhere. */
+  readonly resultsOf: (run: RunId) => readonly Result[]
+}

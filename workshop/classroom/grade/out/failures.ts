@@ -1,0 +1,114 @@
+/** Explains a project's failed tests to a student, in Markdown. */
+import { specOf, type Rule } from "../../../course/spec.ts"
+import { formatSome } from "../../../lib/text/style.ts"
+import { commonFailureOf, notPublic, type TestRecord } from "../run/test-records.ts"
+import { causesOf, firstToFix, rulesBrokenIn, type Cause } from "./causes.ts"
+import { formatRules } from "./safety.ts"
+
+/** A project's tests, with only what the student may see of them. */
+export interface TestedProject {
+  readonly stage: number
+  readonly tests: readonly TestRecord[]
+}
+
+/**
+ * For each project: how many causes of failures (see `causes.ts`) are explained in full, and how many more get one
+ * line.
+ */
+const maxExplained = 3
+const maxListed = 5
+
+/** As in `workshop test`: if a test cites more rules than this, its failure is not about all of them. */
+const maxQuotedRules = 3
+
+/** Says in a sentence or two what the student should fix first. */
+export function describeFirst({ stage, tests }: TestedProject): string {
+  const first = firstToFix(tests)
+  if (!first) return "Nothing to fix."
+  if (tests.every(({ unwritten }) => unwritten)) return "Not started."
+
+  const rules = rulesBrokenIn(first)
+  if (commonFailureOf(tests) !== undefined || rules.length === 0) {
+    const message = (first.message ?? "").replace(/^((scenario|server|event|result|acted): .*\n)+/, "")
+    // This text is the submission's, so it must not become a link or HTML.
+    const escaped = message.replace(/[<[\\]/g, "\\$&")
+    return `Fix first: ${escaped.replace(/\s+/g, " ")}`
+  }
+
+  const requiredAdvice = first.unwritten ? "Write next" : "Fix first"
+  const advice = first.isOptional ? "Optional" : requiredAdvice
+  const names = rulesOf(stage, first).map(({ text }) => firstSentence(text))
+  const showsNames = names.length > 0 && names.length <= maxQuotedRules // a rule may have been removed since grading
+  const inBrackets = showsNames ? ` (${names.join("; ")})` : ""
+  return `${advice}: ${formatRules(rules)}${inBrackets}. Test ${first.id}: ${first.title}.`
+}
+
+const firstSentence = (text: string): string => text.split(/\.(?: |$)/)[0] ?? ""
+
+/**
+ * One mistake often breaks several rules, so only some causes are explained in full: the first, the first unsafe one,
+ * lines that throw, and failures that `workshop test` cannot show. The others are listed.
+ */
+export function formatCauses(project: TestedProject, earlier: readonly TestedProject[]): readonly string[] {
+  const causes = causesOf(project.tests)
+  const firstUnsafe = causes.find((cause) => cause.some(({ unsafe }) => unsafe))
+  const main = causes
+    .filter((cause, i) => i === 0 || cause === firstUnsafe || throwingLineOf(cause[0]))
+    .slice(0, maxExplained)
+  const isHiddenFromTest = ([first]: Cause) => first.isPrivate || first.blame?.error === notPublic
+
+  const explained = causes.filter((cause) => main.includes(cause) || isHiddenFromTest(cause))
+  const sections = explained.map((cause) => formatCause(project.stage, cause, earlier))
+
+  const rest = causes.filter((cause) => !explained.includes(cause))
+  const example = rest[0]?.[0]
+  if (!example) return sections
+
+  const lines = rest.slice(0, maxListed).map(formatCauseBriefly)
+  const unlisted = rest.slice(maxListed).flat()
+  if (unlisted.length > 0) lines.push(`- Also ${formatIds(unlisted)}.\n`)
+
+  const advice = `These fail too, perhaps as a result. \`npx workshop test ${example.id}\` runs one of them.\n`
+  return [...sections, advice, lines.join("")]
+}
+
+function formatCauseBriefly([first, ...others]: Cause): string {
+  const rules = rulesBrokenIn(first).length === 0 ? "" : ` (${formatRules(rulesBrokenIn(first))})`
+  const also = others.length === 0 ? "" : `. Also ${formatIds(others)}`
+  return `- ${first.id}${rules}: ${first.title}${also}.\n`
+}
+
+function formatCause(stage: number, [first, ...others]: Cause, earlier: readonly TestedProject[]): string {
+  const heading = `### ${first.id} ${first.title}${first.isOptional ? " (optional)" : ""}\n`
+
+  const line = throwingLineOf(first)
+  const same = line && earlier.find(({ tests }) => tests.some((test) => throwingLineOf(test) === line))
+  const details = same
+    ? [`The error comes from the same line as in project ${same.stage}:\n\n${quoted(line)}\n`]
+    : [quoteRules(stage, first), `${quoted(first.message ?? "")}\n`]
+
+  const also = others.length === 0 ? "" : `Probably for the same reason: ${formatIds(others)}.\n`
+  return [heading, ...details, also].filter(Boolean).join("\n")
+}
+
+/** The line in the student's code that threw, as `file:line`, if one did. */
+const throwingLineOf = ({ blame }: TestRecord): string | undefined => /^projects\/.*:\d+$/.exec(blame?.error ?? "")?.[0]
+
+const formatIds = (tests: readonly TestRecord[]): string => formatSome(tests.map(({ id }) => id))
+
+const rulesOf = (stage: number, test: TestRecord): readonly Rule[] =>
+  specOf(stage).rules.filter(({ number }) => rulesBrokenIn(test).includes(number))
+
+function quoteRules(stage: number, test: TestRecord): string {
+  const found = rulesOf(stage, test)
+  if (found.length > maxQuotedRules) return `See ${formatRules(rulesBrokenIn(test))} in ${specOf(stage).path}.\n`
+  return found.map(quoteRule).join("\n")
+}
+
+function quoteRule({ number, text, finePrint, path, line }: Rule): string {
+  const addition = finePrint === "" ? "" : ` Fine print: ${finePrint}`
+  return `Rule ${number} (${path}:${line}): ${text}${addition}\n`
+}
+
+/** Formats text as an indented code block, since it may contain code fences. */
+export const quoted = (text: string): string => text.replace(/^/gm, "    ")

@@ -1,0 +1,68 @@
+/** Sums up a project for the whole class. */
+import { commonFailureOf, type TestRecord } from "../run/test-records.ts"
+import type { Gradebook } from "../score/gradebook.ts"
+import { roundToHundredths } from "../score/points.ts"
+import type { GradedProject, ProjectScore } from "../score/project-score.ts"
+import type { Student } from "../../people/roster.ts"
+import { causesOf } from "./causes.ts"
+import { stateOf, type State } from "./sentences.ts"
+
+export interface ProjectSummary {
+  readonly project: GradedProject
+  readonly studentsIn: (state: State) => number
+  readonly late: number
+  /** The mean of the scores that are known, or `undefined` if there are none. */
+  readonly mean: number | undefined
+}
+
+function scoresIn(
+  { rows }: Gradebook,
+  project: GradedProject,
+): readonly (ProjectScore & { readonly student: Student })[] {
+  return rows.flatMap(({ student, projects }) =>
+    projects.filter((score) => score.project === project).map((score) => ({ ...score, student })),
+  )
+}
+
+export function summarize(gradebook: Gradebook, project: GradedProject): ProjectSummary {
+  const scores = scoresIn(gradebook, project)
+  const allStates = scores.map(stateOf)
+  const known = scores.flatMap(({ outcome }) => outcome.score ?? [])
+  const sum = known.reduce((total, score) => total + score, 0)
+
+  return {
+    project,
+    studentsIn: (state) => allStates.filter((each) => each === state).length,
+    late: scores.filter(({ outcome, best }) => outcome.kind === "scored" && (best?.lateness.days ?? 0) > 0).length,
+    mean: known.length === 0 ? undefined : roundToHundredths(sum / known.length),
+  }
+}
+
+/** A required test, and the students who are stuck on it. */
+export interface Obstacle {
+  readonly test: TestRecord
+  readonly students: readonly Student[]
+}
+
+/**
+ * Finds where the class is stuck, with the most common obstacle first. One mistake fails many tests, so a student
+ * counts only for the first test of each cause. Code that is not written, or that does not load, is no obstacle.
+ */
+export function obstaclesIn(gradebook: Gradebook, project: GradedProject): readonly Obstacle[] {
+  const byTest = new Map<string, { test: TestRecord; students: Student[] }>()
+
+  for (const { student, best } of scoresIn(gradebook, project)) {
+    const tests = best?.verdict.tests ?? []
+    if (commonFailureOf(tests) !== undefined) continue
+
+    for (const cause of causesOf(tests.filter(({ isOptional }) => !isOptional))) {
+      const [first] = cause
+      const obstacle = byTest.get(first.id) ?? { test: first, students: [] }
+      obstacle.students.push(student)
+      if (cause.some(({ unsafe }) => unsafe)) obstacle.test = { ...first, unsafe: true }
+      byTest.set(first.id, obstacle)
+    }
+  }
+
+  return [...byTest.values()].toSorted((a, b) => b.students.length - a.students.length)
+}

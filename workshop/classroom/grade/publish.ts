@@ -1,0 +1,45 @@
+/** Brings a course's `out/` up to date with its facts and settings. */
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import type { FactStore } from "./facts/fact-store.ts"
+import type { ScoreChange } from "./out/changes.ts"
+import { writeOut, type OutOptions } from "./out/write-out.ts"
+import { computeGradebook, type Gradebook } from "./score/gradebook.ts"
+import { openCourse, readRoster, rosterPath, settingsPath } from "./settings/course-folder.ts"
+import { courseFiles } from "./settings/layout.ts"
+
+export const outFolderOf = (folder: string): string => join(folder, courseFiles.out)
+
+/** Computes the gradebook from the course folder as it is now. */
+export function readGradebook(folder: string, store: FactStore): Gradebook {
+  return computeGradebook(openCourse(folder), readRoster(folder), store.read())
+}
+
+/**
+ * Another run may add a fact and write its `out/` while we are computing ours, and we would then overwrite newer scores
+ * with older ones. So we look again after writing. If the folder keeps changing, the run that changes it has yet to
+ * write its own `out/`, and we can stop.
+ */
+const maxAttempts = 5
+
+export function publish(
+  folder: string,
+  store: FactStore,
+  options: OutOptions,
+): { gradebook: Gradebook; changes: readonly ScoreChange[] } {
+  const changes: ScoreChange[] = []
+
+  for (let attempt = 1; ; attempt++) {
+    const before = stateOf(folder, store)
+    const gradebook = readGradebook(folder, store)
+    changes.push(...writeOut(outFolderOf(folder), gradebook, options))
+
+    if (attempt === maxAttempts || stateOf(folder, store) === before) return { gradebook, changes }
+  }
+}
+
+/** Returns a text that is different whenever a fact has been added, or the settings or the roster have been edited. */
+export function stateOf(folder: string, store: FactStore): string {
+  const edited = [settingsPath(folder), rosterPath(folder)].filter(existsSync).map((file) => readFileSync(file, "utf8"))
+  return [...edited, store.listing()].join("\n")
+}

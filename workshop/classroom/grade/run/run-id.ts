@@ -1,0 +1,25 @@
+/** Says which result a submission needs under the course's current settings. */
+import type { Stage } from "../../../course/stages.ts"
+import { hashFiles } from "../../../lib/files.ts"
+import type { RunId } from "../facts/facts.ts"
+import type { Course } from "../settings/course-folder.ts"
+
+/**
+ * The id has every setting that can change a test's verdict, and no other. A new seed thus leads to new runs, while a
+ * new deadline does not. Old results stay, so changing a setting back brings the old scores back at once.
+ */
+export function runIdFor({ settings, suites, privateTests }: Course, stage: Stage, submission: string): RunId {
+  const { earlierProjects, seeds, limits, trusted } = settings
+  const isTrusted = trusted.includes(submission)
+  const all = [
+    suites,
+    privateTests.digestFor(stage),
+    earlierProjects,
+    seeds,
+    limits.seconds,
+    limits.memoryMiB,
+    isTrusted,
+  ]
+
+  return { project: stage.n, submission, conditions: hashFiles([["", all.join("\n")]]).slice(0, 12) }
+}

@@ -1,0 +1,100 @@
+/** Decides which student each author in the facts is, by the roster and by the settings `aliases` and `ignored`. */
+import { formatSome } from "../../../lib/text/style.ts"
+import { foldCase, formatPerson, type Person } from "../../people/person.ts"
+import type { Roster, Student } from "../../people/roster.ts"
+import type { Facts } from "../facts/facts.ts"
+import type { SettingPath, Settings } from "../settings/settings.ts"
+
+/** The texts by which the settings can name an author, from the most exact to the least. */
+function namesOf(author: Person): readonly string[] {
+  const names = [formatPerson(author), author.email, author.id, author.student]
+  return names.filter((name) => name !== null).map(foldCase)
+}
+
+export class Authors {
+  readonly #roster: Roster
+  readonly #settings: Settings
+  readonly #aliases = new Map<string, readonly Student[]>()
+  readonly #ignored: ReadonlySet<string>
+  /** The students that each author stands for. An author that nobody could identify is not in here. */
+  readonly #students = new Map<Person, readonly Student[]>()
+  /** The students that an author's name has stood for. The settings can name a student by it. */
+  readonly #byAuthorsName = new Map<string, Set<Student>>()
+
+  /** @throws UsageError if an alias names nobody on the roster */
+  constructor(roster: Roster, settings: Settings, { collections, markings }: Facts) {
+    this.#roster = roster
+    this.#settings = settings
+    this.#ignored = new Set(settings.ignored.map(foldCase))
+
+    for (const [alias, names] of Object.entries(settings.aliases)) {
+      const students = names.flatMap((name) => this.named(name, ["aliases", alias]))
+      this.#aliases.set(foldCase(alias), students)
+    }
+
+    for (const { entries } of collections) this.#identifyAll(entries.flatMap(({ authors }) => authors))
+    for (const { papers } of markings) this.#identifyAll(papers.map(({ author }) => author))
+  }
+
+  /** @param authors  all authors of one source */
+  #identifyAll(authors: readonly Person[]): void {
+    const variantsOf = new Map<string, Set<string>>()
+    for (const author of authors) {
+      const variants = variantsOf.get(author.student) ?? new Set()
+      variantsOf.set(author.student, variants.add(formatPerson(author)))
+    }
+
+    for (const author of authors) {
+      const hasNamesake = (variantsOf.get(author.student)?.size ?? 0) > 1
+      const students = this.#identify(author, hasNamesake)
+      if (students) this.#students.set(author, students)
+
+      for (const name of namesOf(author)) {
+        this.#byAuthorsName.set(name, new Set([...(this.#byAuthorsName.get(name) ?? []), ...(students ?? [])]))
+      }
+    }
+  }
+
+  #identify(author: Person, hasNamesake: boolean): readonly Student[] | undefined {
+    const names = namesOf(author)
+    const alias = names.find((name) => this.#aliases.has(name))
+    if (alias !== undefined) return this.#aliases.get(alias)
+
+    // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.
+    const student = this.#roster.identify(author, hasNamesake)
+    if (student) return [student]
+    return names.some((name) => this.#ignored.has(name)) ? [] : undefined
+  }
+
+  /**
+   * The students that an author in the facts stands for: usually one, several for a team, and none if they are ignored.
+   * @returns `undefined` if the instructor has yet to say who it is
+   */
+  studentsOf(author: Person): readonly Student[] | undefined {
+    return this.#students.get(author)
+  }
+
+  /** The students that an instructor may mean by an id, an email address, a name or an alias. */
+  find(name: string): readonly Student[] {
+    const onRoster = this.#roster.named(name)
+    return onRoster.length > 0 ? onRoster : [...(this.#byAuthorsName.get(foldCase(name)) ?? [])]
+  }
+
+  /**
+   * Finds the student that a setting names. The list is empty for somebody who has handed in work but is not on the
+   * roster, so that a student can leave without breaking the settings.
+   * @throws UsageError if the name fits nobody, or several students
+   */
+  named(name: string, path: SettingPath): readonly Student[] {
+    const students = this.find(name)
+    if (students.length > 1) {
+      const candidates = formatSome(students.map(formatPerson))
+      throw this.#settings.errorAt(path, `"${name}" could be ${candidates}; use the id or the email address`)
+    }
+
+    const isKnown =
+      students.length === 1 || this.#byAuthorsName.has(foldCase(name)) || this.#ignored.has(foldCase(name))
+    if (!isKnown) throw this.#settings.errorAt(path, `nobody in roster.csv has the id, email address or name "${name}"`)
+    return students
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * Applies the instructor's exceptions to particular students and submissions. An exception that would have no effect is
+ * an error, because whoever wrote it believes that it has one.
+ */
+import type { Student } from "../../people/roster.ts"
+import type { Collection, Facts } from "../facts/facts.ts"
+import type { Extension, SettingPath, Settings, Target } from "../settings/settings.ts"
+import type { Authors } from "./authors.ts"
+import { moves } from "./lateness.ts"
+
+export type HandScore = Settings["scores"][number]
+
+/** A setting, with the students that it is about. */
+type Resolved<Setting> = Setting & { readonly students: readonly Student[] }
+
+export class Decisions {
+  readonly #settings: Settings
+  readonly #authors: Authors
+  readonly #facts: Facts
+
+  readonly #extensions: readonly Resolved<Extension>[]
+  readonly #scores: readonly Resolved<HandScore>[]
+  readonly #void: readonly Resolved<Settings["void"][number]>[]
+  readonly #times: readonly Resolved<Settings["times"][number]>[]
+
+  /** @throws UsageError with the line of a setting that does not fit the roster or the facts */
+  constructor(settings: Settings, authors: Authors, facts: Facts) {
+    this.#settings = settings
+    this.#authors = authors
+    this.#facts = facts
+
+    this.#extensions = settings.extensions.map((each, i) => this.#resolveExtension(each, ["extensions", i]))
+    this.#scores = settings.scores.map((each, i) => this.#resolveScore(each, ["scores", i]))
+    this.#void = settings.void.map((each, i) => this.#resolveTarget(each, ["void", i]))
+    this.#times = settings.times.map((each, i) => this.#resolveTarget(each, ["times", i]))
+
+    for (const [i, id] of settings.trusted.entries()) this.#requireSubmission(id, ["trusted", i])
+    this.#refuseRepeats("scores", this.#scores, ({ project, exam }) => [project, exam])
+    this.#refuseRepeats("times", this.#times, ({ collection, submission }) => [collection, submission])
+  }
+
+  /** The extensions that any of these students has for a project. A pair gets the later of its two deadlines. */
+  extensionsOf(authors: readonly Student[], project: number): readonly Extension[] {
+    const forProject = this.#extensions.filter(({ projects }) => projects?.includes(project) ?? true)
+    return forProject.filter(({ students }) => students.some((student) => authors.includes(student)))
+  }
+
+  /** @param column  a project's number, or an exam's name */
+  handScoreOf(student: Student, column: number | string): HandScore | undefined {
+    return this.#scores.find(
+      ({ students, project, exam }) => students.includes(student) && (project ?? exam) === column,
+    )
+  }
+
+  whyCollectionIsVoid({ id }: Collection): string | undefined {
+    return this.#void.find(({ collection }) => collection === id)?.reason
+  }
+
+  whySubmissionIsVoid(student: Student, id: string): string | undefined {
+    return this.#void.find(({ submission, students }) => submission === id && students.includes(student))?.reason
+  }
+
+  /**
+   * The time that the instructor has given a submission. A collection's time is only for the submissions that were new
+   * in it, since a later download often has the whole class's earlier work too.
+   */
+  timeOf(authors: readonly Student[], id: string, firstSeenIn: Collection): number | undefined {
+    const own = this.#times.find(
+      ({ submission, students }) => submission === id && students.some((student) => authors.includes(student)),
+    )
+    return (own ?? this.#times.find(({ collection }) => collection === firstSeenIn.id))?.time
+  }
+
+  #resolveExtension(extension: Extension, path: SettingPath): Resolved<Extension> {
+    const { projects, errorAt } = this.#settings
+    const isMoved = (project: number | string): boolean => moves(extension, Number(project), this.#settings)
+
+    const hasEffect = extension.projects ? extension.projects.every(isMoved) : Object.keys(projects).some(isMoved)
+    if (!hasEffect) throw errorAt(path, 'this extension has no effect; expected an earlier "due" for its projects')
+
+    return { ...extension, students: this.#authors.named(extension.student, [...path, "student"]) }
+  }
+
+  #resolveScore(score: HandScore, path: SettingPath): Resolved<HandScore> {
+    const { errorAt, bonusPercent } = this.#settings
+    const { project, exam } = score
+
+    if (project !== undefined && !this.#facts.collections.some((collection) => collection.project === project)) {
+      throw errorAt([...path, "project"], `project ${project} has not been collected yet`)
+    }
+    if (exam !== undefined && !this.#facts.markings.some(({ name }) => name === exam)) {
+      throw errorAt([...path, "exam"], `no exam named "${exam}" has been marked yet`)
+    }
+    if (Math.round(100 * score.score) > 100 + bonusPercent) {
+      throw errorAt([...path, "score"], `expected at most the full points and the bonus of ${bonusPercent}%`)
+    }
+
+    return { ...score, students: this.#authors.named(score.student, [...path, "student"]) }
+  }
+
+  #resolveTarget<Setting extends Target>(setting: Setting, path: SettingPath): Resolved<Setting> {
+    const { errorAt } = this.#settings
+    const { collection, submission, student } = setting
+
+    if (submission === undefined || student === undefined) {
+      if (this.#facts.collections.some(({ id }) => id === collection)) return { ...setting, students: [] }
+      throw errorAt([...path, "collection"], `there is no collection ${collection ?? ""}; report.html lists them all`)
+    }
+
+    const authors = this.#requireSubmission(submission, [...path, "submission"])
+    const students = this.#authors.named(student, [...path, "student"])
+    if (!students.every((named) => authors.includes(named))) {
+      throw errorAt([...path, "submission"], `${student} has not handed in ${submission}; see grade --history`)
+    }
+    return { ...setting, students }
+  }
+
+  /** @returns the students who have handed in the submission */
+  #requireSubmission(id: string, path: SettingPath): readonly Student[] {
+    const entries = this.#facts.collections.flatMap(({ entries }) =>
+      entries.filter(({ submission }) => submission === id),
+    )
+    if (entries.length === 0) {
+      throw this.#settings.errorAt(path, `there is no submission ${id}; grade --history shows a student's ids`)
+    }
+    return entries.flatMap(({ authors }) => authors).flatMap((author) => this.#authors.studentsOf(author) ?? [])
+  }
+
+  /** Two assistants may each add a line about the same thing, and neither should win silently. */
+  #refuseRepeats<Setting extends Pick<Target, "student">>(
+    name: string,
+    all: readonly Resolved<Setting>[],
+    subjectOf: (setting: Setting) => readonly unknown[],
+  ): void {
+    const subjects = all.map((setting) => {
+      const who = setting.students[0]?.folderName ?? setting.student // as written, if they have left the course
+      return JSON.stringify([who, subjectOf(setting)])
+    })
+
+    const repeat = subjects.findIndex((subject, i) => subjects.indexOf(subject) < i)
+    if (repeat >= 0) {
+      throw this.#settings.errorAt([name, repeat], "an earlier line is about the same thing; keep one of them")
+    }
+  }
+}

@@ -1,0 +1,17 @@
+/** The names of the files and folders in a course folder. */
+export const courseFiles = {
+  // What the instructor writes.
+  settings: "course.yaml",
+  roster: "roster.csv",
+  tests: "tests",
+  bugs: "bugs",
+  questions: "questions.json",
+
+  // The facts, which are only ever added to.
+  submissions: "submissions",
+  collections: "submissions/collections",
+  results: "results",
+
+  // What is computed from all of these.
+  out: "out",
+}

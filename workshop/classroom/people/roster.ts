@@ -1,0 +1,102 @@
+/**
+ * The roster says who is in the class. A submission names its author in whatever way its source does, and this file
+ * finds the student who is meant. If that could be two students, it finds nobody, since a score must never go to the
+ * wrong person.
+ */
+import { formatCsv } from "../csv.ts"
+import type { ClassList } from "./class-list.ts"
+import { foldCase, formatPerson, hasMoodleId, takeName, type Person } from "./person.ts"
+
+/** A person who is on the roster. There is one object for each, so students can be compared with `===`. */
+export interface Student extends Person {
+  /** The name of the student's folder in `out/students/`. */
+  readonly folderName: string
+  /** The student's row in the roster's file. */
+  readonly cells: readonly string[]
+}
+
+export class Roster {
+  readonly students: readonly Student[]
+  /** The names of the columns in the roster's file. */
+  readonly heading: readonly string[]
+
+  readonly #byEmail = new Index()
+  readonly #byId = new Index()
+  readonly #byName = new Index()
+
+  constructor({ heading, rows }: ClassList) {
+    const taken = new Set<string>()
+
+    this.heading = heading
+    this.students = rows.map(({ person, otherIds, cells }) => {
+      const student = { ...person, cells, folderName: takeName(person, taken) }
+      this.#byEmail.add(student, [person.email])
+      this.#byId.add(student, [person.id, ...otherIds])
+      this.#byName.add(student, [withFirstNameFirst(person.student), formatPerson(person)])
+      return student
+    })
+  }
+
+  /** Returns the students who have this id, email address or name. */
+  named(text: string): readonly Student[] {
+    const byName = [...this.#byName.get(text), ...this.#byName.get(withFirstNameFirst(text))]
+    return [...new Set([...this.#byId.get(text), ...this.#byEmail.get(text), ...byName])]
+  }
+
+  /**
+   * Returns the student who is the author of a submission or an exam paper, if there is exactly one.
+   * @param hasNamesake  whether the same source has another author of this name. The name is then not enough
+   */
+  identify(author: Person, hasNamesake: boolean): Student | undefined {
+    // The name of a folder or a branch may be anything that stands for the student.
+    const hasOnlyName = author.id === null && author.email === null
+    if (hasOnlyName) return onlyOne(this.named(author.student))
+
+    // On Gradescope, students type their own ids, so the email address is better evidence.
+    const byEmail = this.#byEmail.get(author.email)
+    if (byEmail.length > 0) return onlyOne(byEmail)
+
+    const byName = this.#byName.get(withFirstNameFirst(author.student))
+    const byId = this.#byId
+      .get(author.id)
+      .filter((student) => !emailsDiffer(author, student) || byName.includes(student))
+    if (byId.length > 0) return onlyOne(byId)
+
+    const student = hasNamesake ? undefined : onlyOne(byName)
+    return student && !emailsDiffer(author, student) && !idsDiffer(author, student) ? student : undefined
+  }
+}
+
+/** Finds students by a text, without regard to its case. */
+class Index {
+  readonly #students = new Map<string, Set<Student>>()
+
+  add(student: Student, texts: readonly (string | null)[]): void {
+    for (const text of texts.filter((each) => each !== null)) {
+      this.#students.set(foldCase(text), new Set([...this.get(text), student]))
+    }
+  }
+
+  get(text: string | null): readonly Student[] {
+    return text === null ? [] : [...(this.#students.get(foldCase(text)) ?? [])]
+  }
+}
+
+const onlyOne = (students: readonly Student[]): Student | undefined => (students.length === 1 ? students[0] : undefined)
+
+/** Turns `Lovelace, Ada`, as Canvas writes a name, into `Ada Lovelace`. */
+const withFirstNameFirst = (name: string): string => name.replace(/^([^,]+), ([^,]+)$/, "$2 $1")
+
+function emailsDiffer(a: Person, b: Person): boolean {
+  return a.email !== null && b.email !== null && foldCase(a.email) !== foldCase(b.email)
+}
+
+/** Moodle numbers the students anew in each assignment, so its ids cannot tell two students apart. */
+function idsDiffer(a: Person, b: Person): boolean {
+  return a.id !== null && b.id !== null && a.id !== b.id && !hasMoodleId(a) && !hasMoodleId(b)
+}
+
+export function formatRoster(people: readonly Person[]): string {
+  const rows = people.map(({ student, id, email }) => [student, id ?? "", email ?? ""])
+  return formatCsv([["name", "id", "email"], ...rows])
+}

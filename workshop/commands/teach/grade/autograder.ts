@@ -1,0 +1,76 @@
+/** `workshop grade --gradescope` and `--classroom50`: grades one submission inside a platform's autograder. */
+import { existsSync, rmSync } from "node:fs"
+import { basename } from "node:path"
+import { readIdentity, toClassroom50 } from "../../../classroom/grade/autograder/classroom50.ts"
+import { gradeOne } from "../../../classroom/grade/autograder/grade-one.ts"
+import { toGradescope } from "../../../classroom/grade/autograder/gradescope-results.ts"
+import { autograderMetadata, findInAutograder } from "../../../classroom/grade/collect/gradescope.ts"
+import type { FoundWork } from "../../../classroom/grade/collect/source.ts"
+import { formatFeedback } from "../../../classroom/grade/out/feedback.ts"
+import {
+  createCourse,
+  describeOtherSuites,
+  isCourse,
+  openCourse,
+} from "../../../classroom/grade/settings/course-folder.ts"
+import { requireProjects } from "../../../classroom/grade/settings/settings.ts"
+import { parseStages, stagesOf } from "../../../course/stages.ts"
+import { writeAtomically } from "../../../lib/files.ts"
+import { print } from "../../../lib/text/output.ts"
+import { formatJson } from "../../../lib/text/style.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { NotGraded } from "../../../run/time/watchdog.ts"
+import type { GradeOptions } from "./grade.ts"
+
+/**
+ * Writes the platform's file, and prints the student's feedback. If there is no score, it writes no file, so that the
+ * platform shows an error and not 0 points.
+ * @param projects  by default, all that the course has
+ */
+export async function gradeInAutograder(
+  path: string | undefined,
+  projects: string | undefined,
+  options: GradeOptions,
+): Promise<boolean> {
+  const file = options.gradescope ?? options.classroom50 ?? ""
+  const identity = options.classroom50 === undefined ? undefined : readIdentity(process.env)
+  const work = findWork(path)
+  rmSync(file, { force: true })
+
+  if (!isCourse(options.course)) createCourse(options.course)
+  const course = openCourse(options.course)
+  const { settings } = course
+
+  const wanted = projects === undefined ? stagesOf(Object.keys(settings.projects).map(Number)) : parseStages(projects)
+  requireProjects(settings, wanted)
+
+  const otherSuites = describeOtherSuites(course)
+  if (otherSuites !== undefined) throw new UsageError(otherSuites)
+
+  try {
+    const gradebook = await gradeOne(course, work, wanted)
+    const [row] = gradebook.rows // a pair's rows are the same
+    if (!row) return false
+
+    const result = identity
+      ? toClassroom50(identity, row.projects, settings.bonusPercent, new Date())
+      : toGradescope(gradebook, row, work.countedBefore ?? [])
+    writeAtomically(file, formatJson(result))
+
+    print(formatFeedback(gradebook, row))
+    return true
+  } catch (error) {
+    if (!(error instanceof NotGraded)) throw error
+    process.stderr.write(`This submission could not be graded: ${error.message}\n`)
+    return false
+  }
+}
+
+function findWork(path: string | undefined): FoundWork {
+  if (path === undefined || !existsSync(path)) {
+    throw new UsageError(`expected the folder with one student's work, or Gradescope's ${autograderMetadata}`)
+  }
+
+  if (basename(path) === autograderMetadata) return findInAutograder(path)
+  return { authors: [{ student: "Your score", id: null, email: null }], folder: path }
+}

@@ -1,0 +1,176 @@
+/**
+ * The command `workshop grade`. It collects work from a source, runs what has no result yet, and writes the scores of
+ * the whole class. `classroom/grade/` does each of these steps.
+ */
+import { availableParallelism } from "node:os"
+import { resolve, sep } from "node:path"
+import { setTimeout as wait } from "node:timers/promises"
+import { collect } from "../../../classroom/grade/collect/collect.ts"
+import { findSubmissions } from "../../../classroom/grade/collect/find-submissions.ts"
+import type { Source } from "../../../classroom/grade/collect/source.ts"
+import { FactStore } from "../../../classroom/grade/facts/fact-store.ts"
+import { describeProblems } from "../../../classroom/grade/out/open-questions.ts"
+import { publish, readGradebook, stateOf } from "../../../classroom/grade/publish.ts"
+import type { Shard } from "../../../classroom/grade/run/run-missing.ts"
+import { isCourse, openCourse } from "../../../classroom/grade/settings/course-folder.ts"
+import { requireProjects } from "../../../classroom/grade/settings/settings.ts"
+import { formatProjects, parseStages, type Stage } from "../../../course/stages.ts"
+import { print } from "../../../lib/text/output.ts"
+import { messageOf } from "../../../lib/text/style.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { requireSandbox } from "../../../run/sandbox/sandbox.ts"
+import { gradeInAutograder } from "./autograder.ts"
+import { printHistory } from "./history.ts"
+import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
+import { runSuites } from "./run-suites.ts"
+import { printCollected, printQuestion, printSummary } from "./summary.ts"
+
+/** None of these changes a score. Whatever can is in `course.yaml`. */
+export interface GradeOptions {
+  readonly course: string
+  readonly jobs?: number
+  /** `false` after `--no-run`. */
+  readonly run: boolean
+  readonly shard?: Shard
+  readonly watch?: boolean
+  readonly history?: string
+  readonly gradescope?: string
+  readonly classroom50?: string
+}
+
+/** What to collect. */
+interface Request {
+  readonly path: string
+  readonly projects: readonly Stage[]
+}
+
+/** @returns whether every score is known, or with `--shard` and `--no-run`, whether that part of the work is done */
+export async function grade(
+  path: string | undefined,
+  projects: string | undefined,
+  options: GradeOptions,
+): Promise<boolean> {
+  if (options.history !== undefined) {
+    if (path !== undefined) throw new UsageError("--history: expected one student; put a name with spaces in quotes")
+    printHistory(options.course, options.history)
+    return true
+  }
+
+  requireSandbox("grade")
+  if (options.gradescope !== undefined || options.classroom50 !== undefined) {
+    return await gradeInAutograder(path, projects, options)
+  }
+
+  const request = parseRequest(path, projects, options.course)
+  if (options.watch) return await watch(request, options)
+
+  // A shard must use the class's settings. New defaults would give results that nobody needs.
+  if (options.shard) openCourse(options.course)
+
+  if (request) collectInto(options.course, request, lookAt(request, options.course))
+  else if (createCourseIfMissing(options.course)) return true
+
+  return await runAndPublish(options, request?.projects ?? [])
+}
+
+function parseRequest(path: string | undefined, projects: string | undefined, folder: string): Request | undefined {
+  if (path === undefined) return undefined
+  if (projects === undefined) {
+    throw new UsageError(
+      "expected a source and the projects to collect from it, as in: npx workshop grade ../week-3 4\nTo grade again what has been collected, leave out both",
+    )
+  }
+
+  if ((resolve(folder) + sep).startsWith(resolve(path) + sep)) {
+    throw new UsageError(`${path}: the course folder ${folder} is in there; name a folder that has only submissions`)
+  }
+  return { path, projects: parseStages(projects) }
+}
+
+type Look = Source & { readonly time: number }
+
+/** Looks at the source, but only once the settings are known to be right. Nothing is written yet. */
+function lookAt({ path, projects }: Request, folder: string): Look {
+  if (isCourse(folder)) requireProjects(openCourse(folder).settings, projects)
+
+  // The time is taken first. What the look does not find was then missing at this time too.
+  const time = Date.now()
+  return { ...findSubmissions(path), time }
+}
+
+function collectInto(folder: string, { path, projects }: Request, look: Look): void {
+  const collected = collect(look, projects, { source: path, time: look.time })
+
+  const absent = projects.filter((_, i) => collected[i]?.submissions.size === 0)
+  if (absent.length > 0) {
+    const [remark] = collected.flatMap(({ collection }) => collection.entries).flatMap(({ remarks }) => remarks)
+    const example = remark === undefined ? "" : `\nFor example, ${remark}`
+    throw new UsageError(`${path}: nobody has handed in ${formatProjects(absent)}, so nothing was collected${example}`)
+  }
+
+  createCourseIfMissing(folder)
+  const authors = look.work.flatMap((work) => work.authors)
+  createRosterIfMissing(folder, authors, path)
+
+  const store = new FactStore(folder)
+  const added = collected.map(({ collection, submissions }) => ({
+    collection,
+    added: store.addCollection(collection, submissions),
+  }))
+  printCollected(openCourse(folder).settings, look, added)
+}
+
+/** @param first  the projects to run first, so that two assistants who collect different ones do not run the same */
+async function runAndPublish(options: GradeOptions, first: readonly Stage[]): Promise<boolean> {
+  const { course: folder, jobs = availableParallelism(), shard, watch: isLive = false } = options
+  const store = new FactStore(folder)
+
+  const problems = await runSuites(folder, store, { jobs, shard, first, shouldRun: options.run })
+  if (shard) {
+    if (problems.length > 0) describeProblems(readGradebook(folder, store), problems).forEach(printQuestion)
+    print("When all shards are done and their results are in one folder, run: npx workshop grade")
+    return problems.length === 0
+  }
+
+  const { gradebook, changes } = publish(folder, store, { problems, isLive })
+  const isComplete = printSummary(folder, gradebook, changes, problems)
+  return isComplete || !options.run
+}
+
+const pollIntervalMs = 10_000
+
+/** Collects again whenever somebody has pushed, and grades again whenever the course folder has changed. */
+async function watch(request: Request | undefined, options: GradeOptions): Promise<never> {
+  if (!request) throw new UsageError("--watch: expected a source and projects, as in: grade ../raft-course 4-5 --watch")
+
+  const folder = options.course
+  const store = new FactStore(folder)
+  let collected: string | undefined
+  let published: string | undefined
+
+  async function update(look: Look, request: Request): Promise<void> {
+    const commits = JSON.stringify(look.work.map(({ authors, commit }) => [authors, commit]))
+    if (commits !== collected) collectInto(folder, request, look)
+    collected = commits
+
+    if (stateOf(folder, store) !== published) await runAndPublish(options, request.projects)
+    published = stateOf(folder, store)
+  }
+
+  const first = lookAt(request, folder)
+  if (first.fetched.length === 0) {
+    throw new UsageError(`--watch: ${request.path} is neither a clone of the class's repository nor a folder of clones`)
+  }
+  await update(first, request)
+
+  for (;;) {
+    await wait(pollIntervalMs)
+
+    try {
+      await update(lookAt(request, folder), request)
+    } catch (error) {
+      // The network may be down for a moment, or the instructor may be in the middle of an edit.
+      process.stderr.write(`${messageOf(error)}\n`)
+    }
+  }
+}
