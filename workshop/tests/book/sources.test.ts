@@ -44,7 +44,7 @@ test("a spec that a student has kept from an earlier release is replaced by toda
 })
 
 test("no link brings in a private file, a submission or a sealed file", () => {
-  const secrets = ["private/a.md", "private/b.png", "submissions/ada/index.ts", "sealed/rafts", "grades/a.md", ".env"]
+  const secrets = ["private/a.md", "private/b.png", "submissions/ada/index.ts", "sealed/rafts", "course/a.md", ".env"]
   const targets = [...secrets, "private", "docs/../private/a.md", "docs/%2e%2e/private/a.md", "docs/door/a.md"]
   const readme = targets.map((path) => `[link](${path}) ![image](${path})`).join("\n")
 

@@ -6,10 +6,8 @@ import { parseCsv } from "../../classroom/csv.ts"
 import { readClassList } from "../../classroom/people/class-list.ts"
 import { makeExam, readExam } from "../../classroom/exam/exam.ts"
 import { formatPapers, pageCount } from "../../classroom/exam/printed.ts"
-import { addExamMarks, writeGradesCsv } from "../../classroom/grade/out/grades-csv.ts"
-import type { Person } from "../../classroom/people/person.ts"
+import type { ExamMarking } from "../../classroom/grade/facts/facts.ts"
 import { openPrivate } from "../../classroom/grade/settings/private.ts"
-import { writeRecord } from "../../classroom/grade/run/test-records.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
@@ -20,6 +18,7 @@ import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
 import { accessibilityProblems, browserTest, launchBrowser, outOfSightScript } from "../helpers/browser.ts"
+import { gradebookOf, person } from "../helpers/course.ts"
 import { exitCodes, expectExit, expectFailure, expectSuccess, expectUsageError } from "../helpers/run-here.ts"
 
 const scratch = makeTempFolder("exam")
@@ -34,14 +33,9 @@ function folderWith(files: Readonly<Record<string, string | Uint8Array>>): strin
 }
 
 const readCsv = (...path: readonly string[]) => parseCsv("", readFileSync(join(...path), "utf8"))
-const person = (student: string, id: string | null = null, email: string | null = null): Person => ({
-  student,
-  id,
-  email,
-})
 
 describe("a class list", () => {
-  const read = (text: string | Uint8Array) => readClassList(join(folderWith({ list: text }), "list"))
+  const read = (text: string | Uint8Array) => readClassList(join(folderWith({ list: text }), "list")).rows.map((row) => row.person)
 
   test.each([
     ["names", "Lovelace, Ada\r\n\r\nZoë\n", [person("Lovelace, Ada"), person("Zoë")]],
@@ -71,14 +65,14 @@ async function newExam() {
   const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
   const list = join(folder, "list.csv")
   const out = join(folder, "quiz")
-  const grades = join(folder, "grades")
+  const course = join(folder, "course")
 
   await expectSuccess(`exam make ${list} --out ${out} --seed s --questions 4`, /3 papers.*26 points.*short seed/)
 
   /** Grades files of answers, and returns the column of totals with its heading. */
   const mark = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
-    await expectExit(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
-    return existsSync(grades) ? readCsv(grades, "grades.csv").map(totalIn) : []
+    await expectExit(`exam mark ${out} ${folderWith(files)} --course ${course} --replace`, code, output)
+    return existsSync(course) ? readCsv(course, "out/grades.csv").map(totalIn) : []
   }
 
   const { papers } = readExam(out)
@@ -97,11 +91,11 @@ describe("grading", () => {
     const key = readFileSync(join(out, "key.csv"), "utf8")
 
     const withoutPoints = await mark({ "a.csv": key }, exitCodes.failure, /no total until a person fills in "4 points"/)
-    expect(withoutPoints).toEqual(["quiz", "not graded", "not graded", "not graded"])
+    expect(withoutPoints).toEqual(["quiz", "pending", "pending", "pending"])
 
     const points = "id;4 points\n1;6\n02;2,5\n03;7"
     const withPoints = await mark({ "a.csv": key, "b.csv": points }, exitCodes.failure, /“7” are not points/)
-    expect(withPoints).toEqual(["quiz", "26", "22.5", "not graded"])
+    expect(withPoints).toEqual(["quiz", "26", "22.5", "pending"])
 
     await expectUsageError(`exam mark ${out}`, "the last run also read")
     await expectUsageError(`exam mark ${out} --replace`, "found no answers")
@@ -123,14 +117,14 @@ describe("grading", () => {
     const rightAnswer = keys[2]?.[1] ?? ""
     const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${paperCode},${rightAnswer},1`
 
-    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no score: Wei Li \(02\)/
+    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers in these files: Wei Li \(02\)/
     const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
     expect(totals).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
     expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
 
     const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper graded ·/)
-    expect(corrected).toEqual(["quiz", "7", "", ""])
+    expect(corrected).toEqual(["quiz", "7", "", "4"])
   })
 
   test("answers never go to a student who may be the wrong one", async () => {
@@ -172,7 +166,7 @@ describe("an instructor's own questions", () => {
     })
 
     const out = join(folder, "quiz")
-    const command = `exam make ${join(folder, "list")} --out ${out} --seed s --private ${folder}`
+    const command = `exam make ${join(folder, "list")} --out ${out} --seed s --course ${folder}`
     return { folder, out, command }
   }
 
@@ -192,7 +186,7 @@ describe("an instructor's own questions", () => {
 
     rmSync(join(folder, "questions.json"))
     await expectFailure(
-      `exam mark ${out} ${join(out, "key.csv")} --grades ${join(folder, "grades")}`,
+      `exam mark ${out} ${join(out, "key.csv")} --course ${join(folder, "course")}`,
       "2 papers graded",
     )
 
@@ -218,55 +212,40 @@ describe("an instructor's own questions", () => {
   })
 })
 
-describe("grades.csv", () => {
-  /** Grades `students`, and gives the `examinees` the scores 1, 2, 3. Returns the rows as "name id: total". */
-  function joinMarks(students: readonly Person[], examinees: readonly Person[], isExamFirst = false) {
-    const out = folderWith({})
-    const records = students.map((student, i) => ({
-      ...student,
-      folderName: `p${i}`,
-      commit: null,
-      submitted: null,
-      remarks: [],
-      stages: [],
-    }))
+describe("an exam's column", () => {
+  const roster = "name,id,email\nLi,1,\nLi,2,\nBo,3,bo@x.edu"
 
-    const exam = {
-      name: "final",
-      id: "X",
-      worth: 9,
-      marks: examinees.map((examinee, i) => ({ ...examinee, mark: i + 1 })),
-    }
-
-    if (isExamFirst) addExamMarks(out, exam)
-    for (const record of records) writeRecord(out, record)
-    writeGradesCsv(out, records)
-    if (!isExamFirst) addExamMarks(out, exam)
-
-    expect(() => addExamMarks(out, { ...exam, id: "Y" })).toThrow("another exam")
-
-    const [, ...rows] = readCsv(out, "grades.csv")
-    return rows.map((row) => {
-      const [name = "", id = ""] = row
-      return `${name} ${id}: ${totalIn(row) ?? ""}`
-    })
+  const marking = (...papers: ExamMarking["papers"]): ExamMarking => {
+    return { id: "X", name: "final", time: 0, maxPoints: 9, papers }
   }
 
-  test.each([true, false])("joins by id, whichever is graded first (the exam: %s)", (isExamFirst) => {
-    const rows = joinMarks(
-      [person("Li", "1"), person("Li", "2"), person("Bo", "3")],
-      [person("Li", "2"), person("Bo", "4"), person("W. Li", "1")],
-      isExamFirst,
-    )
+  function columnOf(markings: readonly ExamMarking[], settings = "") {
+    const { rows } = gradebookOf({ roster, markings, settings })
+    return rows.map(({ exams }) => (exams[0]?.outcome.kind === "missing" ? "" : exams[0]?.outcome.score))
+  }
 
-    expect(rows).toEqual(["Li 1: 3", "Li 2: 1", "Bo 3: ", "Bo 4: 2"])
+  test("is joined to the roster by id or email, and never by a name that two students have", () => {
+    const papers = [person("W. Li", "2"), person("Li"), person("Robert", "7", "BO@x.edu")]
+    expect(columnOf([marking(...papers.map((author, i) => ({ author, points: i + 1 })))])).toEqual(["", 1, 3])
   })
 
-  test("with ids of different kinds, joins by email, or by a name that only one student has", () => {
-    const students = [person("Ada", "a"), person("Li", "b"), person("Li", "c"), person("Bo", "d", "bo@x.edu")]
-    const rows = joinMarks(students, [person("Ada", "1"), person("Li", "2"), person("Robert", "3", "BO@x.edu")])
+  test("has each paper's latest points, unless a score is set by hand", () => {
+    const first = marking({ author: person("Li", "1"), points: 5 }, { author: person("Li", "2"), points: 6 })
+    const second = marking({ author: person("Li", "1"), points: 4 }, { author: person("Li", "2"), points: null })
+    const byHand = "scores: [{ student: Bo, exam: final, score: 2 of 3, reason: oral }]"
 
-    expect(rows).toEqual(["Ada a: 1", "Li b: ", "Li c: ", "Bo d: 3", "Li 2: 2"])
+    expect(columnOf([first, second], byHand)).toEqual([4, 6, 6])
+  })
+
+  test("is not shared with another exam of the same name", async () => {
+    const course = join(folderWith({}), "course")
+    const markKey = (out: string) => `exam mark ${out} ${join(out, "key.csv")} --course ${course}`
+    const { list, out } = await newExam()
+    const other = join(folderWith({}), "quiz")
+    await expectSuccess(`exam make ${list} --out ${other} --seed other --questions 1`, "3 papers")
+
+    await expectFailure(markKey(out), "3 papers graded")
+    await expectUsageError(markKey(other), 'another exam named "quiz"')
   })
 })
 

@@ -164,12 +164,15 @@ export function addPrivateFiles(instructor: Repository): void {
   const code = `export const note = "${privateWord}"\n`
   const page = `# ${privateWord}\n`
 
-  instructor.write("private/tests/04-the-log/own.test.ts", test)
-  instructor.write("private/questions.json", JSON.stringify(questions))
-  instructor.write("private/README.md", page)
+  instructor.write("course/tests/04-the-log/own.test.ts", test)
+  instructor.write("course/questions.json", JSON.stringify(questions))
+  instructor.write("course/README.md", page)
 
   instructor.write("submissions/ada/projects/04-the-log/index.ts", code)
-  instructor.write("grades/students/ada/feedback.md", page)
+  instructor.write("course/course.yaml", page)
+  instructor.write("course/roster.csv", privateWord)
+  instructor.write("course/results/04-the-log/a.json", JSON.stringify(privateWord))
+  instructor.write("course/out/students/ada/feedback.md", page)
   instructor.write("exam/key.csv", privateWord)
   instructor.write("docs/teach/notes.md", page)
   instructor.write("NOTES.md", page)

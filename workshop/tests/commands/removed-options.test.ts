@@ -18,7 +18,10 @@ test.each([
 
 test.each([
   ["test 4 --check 4a.1", /--check was removed in release 6.* --test/],
-  ["grade class --stages 4", /--stages was removed in release 6.* --projects/],
+  ["grade class --stages 4", /--stages was removed in release 6.* after the source/],
+  ["grade class 4 --on mine", /--on was removed in release 6.* "earlierProjects"/],
+  ["grade class 4 --private mine", /--private was removed in release 6.* --course/],
+  ["exam mark quiz --grades grades", /--grades was removed in release 6.* --course/],
   ["kit out --with-ours 4", /--with-ours was removed in release 6.* --with-reference/],
   ["test 4 --subject ours", /`ours` was renamed to `reference`/],
   ["test 4 --on ours", /`ours` was renamed to `reference`/],

@@ -4,8 +4,8 @@ import { join } from "node:path"
 import { format } from "prettier"
 import { afterAll, expect, test } from "vitest"
 import { notImplemented } from "../../../projects/not-implemented.ts"
-import { markOf, readScheme } from "../../classroom/grade/score/points.ts"
-import { toTestRecord } from "../../classroom/grade/run/test-records.ts"
+import { pointsFor } from "../../classroom/grade/score/points.ts"
+import { toTestRecord, withWhatCounts } from "../../classroom/grade/run/test-records.ts"
 import {
   citesOldNumbers,
   currentRules,
@@ -91,9 +91,9 @@ test.each(renumberedProjects)("passing every test of project %i earns all its po
   const stage = stageOf(project)
   const tests = (await runner.list(stage)).map((info) => toTestRecord({ ...info, failure: undefined }))
 
-  const { points, maxPoints } = markOf(stage, tests, null, readScheme())
+  const { share } = pointsFor(withWhatCounts(stage, tests), { bonusPercent: 0, unsafeCapPercent: 50 })
 
-  expect(points).toBeGreaterThanOrEqual(maxPoints)
+  expect(share).toBe(1)
 })
 
 test.each(renumberedProjects)("every page of project %i can be told from that of release 5", (project) => {

@@ -321,7 +321,7 @@ test.skipIf(process.platform === "win32")("grade says that the class already has
   commitAll(kit.path)
   git(kit.path, ["push", "--quiet", "origin", "main", "main:ann"])
 
-  const command = `grade ${kit.path} --projects 4 --out ${join(tempFolder, "grades")}`
+  const command = `grade ${kit.path} 4 --no-run --course ${join(tempFolder, "course")}`
   await instructor.expectSuccess(command, "the class already has the reference solution to project 4")
 })
 

@@ -102,7 +102,7 @@ export function childEnvironment(): NodeJS.ProcessEnv {
 /** The caches in `.workshop` that clones can reuse. They hold none of a student's results. */
 const caches = ["command", "bundles", "suites", "zod", "outlines.bin"]
 
-const notCopied = [".git", "node_modules", "projects", "data", "private"]
+const notCopied = [".git", "node_modules", "projects", "data", "course"]
 
 function isCopied(from: string): boolean {
   const path = relative(root, from).replaceAll("\\", "/")

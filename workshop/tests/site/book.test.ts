@@ -84,7 +84,7 @@ async function visit(path: string, options: BrowserContextOptions): Promise<Page
 test("it opens at the project that the student works on, and serves nothing else of the clone", async () => {
   expect(firstPage).toBe(addressOf("projects/04-the-log/"))
 
-  const secrets = ["private/README.md", "private/", "submissions/ada/projects/04-the-log/index.ts", "NOTES.html"]
+  const secrets = ["course/README.md", "course/", "submissions/ada/projects/04-the-log/index.ts", "NOTES.html"]
   await expectOnlyBookServed(firstPage, [...secrets, ".git/config", "package.json"])
 })
 

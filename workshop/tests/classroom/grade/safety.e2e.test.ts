@@ -3,39 +3,35 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import fc from "fast-check"
 import { afterAll, expect, test } from "vitest"
-import { formatStageFeedback, totalOf } from "../../classroom/grade/out/feedback.ts"
-import { formatReportPage } from "../../classroom/grade/out/report.ts"
-import { markOf, readScheme } from "../../classroom/grade/score/points.ts"
-import { referenceSubmission } from "../../classroom/grade/run/reference-submission.ts"
-import { toTestRecord, type StageRecord } from "../../classroom/grade/run/test-records.ts"
-import { SubmissionGrader } from "../../classroom/grade/run/submission-grader.ts"
-import { isOptional } from "../../course/required.ts"
-import { isSafetyId, safetyTests } from "../../course/safety.ts"
-import { readSpec } from "../../course/spec.ts"
-import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
-import { formatList } from "../../lib/text/style.ts"
-import { raftMutants } from "../../run/load-mutants.ts"
-import { findBug } from "../../raft/loader/changed-rafts.ts"
-import { safetyProblem } from "../../verify/safety.ts"
-import { applyEdits, parseMutants } from "../../suite/mutants.ts"
-import { defaultTestOptions, type Failure, type FailureKind } from "../../suite/protocol.ts"
-import { graderOptions } from "../helpers/fixtures.ts"
+import { formatFeedback } from "../../../classroom/grade/out/feedback.ts"
+import { stateOf } from "../../../classroom/grade/out/sentences.ts"
+import { pointsFor } from "../../../classroom/grade/score/points.ts"
+import { referenceSubmission } from "../../../classroom/grade/run/reference-submission.ts"
+import { toTestRecord, withWhatCounts, type TestRecord } from "../../../classroom/grade/run/test-records.ts"
+import { SubmissionGrader } from "../../../classroom/grade/run/submission-grader.ts"
+import { isOptional } from "../../../course/required.ts"
+import { isSafetyId, safetyTests } from "../../../course/safety.ts"
+import { readSpec } from "../../../course/spec.ts"
+import { parseStage, raftStages, type Stage } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { formatList } from "../../../lib/text/style.ts"
+import { raftMutants } from "../../../run/load-mutants.ts"
+import { findBug } from "../../../raft/loader/changed-rafts.ts"
+import { safetyProblem } from "../../../verify/safety.ts"
+import { applyEdits, parseMutants } from "../../../suite/mutants.ts"
+import { defaultTestOptions, type Failure, type FailureKind } from "../../../suite/protocol.ts"
+import { gradeTests } from "../../helpers/course.ts"
+import { graderOptions } from "../../helpers/fixtures.ts"
 
 const grader = new SubmissionGrader(graderOptions)
 afterAll(() => grader.close())
 
 const failing = (kind: FailureKind): Failure => ({ kind, summary: kind })
 
-/** A project's record, in which the tests that `failureOf` does not fail have passed. */
-async function recordOf(
-  stage: Stage,
-  failureOf: (id: string) => Failure | undefined,
-  scheme = readScheme(),
-  submitted: number | null = null,
-): Promise<StageRecord> {
+/** The records of a project's tests, in which those that `failureOf` does not fail have passed. */
+async function recordsOf(stage: Stage, failureOf: (id: string) => Failure | undefined): Promise<TestRecord[]> {
   const tests = (await grader.testsOf(stage)).map((test) => toTestRecord({ ...test, failure: failureOf(test.id) }))
-  return { stage: stage.n, key: "", commit: null, checks: tests, ...markOf(stage, tests, submitted, scheme) }
+  return withWhatCounts(stage, tests)
 }
 
 const failOnly = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
@@ -57,33 +53,19 @@ function submissionWithBugs(...ids: readonly string[]) {
 test("a Raft with four well-known unsafe bugs gets half of the points, and is told why", async () => {
   const files = submissionWithBugs("log-truncate-always", "rep-ack-log-end", "commit-old-term", "vote-any-log")
 
-  const stages: StageRecord[] = []
+  const byProject: Record<number, TestRecord[]> = {}
   for (const stage of raftStages) {
     // To save time, all other tests count as passed.
     const results = await grader.grade(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
     const failureOf = (id: string) => results.find((test) => test.id === id)?.failure
-    stages.push(await recordOf(stage, failureOf))
+    byProject[stage.n] = await recordsOf(stage, failureOf)
   }
 
-  const student = {
-    student: "ada",
-    id: null,
-    email: null,
-    folderName: "ada",
-    commit: null,
-    submitted: null,
-    remarks: [],
-    stages,
-  }
-  expect(totalOf(student)).toEqual({ mark: 20, worth: 40 })
+  const { gradebook, row } = gradeTests(byProject)
 
-  const [, , feedbackOnProject6] = stages.map((record) => formatStageFeedback(record))
-  expect(feedbackOnProject6).toMatch(/at most 50%[^]*Test 6i.4 \(rule 9\).*Figure 8/)
-
-  const report = formatReportPage([student], [4, 5, 6, 7])
-  const studentRow = /<th><a href="#student-[^]*?<\/tr>/.exec(report)?.[0]
-  const redUnsafeCell = /--hue:0"[^>]*>\s*50<small>unsafe \(rules /g
-  expect(studentRow?.match(redUnsafeCell)).toHaveLength(4)
+  expect([row.total, gradebook.totalPoints]).toEqual([20, 40])
+  expect(row.projects.map(stateOf)).toEqual(["unsafe", "unsafe", "unsafe", "unsafe"])
+  expect(formatFeedback(gradebook, row)).toMatch(/## Project 6[^]*at most 50%[^]*Test 6i.4 \(rule 9\).*Figure 8/)
 })
 
 test("a safety violation is shrunk to a few steps, the usual three servers and small numbers", async () => {
@@ -107,12 +89,12 @@ test.each(raftStages)("in project $n, passing one more test never lowers the sco
   const fewFailures = failures.map((list) => list.slice(0, 3))
   const percentIfUnsafe = fc.nat(100)
 
-  function markWith(failed: ReadonlyMap<string, FailureKind>, unsafe: number): number {
+  function shareWith(failed: ReadonlyMap<string, FailureKind>, unsafe: number): number {
     const tests = all.map((test) => {
       const how = failed.get(test.id)
       return toTestRecord({ ...test, failure: how && failing(how) })
     })
-    return markOf(stage, tests, null, { ...readScheme(), unsafe }).mark
+    return pointsFor(withWhatCounts(stage, tests), { bonusPercent: 20, unsafeCapPercent: unsafe }).share
   }
 
   const property = fc.property(fc.oneof(failures, fewFailures), kinds, percentIfUnsafe, (before, kind, unsafe) => {
@@ -121,38 +103,40 @@ test.each(raftStages)("in project $n, passing one more test never lowers the sco
 
     // The other tests may now fail in another way, as when an unwritten function gets written.
     const after = stillFailing.map(([id]) => [id, kind] as const)
-    return markWith(new Map(after), unsafe) >= markWith(new Map(before), unsafe)
+    return shareWith(new Map(after), unsafe) >= shareWith(new Map(before), unsafe)
   })
 
   fc.assert(property, { seed: 68, numRuns: 200 })
 })
 
 test("the score cap can be changed or turned off, and lateness is deducted after it", async () => {
-  const due = { 4: "2026-12-03T18:00:00Z" }
+  const tests = await recordsOf(parseStage("4"), failOnly("4i.8", "wrong-result"))
 
-  async function markWithLimit(percent: number, submitted: number | null = null) {
-    const scheme = { ...readScheme(), unsafe: percent, due }
-    const record = await recordOf(parseStage("4"), failOnly("4i.8", "wrong-result"), scheme, submitted)
-    return record.mark
+  function scoreWithCap(percent: number, time: number | null = null) {
+    const settings = `unsafeCapPercent: ${percent}\nprojects: { 4: { due: 2026-12-03T18:00:00Z } }`
+    return gradeTests({ 4: tests }, settings, { time }).row.total
   }
 
-  expect(await markWithLimit(0)).toBe(0)
-  expect(await markWithLimit(70)).toBe(7)
-  expect(await markWithLimit(100)).toBe(10)
-  expect(await markWithLimit(50, Date.parse("2026-12-04T12:00:00Z"))).toBe(4.5)
+  expect(scoreWithCap(0)).toBe(0)
+  expect(scoreWithCap(70)).toBe(7)
+  expect(scoreWithCap(100)).toBe(10)
+  expect(scoreWithCap(50, Date.parse("2026-12-04T12:00:00Z"))).toBe(4.5)
 })
 
 test("code that is not written, or only throws, has the same score cap but is not called unsafe", async () => {
+  async function feedbackWith(failureOf: (id: string) => Failure | undefined): Promise<string> {
+    const { gradebook, row } = gradeTests({ 6: await recordsOf(parseStage("6"), failureOf) })
+    return formatFeedback(gradebook, row)
+  }
+
   for (const kind of ["not-written", "threw"] as const) {
-    const record = await recordOf(parseStage("6"), failOnly("6i.6", kind))
-    expect(record.mark).toBe(5)
-    expect(formatStageFeedback(record)).toMatch(/found nothing unsafe[^]*Test 6i.6 \(rule 13\)/)
-    expect(formatStageFeedback(record)).not.toContain("breaks a rule")
+    const feedback = await feedbackWith(failOnly("6i.6", kind))
+    expect(feedback).toMatch(/^# ada: 5 of 10[^]*found nothing unsafe[^]*Test 6i.6 \(rule 13\)/)
+    expect(feedback).not.toContain("breaks a rule")
   }
 
   for (const kind of ["not-written", "load"] as const) {
-    const record = await recordOf(parseStage("6"), () => failing(kind))
-    expect(formatStageFeedback(record)).not.toContain("safe")
+    expect(await feedbackWith(() => failing(kind))).not.toContain("safe")
   }
 })
 

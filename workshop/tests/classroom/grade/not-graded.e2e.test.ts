@@ -1,21 +1,19 @@
 /**
- * Tests that a score depends only on the submission. If the grader or the machine is at fault, the project is reported
- * as "not graded". A fault of the submission must always lead to a score instead.
+ * Tests that a score depends only on the submission. If the grader or the machine is at fault, the project is
+ * pending. A fault of the submission must always lead to a score instead.
  */
-import { readFileSync } from "node:fs"
+import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { readIdentity, toClassroom50 } from "../../classroom/grade/autograder/classroom50.ts"
-import { markOf, readScheme } from "../../classroom/grade/score/points.ts"
-import { referenceSubmission } from "../../classroom/grade/run/reference-submission.ts"
-import { openPrivate } from "../../classroom/grade/settings/private.ts"
-import { writeFiles } from "../../lib/files.ts"
-import { readSpec } from "../../course/spec.ts"
-import { parseStage } from "../../course/stages.ts"
-import { parsePs } from "../../run/time/processes.ts"
-import { expectFailure, expectUsageError } from "../helpers/run-here.ts"
-import { makeGrader, onlyTests } from "../helpers/fixtures.ts"
-import { makeFolder } from "../helpers/folder.ts"
+import { referenceSubmission } from "../../../classroom/grade/run/reference-submission.ts"
+import { openPrivate } from "../../../classroom/grade/settings/private.ts"
+import { writeFiles } from "../../../lib/files.ts"
+import { parseStage } from "../../../course/stages.ts"
+import { parsePs } from "../../../run/time/processes.ts"
+import { expectFailure } from "../../helpers/run-here.ts"
+import { CourseFolder } from "../../helpers/course-folder.ts"
+import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/folder.ts"
 
 const stage = parseStage("4")
 const index = "projects/04-the-log/index.ts"
@@ -75,23 +73,29 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     expect(await makeGrader().grade(stage, files, onlyTests("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
   })
 
-  test("Python without --trust is not graded: in the terminal, the reports and the exit code, and again in the next run", async () => {
-    const folder = makeFolder({ "class/ann/projects/04-the-log/notes.ts": "" })
-    writeFiles(join(folder, "class/bo"), referenceSubmission("python"))
-    const read = (path: string): string => readFileSync(join(folder, "out", path), "utf8")
-    const command = `grade ${join(folder, "class")} --projects 4 --out ${join(folder, "out")}`
+  test("Python that is not trusted is pending: in the terminal, the scores and the exit code, and in the next run", async () => {
+    const source = makeFolder({ "ann/projects/04-the-log/notes.ts": "" })
+    writeFiles(join(source, "bo"), referenceSubmission("python"))
+    const course = new CourseFolder()
+    const advice = /under "trusted".* - [0-9a-f]{16} # bo, project 4/
 
-    for (const unchanged of ["", ", 1 of them unchanged"]) {
-      const output = new RegExp(`ann 0 of 10 ! bo not graded .* --trust bo 2 results in \\S+ s${unchanged} `)
-      await expectFailure(command, output)
-    }
+    await expectFailure(course.command(`${source} 4`), advice)
+    await expectFailure(course.command(), advice)
 
-    expect(read("grades.csv")).toContain("ann,,,,,0,0,10\r\nbo,,,,,not graded,not graded,10\r\n")
-    expect(read("report.html")).toContain("<li>bo, project 4: it uses python")
-    expect(read("students/bo/feedback.md")).toMatch(/^# bo: not graded(?![^]*--trust)/)
-    expect(read("students/bo/results.json")).not.toContain('"score"')
+    expect(course.read("out/grades.csv")).toContain("ann,,,0,0,10\r\nbo,,,pending,pending,10\r\n")
+    expect(course.read("out/students/bo/feedback.md")).toMatch(/^# bo: pending(?![^]*trust)/)
+  })
 
-    await expectUsageError(`${command} --trust bob`, "--trust bob: no such student")
+  test("why a submission could not be graded is neither stored nor told to the student", async () => {
+    const test = `import { test, group } from "#suite"
+      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("SECRET") }))`
+    const course = new CourseFolder("", { "tests/04-the-log/own.test.ts": test })
+
+    await expectFailure(course.command(`${makeFolder({ "al/index.ts": solution })} 4`), /could not be graded.*SECRET/)
+
+    expect(course.scores()).toEqual(["al pending"])
+    expect(course.read("out/students/al/feedback.md")).not.toContain("SECRET")
+    expect(existsSync(join(course.path, "results"))).toBe(false)
   })
 })
 
@@ -106,37 +110,4 @@ test("the output of macOS's and Linux's ps is read, with all descendants", () =>
     { name: "/My Programs/python3", cpu: 3_720_500, precision: 10, memory: 1, isAsleep: false },
     { name: "go", cpu: 3_602_000, precision: 1000, memory: 1, isAsleep: false },
   ])
-})
-
-test("a result for Classroom 50 has whole numbers, none above its maximum", () => {
-  const tests = readSpec(parseStage("3")).rules.map(({ number }) => ({
-    id: `3a.${number}`,
-    title: "",
-    rules: [number],
-    points: 1,
-    passed: true,
-  }))
-
-  const record = {
-    stage: 3,
-    key: "",
-    commit: null,
-    checks: tests,
-    ...markOf(parseStage("3"), tests, null, readScheme()),
-  }
-  const names = ["CLASSROOM", "ASSIGNMENT", "ASSIGNMENT_TYPE", "OWNER", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"]
-  const identity = readIdentity(Object.fromEntries(names.map((name) => [name, name])))
-
-  expect(toClassroom50(identity, [record], readScheme(), new Date(1))).toMatchObject({
-    schema: "classroom50/result/v1",
-    review: "COMMIT_URL",
-    datetime: "1970-01-01T00:00:00Z",
-    score: 600,
-    "max-score": 600,
-    tests: [
-      { "test-name": "Project 3 Planning", passed: true, score: 500, "max-score": 500 },
-      { "test-name": "Project 3 Planning: bonus", score: 100, "max-score": 100 },
-    ],
-  })
-  expect(() => readIdentity({})).toThrow("CLASSROOM is not set")
 })

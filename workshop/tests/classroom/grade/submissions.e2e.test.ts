@@ -4,14 +4,14 @@ import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { create as tar, Header } from "tar"
 import { expect, test } from "vitest"
-import { findSubmissions } from "../../classroom/grade/collect/find-submissions.ts"
-import { formatPerson } from "../../classroom/people/person.ts"
-import { readSubmission } from "../../classroom/grade/collect/read-submission.ts"
-import { openArchive } from "../../classroom/grade/collect/unpack.ts"
-import { parseStages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
-import { makeFolder } from "../helpers/folder.ts"
-import { git as runGit } from "../../lib/git.ts"
+import { findSubmissions } from "../../../classroom/grade/collect/find-submissions.ts"
+import { formatAuthors } from "../../../classroom/grade/collect/source.ts"
+import { readSubmission } from "../../../classroom/grade/collect/read-submission.ts"
+import { openArchive } from "../../../classroom/grade/collect/unpack.ts"
+import { parseStages } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import { git as runGit } from "../../../lib/git.ts"
 
 const readProject4 = (folder: string) => readSubmission({ folder }, parseStages("4"))
 
@@ -20,9 +20,9 @@ const readProject4 = (folder: string) => readSubmission({ folder }, parseStages(
  * @returns each student with the project files they submitted
  */
 const findProjects = (path: string) => {
-  const { submissions, skipped } = findSubmissions(path)
-  const projects = submissions.map((submission) => [
-    formatPerson(submission),
+  const { work, skipped } = findSubmissions(path)
+  const projects = work.map((submission) => [
+    formatAuthors(submission),
     ...readProject4(submission.folder).files.keys(),
   ])
   return { projects, skipped }
@@ -97,8 +97,8 @@ test("names in Windows archives are decoded correctly", () => {
 test("a folder and an archive from the same student are combined", () => {
   const archive = zip({ "05-log-replication/index.ts": "" })
   const folder = makeFolder({ "ada/04-the-log/index.ts": "", "ada.zip": archive })
-  const { submissions } = findSubmissions(folder)
-  const files = submissions.map((submission) =>
+  const { work } = findSubmissions(folder)
+  const files = work.map((submission) =>
     [...readSubmission(submission, parseStages("4-5")).files.keys()].toSorted(),
   )
 
@@ -113,8 +113,8 @@ test("a student with an old folder and a new archive is graded on the archive, a
   })
   utimesSync(join(folder, "eve", index), 0, 0)
 
-  const { submissions } = findSubmissions(folder)
-  const [eve, fay] = submissions.map((submission) => readProject4(submission.folder))
+  const { work } = findSubmissions(folder)
+  const [eve, fay] = work.map((submission) => readProject4(submission.folder))
 
   expect(String(eve?.files.get(index))).toBe("new")
   expect(String(fay?.files.get(index))).toBe("Fay's")
@@ -276,7 +276,7 @@ test("an instructor's own folder: links and Unix archives; other files are repor
     skipped: ["notes.txt"],
   })
 
-  const remarks = findSubmissions(all).submissions.map(
+  const remarks = findSubmissions(all).work.map(
     (submission) => readSubmission(submission, parseStages("4-5")).remarks,
   )
   expect(remarks).toEqual([
@@ -309,17 +309,7 @@ test("the total size of all archives is limited", () => {
   expect(() => openArchive(file, () => true, unpacked)).toThrow("it is too large")
 })
 
-test("errors in a list of submissions include the line number", () => {
-  const list = (text: string) => findSubmissions(join(makeFolder({ "list.tsv": text }), "list.tsv"))
-
-  expect(list("# name\tfolder\nada\t.\t2026-12-03T18:00:00Z\n").submissions).toMatchObject([
-    { student: "ada", submitted: Date.parse("2026-12-03T18:00:00Z") },
-  ])
-  expect(() => list("ada\n")).toThrow("list.tsv:1: expected a name, a tab, and a folder")
-  expect(() => list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
-  expect(() => list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
-  expect(() => list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
-
+test("one student's repository is not taken for a class", () => {
   const one = makeFolder({ "projects/04-the-log/index.ts": "" })
   expect(() => findSubmissions(one)).toThrow("this is a single submission; name a folder that has only submissions")
 })
@@ -352,4 +342,9 @@ test("the commit is reported, even in a worktree; an invalid .git is ignored", (
   for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"]) {
     expect(readProject4(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
   }
+})
+
+test("the students that Canvas marks as late are named", () => {
+  const folder = makeFolder({ "al_LATE_1_5_index.ts": "", "al_LATE_1_6_log.ts": "", "bo_2_7_index.ts": "" })
+  expect(findSubmissions(folder).warnings).toEqual([expect.stringMatching(/not how late: al \(1\)$/)])
 })

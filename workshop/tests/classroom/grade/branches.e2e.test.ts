@@ -3,21 +3,22 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
-import { findSubmissions } from "../../classroom/grade/collect/find-submissions.ts"
-import { readSubmission, submissionsOf } from "../../classroom/grade/collect/read-submission.ts"
-import { resultOf } from "../../classroom/together/page.ts"
+import { findSubmissions } from "../../../classroom/grade/collect/find-submissions.ts"
+import { readSubmission } from "../../../classroom/grade/collect/read-submission.ts"
+import { resultOf } from "../../../classroom/together/page.ts"
 import {
   inAnotherLanguage,
   splitIntoClusters,
   tryTogether,
   type StudentOutcome,
-} from "../../classroom/together/together.ts"
-import { parseStages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
-import { skeletonIn } from "../../run/language.ts"
-import { makeFolder } from "../helpers/folder.ts"
-import { git as runGit } from "../../lib/git.ts"
-import { withVoteCondition } from "../helpers/election-edits.ts"
+} from "../../../classroom/together/together.ts"
+import { parseStages } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { skeletonIn } from "../../../run/language.ts"
+import { person } from "../../helpers/course.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import { git as runGit } from "../../../lib/git.ts"
+import { withVoteCondition } from "../../helpers/election-edits.ts"
 
 const scratch = makeFolder()
 const clone = join(scratch, "raft-course")
@@ -53,14 +54,14 @@ beforeAll(() => {
 
 test("each branch except the main one is fetched as a student's submission", () => {
   const students = () =>
-    findSubmissions(clone).submissions.map(({ student, commit }) => ({ student, hashLength: commit?.length }))
+    findSubmissions(clone).work.map(({ authors, commit }) => ({ student: authors[0]?.student, hashLength: commit?.length }))
 
   expect(students()).toEqual([
     { student: "ann", hashLength: 40 },
     { student: "team/ben", hashLength: 40 },
   ])
 
-  const [, ben] = findSubmissions(clone).submissions
+  const [, ben] = findSubmissions(clone).work
   const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
   expect(files.get(election)?.toString()).toBe(withVoteCondition(readFileSync(join(clone, election), "utf8"), "true"))
   expect(commit).toBe(ben?.commit)
@@ -76,7 +77,7 @@ test("the branches are also fetched into a shallow clone", () => {
   const address = pathToFileURL(join(scratch, "origin.git")).href // git ignores --depth for a plain path
   runGit(scratch, ["clone", "--quiet", "--depth", "1", "--branch", "main", address, "shallow"])
 
-  expect(findSubmissions(join(scratch, "shallow")).submissions).toHaveLength(2)
+  expect(findSubmissions(join(scratch, "shallow")).work).toHaveLength(2)
 })
 
 test("a branch with work by two authors is reported", () => {
@@ -107,26 +108,23 @@ test("work that was pushed to the branch of a classmate who has none is reported
   expect(findSubmissions(clone).warnings).toContainEqual(expect.stringMatching(/several branches.*: Eve \(eve, fay\)$/))
 })
 
-test("without a network, the branches that were fetched last are used, and the error is reported", () => {
+test("without a network, nothing is collected, since an old copy would prove nothing", () => {
   git("remote", "set-url", "origin", join(scratch, "nowhere"))
   onTestFinished(() => {
     git("remote", "set-url", "origin", join(scratch, "origin.git"))
   })
 
-  const { submissions, fetchError } = findSubmissions(clone)
-
-  expect(submissions).toHaveLength(2)
-  expect(fetchError).toContain("nowhere")
+  expect(() => findSubmissions(clone)).toThrow(/nowhere cannot be fetched, so nothing was collected/)
 })
 
 test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
   const outcomes: StudentOutcome[] = []
-  const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).submissions
+  const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).work
 
   const all = [
-    ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),
+    { ...ann, authors: [...ann.authors, person("Cy", "3")] },
     ...others,
-    { ...ann, student: "dee", id: "dee", folder: clone },
+    { authors: [person("dee", "dee")], folder: clone },
   ]
 
   const combined = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
@@ -141,7 +139,7 @@ test("the submissions run in one cluster; a server that votes twice is found and
 
 test.each(["python", "go"])("a Raft in %s is not tried, and that is no failure", async (language) => {
   const files = parseStages("4-7").flatMap((stage) => Object.entries(skeletonIn(language, stage)))
-  const pia = { student: "pia", id: null, email: null, folder: makeFolder(Object.fromEntries(files)), submitted: null }
+  const pia = { authors: [person("pia")], folder: makeFolder(Object.fromEntries(files)) }
 
   const outcomes: StudentOutcome[] = []
   await tryTogether([pia], 1, (outcome) => outcomes.push(outcome))

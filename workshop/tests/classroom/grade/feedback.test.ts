@@ -1,15 +1,14 @@
 /** Tests the feedback that `grade` writes for a student, on made-up test results. */
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { formatFeedback, formatOverview } from "../../classroom/grade/out/feedback.ts"
-import { markOf, readScheme } from "../../classroom/grade/score/points.ts"
-import { readSubmission } from "../../classroom/grade/collect/read-submission.ts"
-import { toTestRecords, type StageResult, type StudentRecord } from "../../classroom/grade/run/test-records.ts"
-import { forStudent } from "../../classroom/grade/run/secrets.ts"
-import { parseStage, stages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
-import { defaultTestOptions, type Failure } from "../../suite/protocol.ts"
-import { formatLocation, type Location } from "../../lib/location.ts"
+import { formatFeedback } from "../../../classroom/grade/out/feedback.ts"
+import { readSubmission } from "../../../classroom/grade/collect/read-submission.ts"
+import { toTestRecords, type TestRecord } from "../../../classroom/grade/run/test-records.ts"
+import { parseStage, stages } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { defaultTestOptions, type Failure } from "../../../suite/protocol.ts"
+import { formatLocation, type Location } from "../../../lib/location.ts"
+import { gradeTests } from "../../helpers/course.ts"
 
 interface FailedTest {
   readonly id: string
@@ -17,7 +16,9 @@ interface FailedTest {
   readonly failure: Failure
 }
 
-function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
+type ProjectResult = readonly [project: number, tests: readonly TestRecord[]]
+
+function resultOf(n: number, ...failed: readonly FailedTest[]): ProjectResult {
   const stage = parseStage(String(n))
   const title = "a long title ".repeat(20)
 
@@ -29,13 +30,15 @@ function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
     rules: [rule],
     failure,
   }))
-  const tests = toTestRecords(stage, outcomes)
 
-  return { stage: n, key: "", commit: null, checks: tests, ...markOf(stage, tests, null, readScheme()) }
+  return [n, toTestRecords(stage, outcomes)]
 }
 
-const ada = { student: "ada", id: null, email: null, folderName: "ada", commit: null, submitted: null, remarks: [] }
-const studentWith = (...stages: StageResult[]): StudentRecord => ({ ...ada, stages })
+function feedbackOn(...results: readonly ProjectResult[]): string {
+  const { gradebook, row } = gradeTests(Object.fromEntries(results))
+  return formatFeedback(gradebook, row)
+}
+
 const wrong = (summary: string): Failure => ({ kind: "wrong-result", summary })
 const threw = (summary: string, location: Location): Failure => ({
   kind: "threw",
@@ -49,7 +52,7 @@ test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a
   const screenRows = 24
   const results = stages.slice(0, size).map(({ n }) => resultOf(n, { id: `${n}a.1`, rule: 1, failure: wrong("no") }))
 
-  const feedback = formatFeedback(studentWith(...results))
+  const feedback = feedbackOn(...results)
   const [overview = ""] = feedback.split("\n## ")
   const screen = overview.split("\n").slice(0, screenRows).join("\n")
 
@@ -58,7 +61,7 @@ test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a
 })
 
 test("the first thing to fix is the first on the spec's page, and a broken rule is reported once", () => {
-  const student = studentWith(
+  const feedback = feedbackOn(
     resultOf(
       4,
       { id: "4a.1", rule: 15, failure: wrong("Details a") },
@@ -67,15 +70,15 @@ test("the first thing to fix is the first on the spec's page, and a broken rule 
     ),
   )
 
-  expect(formatOverview(student)).toContain("Fix first: rule 11 (Only a conflict removes entries). Test 4e.1")
-  expect(formatFeedback(student).match(/Details ./g)).toEqual(["Details b"])
-  expect(formatFeedback(student)).toMatch(/same reason: 4e.3[^]*- 4a.1 \(rule 15\)/)
+  expect(feedback).toContain("Fix first: rule 11 (Only a conflict removes entries). Test 4e.1")
+  expect(feedback.match(/Details ./g)).toEqual(["Details b"])
+  expect(feedback).toMatch(/same reason: 4e.3[^]*- 4a.1 \(rule 15\)/)
 })
 
 test("a result from an earlier release may cite a rule that has been removed", () => {
-  const student = studentWith(resultOf(4, { id: "4f.3", rule: 17, failure: wrong("no") }))
+  const feedback = feedbackOn(resultOf(4, { id: "4f.3", rule: 17, failure: wrong("no") }))
 
-  expect(formatFeedback(student)).toContain("Fix first: rule 17. Test 4f.3")
+  expect(feedback).toContain("Fix first: rule 17. Test 4f.3")
 })
 
 test("each line that throws is reported once, whatever the rule or the project", () => {
@@ -86,7 +89,7 @@ test("each line that throws is reported once, whatever the rule or the project",
     thrownAt: one,
   }
 
-  const student = studentWith(
+  const feedback = feedbackOn(
     resultOf(
       4,
       { id: "4a.1", rule: 1, failure: threw("Details a", one) },
@@ -96,17 +99,24 @@ test("each line that throws is reported once, whatever the rule or the project",
     resultOf(5, { id: "5a.1", rule: 1, failure: calledFromProject5 }),
   )
 
-  expect(formatFeedback(student).match(/Details ./g)).toEqual(["Details a", "Details b"])
+  expect(feedback.match(/Details ./g)).toEqual(["Details a", "Details b"])
 })
 
 test("feedback has none of the instructor's paths", () => {
-  const failed = { stage: 5, worth: 10, notGraded: `the grader failed: ${root}`, needsTrust: false }
   const failure = wrong(`open ${root}/.workshop/trees/subject-1a-2/projects/a.ts`)
-  const student = studentWith(resultOf(4, { id: "4a.1", rule: 1, failure }), failed)
-
+  const [, tests] = resultOf(4, { id: "4a.1", rule: 1, failure })
   const { remarks } = readSubmission({ folder: join(root, "nobody") }, stages)
-  const feedback = formatFeedback(forStudent({ ...student, remarks }))
+
+  const { gradebook, row } = gradeTests({ 4: tests }, "", { remarks })
+  const feedback = formatFeedback(gradebook, row)
 
   expect(feedback).toMatch(/ENOENT[^]*open projects\/a.ts/)
   expect(feedback).not.toContain(root)
+})
+
+test("a project that needs the student's own earlier one is told why it does not load on the reference", () => {
+  const failure: Failure = { kind: "load", summary: 'No matching export in "solutions/04-the-log/index.ts"' }
+  const feedback = feedbackOn(resultOf(5, { id: "5a.1", rule: 1, failure }, { id: "5a.2", rule: 1, failure }))
+
+  expect(feedback).toContain("run `npx workshop test 5 --on reference`")
 })

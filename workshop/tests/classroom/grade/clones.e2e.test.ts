@@ -1,0 +1,90 @@
+/** Tests which `.git` folders are fetched. One that a student has uploaded must never start a program. */
+import { appendFileSync, readdirSync, symlinkSync } from "node:fs"
+import { join } from "node:path"
+import AdmZip from "adm-zip"
+import { describe, expect, test } from "vitest"
+import { findSubmissions } from "../../../classroom/grade/collect/find-submissions.ts"
+import { readSubmission } from "../../../classroom/grade/collect/read-submission.ts"
+import { parseStages } from "../../../course/stages.ts"
+import { writeFiles } from "../../../lib/files.ts"
+import { git } from "../../../lib/git.ts"
+import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import { cloneInto, logFile, makeHost, pushTo } from "./repositories.ts"
+
+/** The text of each student's project 4 in a source. */
+function textsIn(source: string): readonly string[] {
+  return findSubmissions(source).work.map((work) => String(readSubmission(work, parseStages("4")).files.get(logFile)))
+}
+
+test("uploads that all come from the kit are graded by their files", () => {
+  const kit = makeHost("the skeleton")
+  const folder = makeFolder()
+  for (const student of ["ada", "ben"]) {
+    cloneInto(folder, student, kit)
+    writeFiles(join(folder, student), [[logFile, `by ${student}`]])
+  }
+
+  expect(textsIn(folder)).toEqual(["by ada", "by ben"])
+})
+
+describe.skipIf(process.platform === "win32")("a folder of clones", () => {
+  test("makes nobody late by a fetch of a classmate's branch", async () => {
+    const host = makeHost("the skeleton")
+    for (const student of ["ada", "ben"]) pushTo(host, student, workPassing(10))
+    const course = new CourseFolder("projects: { 4: { due: 2020-01-01 00:00 } }", { "roster.csv": "ada\nben" })
+    const folder = makeFolder()
+
+    for (const student of ["ada", "ben"]) {
+      cloneInto(folder, student, host, student)
+      await course.collect(folder)
+    }
+
+    expect(course.scores()).toEqual(["ada 10", "ben 10"])
+  })
+})
+
+describe.skipIf(process.platform === "win32")("an uploaded .git", () => {
+  /** A folder with eve's upload, whose configuration starts a program wherever git allows that. */
+  function makeUpload(origin: string) {
+    const marks = makeFolder()
+    const folder = makeFolder()
+    const eve = join(folder, "eve")
+    cloneInto(folder, "eve", makeHost("pushed"))
+    git(eve, ["clone", "--quiet", "--bare", ".", "inner.git"])
+    git(join(eve, "inner.git"), ["branch", "classmate"])
+    writeFiles(eve, [[logFile, "uploaded"]])
+
+    const program = `touch ${marks}/ran`
+    const hostile = `[core]\nfsmonitor = ${program}\nsshCommand = ${program}\ngitProxy = ${program}
+[protocol]\nallow = always\n[uploadpack]\npackObjectsHook = ${program}\n[credential]\nhelper = !${program}
+[remote "origin"]\nuploadpack = ${program}\nurl = ${origin.replace("MARKS", marks)}\n`
+    for (const config of [".git/config", "inner.git/config"]) appendFileSync(join(eve, config), hostile)
+
+    return { folder, eve, marks }
+  }
+
+  test.each([
+    "ext::touch MARKS/ran",
+    "--upload-pack=touch MARKS/ran",
+    "ssh://-oProxyCommand=touch${IFS}MARKS/ran@localhost:1/a",
+    "ssh://localhost:1/a",
+    "./inner.git",
+    "./inner",
+    ".",
+    "file:///a%2Fb",
+  ])("with the origin %s starts nothing, and is graded by its files", (origin) => {
+    const { folder, eve, marks } = makeUpload(origin)
+    const zip = new AdmZip()
+    zip.addLocalFolder(folder)
+    const link = join(makeFolder(), "link")
+    symlinkSync(folder, link)
+
+    for (const source of [folder, link, join(makeFolder({ "class.zip": zip.toBuffer() }), "class.zip")]) {
+      expect(textsIn(source)).toEqual(["uploaded"])
+    }
+    expect(() => findSubmissions(eve)).toThrow(/single submission|cannot be fetched/)
+
+    expect(readdirSync(marks)).toEqual([])
+  })
+})
