@@ -35,7 +35,8 @@ function folderWith(files: Readonly<Record<string, string | Uint8Array>>): strin
 const readCsv = (...path: readonly string[]) => parseCsv("", readFileSync(join(...path), "utf8"))
 
 describe("a class list", () => {
-  const read = (text: string | Uint8Array) => readClassList(join(folderWith({ list: text }), "list")).rows.map((row) => row.person)
+  const read = (text: string | Uint8Array) =>
+    readClassList(join(folderWith({ list: text }), "list")).rows.map((row) => row.person)
 
   test.each([
     ["names", "Lovelace, Ada\r\n\r\nZoë\n", [person("Lovelace, Ada"), person("Zoë")]],
@@ -117,7 +118,8 @@ describe("grading", () => {
     const rightAnswer = keys[2]?.[1] ?? ""
     const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${paperCode},${rightAnswer},1`
 
-    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers in these files: Wei Li \(02\)/
+    const output =
+      /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers in these files: Wei Li \(02\)/
     const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
     expect(totals).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")

@@ -54,7 +54,10 @@ beforeAll(() => {
 
 test("each branch except the main one is fetched as a student's submission", () => {
   const students = () =>
-    findSubmissions(clone).work.map(({ authors, commit }) => ({ student: authors[0]?.student, hashLength: commit?.length }))
+    findSubmissions(clone).work.map(({ authors, commit }) => ({
+      student: authors[0]?.student,
+      hashLength: commit?.length,
+    }))
 
   expect(students()).toEqual([
     { student: "ann", hashLength: 40 },

@@ -40,7 +40,9 @@ const users = [
 ]
 
 describe.skipIf(process.platform === "win32" || !existsSync(join(root, ".git")))("Gradescope's autograder", () => {
-  const autograder = makeFolder({ "bin/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" workshop/bin/workshop.js "$@"` })
+  const autograder = makeFolder({
+    "bin/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" workshop/bin/workshop.js "$@"`,
+  })
   const file = join(autograder, "autograder.zip")
   const source = join(autograder, "source")
 
@@ -56,7 +58,10 @@ describe.skipIf(process.platform === "win32" || !existsSync(join(root, ".git")))
   function submit(text: string, time: string, earlierResults: readonly string[] = []) {
     const earlier = earlierResults.map((results): object => ({ results: JSON.parse(results) as unknown }))
     const metadata = JSON.stringify({ created_at: time, users, previous_submissions: earlier })
-    writeFiles(autograder, Object.entries({ "submission/04-the-log/index.ts": text, "submission_metadata.json": metadata }))
+    writeFiles(
+      autograder,
+      Object.entries({ "submission/04-the-log/index.ts": text, "submission_metadata.json": metadata }),
+    )
 
     const PATH = `${join(autograder, "bin")}:${process.env.PATH ?? ""}`
     const env = { ...childEnvironment(), AUTOGRADER: autograder, PATH }
@@ -94,19 +99,22 @@ describe.skipIf(process.platform === "win32" || !existsSync(join(root, ".git")))
   })
 })
 
-test.skipIf(process.platform === "win32")("in an export, unchanged work has the time at which it first came", async () => {
-  const course = new CourseFolder("projects: { 4: { due: 2026-12-03 13:00 } }")
-  const about = "submission_1:\n  :submitters:\n  - :name: Al\n  :created_at: 2026-12-20 18:00:00 Z\n"
-  const exportWith = (metadata: string) =>
-    makeFolder({ "submission_metadata.yml": metadata, "submission_1/index.ts": workPassing(10) })
+test.skipIf(process.platform === "win32")(
+  "in an export, unchanged work has the time at which it first came",
+  async () => {
+    const course = new CourseFolder("projects: { 4: { due: 2026-12-03 13:00 } }")
+    const about = "submission_1:\n  :submitters:\n  - :name: Al\n  :created_at: 2026-12-20 18:00:00 Z\n"
+    const exportWith = (metadata: string) =>
+      makeFolder({ "submission_metadata.yml": metadata, "submission_1/index.ts": workPassing(10) })
 
-  await course.collect(exportWith(about))
-  expect(course.scores()).toEqual(["Al 5"])
+    await course.collect(exportWith(about))
+    expect(course.scores()).toEqual(["Al 5"])
 
-  const history = await expectSuccess(course.command("--history Al"), "17 days late")
-  const id = /[0-9a-f]{16}(?=:)/.exec(history)?.[0] ?? ""
-  const note = `{ project: 4, submission: ${id}, time: ${Date.parse("2026-12-01")}, share: 1.0 }`
+    const history = await expectSuccess(course.command("--history Al"), "17 days late")
+    const id = /[0-9a-f]{16}(?=:)/.exec(history)?.[0] ?? ""
+    const note = `{ project: 4, submission: ${id}, time: ${Date.parse("2026-12-01")}, share: 1.0 }`
 
-  await course.collect(exportWith(`${about}  :results:\n    tests:\n    - name: other\n    - extra_data: ${note}\n`))
-  expect(course.scores()).toEqual(["Al 10"])
-})
+    await course.collect(exportWith(`${about}  :results:\n    tests:\n    - name: other\n    - extra_data: ${note}\n`))
+    expect(course.scores()).toEqual(["Al 10"])
+  },
+)

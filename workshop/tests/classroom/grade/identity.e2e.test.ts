@@ -74,7 +74,8 @@ test("every student gets a folder of their own that is valid on every system", (
 
 const rosters = {
   own: "name,id,email\nAda Quill,01,ada@x\nWei Li,02,wei@x\nWei Li,03,li@x",
-  Moodle: "Identifier,Full name,Email address\nParticipant 1,Ada Quill,ada@x\nParticipant 2,Wei Li,\nParticipant 3,Wei Li,",
+  Moodle:
+    "Identifier,Full name,Email address\nParticipant 1,Ada Quill,ada@x\nParticipant 2,Wei Li,\nParticipant 3,Wei Li,",
   Canvas: 'Student,ID,SIS User ID,SIS Login ID,Section\n  Points Possible,,,,\n"Quill, Ada",1001,s1,ada@x,A',
 }
 
@@ -125,7 +126,10 @@ test("a student who leaves breaks no setting, and gets their scores back on retu
 extensions: [{ student: ben, days: 1 }]
 ignored: [ben]`
 
-  expect(gradebookOf({ settings, collections, roster: "ada" })).toMatchObject({ rows: [{ total: 7 }], unknownAuthors: [] })
+  expect(gradebookOf({ settings, collections, roster: "ada" })).toMatchObject({
+    rows: [{ total: 7 }],
+    unknownAuthors: [],
+  })
   expect(totalsOf({ settings, collections })).toEqual([7, 9])
 })
 
@@ -174,17 +178,20 @@ test.skipIf(process.platform === "win32")("push.sh pushes nothing to a repositor
   expect(git(join(folder, "class.git"), ["branch"])).toBe("")
 })
 
-test.skipIf(process.platform === "win32")("push.sh pushes a student's feedback to the clone that had their work", () => {
-  const folder = makeFolder()
-  git(folder, ["init", "--quiet", "--bare", "ada.git"])
-  git(folder, ["clone", "--quiet", "ada.git", "clones/raft-aq"])
+test.skipIf(process.platform === "win32")(
+  "push.sh pushes a student's feedback to the clone that had their work",
+  () => {
+    const folder = makeFolder()
+    git(folder, ["init", "--quiet", "--bare", "ada.git"])
+    git(folder, ["clone", "--quiet", "ada.git", "clones/raft-aq"])
 
-  const collections = [collection("2026-01-01", [entry("raft-aq", "7", { repository: "ada.git" })])]
-  const gradebook = gradebookOf({ settings: "aliases: { raft-aq: ada }", collections })
-  writeOut(join(folder, "out"), gradebook, { problems: [], isLive: false })
+    const collections = [collection("2026-01-01", [entry("raft-aq", "7", { repository: "ada.git" })])]
+    const gradebook = gradebookOf({ settings: "aliases: { raft-aq: ada }", collections })
+    writeOut(join(folder, "out"), gradebook, { problems: [], isLive: false })
 
-  const script = join(root, "workshop/classroom/grade/ready/feedback/push.sh")
-  execFileSync("sh", [script, "out", "clones"], { cwd: folder, stdio: "pipe" })
+    const script = join(root, "workshop/classroom/grade/ready/feedback/push.sh")
+    execFileSync("sh", [script, "out", "clones"], { cwd: folder, stdio: "pipe" })
 
-  expect(git(join(folder, "ada.git"), ["show", "feedback:feedback.md"])).toMatch(/^# ada: 7 of 10/)
-})
+    expect(git(join(folder, "ada.git"), ["show", "feedback:feedback.md"])).toMatch(/^# ada: 7 of 10/)
+  },
+)

@@ -164,7 +164,8 @@ describe.skipIf(process.platform === "win32")("a course", () => {
 
     // The real suite finds nothing in these files.
     course.configure("")
-    await expectSuccess(course.command(), /Ran 3 .* ada, project 4: 10 → 0 ben, project 4: 5 → 0/)
+    const printed = await expectSuccess(course.command(), "Ran 3 submissions")
+    for (const change of ["ada, project 4: 10 → 0", "ben, project 4: 5 → 0"]) expect(printed).toContain(change)
   })
 
   test("begins with one command", async () => {

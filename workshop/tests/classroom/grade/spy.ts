@@ -22,4 +22,3 @@ const endOfLastIndex = "  return base.index + entries.length\n"
 
 /** A project 4 that remembers the secrets that the tests give it, and repeats them whenever it fails. */
 export const spy = solution.replace(endOfLastIndex, `  spy(base, entries)\n${endOfLastIndex}`) + spyFunction
-

@@ -98,9 +98,7 @@ test("a folder and an archive from the same student are combined", () => {
   const archive = zip({ "05-log-replication/index.ts": "" })
   const folder = makeFolder({ "ada/04-the-log/index.ts": "", "ada.zip": archive })
   const { work } = findSubmissions(folder)
-  const files = work.map((submission) =>
-    [...readSubmission(submission, parseStages("4-5")).files.keys()].toSorted(),
-  )
+  const files = work.map((submission) => [...readSubmission(submission, parseStages("4-5")).files.keys()].toSorted())
 
   expect(files).toEqual([[index, "projects/05-log-replication/index.ts"]])
 })
@@ -276,9 +274,7 @@ test("an instructor's own folder: links and Unix archives; other files are repor
     skipped: ["notes.txt"],
   })
 
-  const remarks = findSubmissions(all).work.map(
-    (submission) => readSubmission(submission, parseStages("4-5")).remarks,
-  )
+  const remarks = findSubmissions(all).work.map((submission) => readSubmission(submission, parseStages("4-5")).remarks)
   expect(remarks).toEqual([
     ["no project folder such as `04-the-log/`: the submission contains report.pdf"],
     ["old/projects/04-the-log was ignored: projects/04-the-log was used instead"],
