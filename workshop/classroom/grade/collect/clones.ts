@@ -35,18 +35,21 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
 
     line.show(() => `fetching ${i + 1} of ${source.work.length} repositories`)
     const ref = `refs/clones/${i}`
+
+    // Only one branch is fetched, so this look proves nothing about the others, which may be classmates'.
+    const address = `${clone.address}#${clone.branch}`
     const error = fetchInto(repository, clone, `+refs/heads/${clone.branch}:${ref}`)
     if (error !== undefined) {
       failures.push(`${formatAuthors(found)} (${oneLine(error)})`)
-      return { ...found, repository: clone.address }
+      return { ...found, repository: address }
     }
 
     const commit = git(repository, ["rev-parse", ref])
     const archive = archiveProjects(repository, commit, scratch)
     if (archive === undefined) return found
 
-    fetched.push(clone.address)
-    return { ...found, folder: archive, commit, repository: clone.address }
+    fetched.push(address)
+    return { ...found, folder: archive, commit, repository: address }
   })
   line.clear()
 

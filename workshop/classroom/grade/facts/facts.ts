@@ -15,7 +15,7 @@ const entry = z.object({
   /** When it was handed in, if the platform says so. */
   time: z.number().nullable(),
   commit: z.string().nullable(),
-  /** The address of the git repository that the work is from, if it is from one. */
+  /** The address of the git repository that the work is from, if any. For a clone, it ends in `#branch`. */
   repository: z.string().nullable(),
   /** Notes on the files for the feedback, such as which were ignored and why. */
   remarks: z.array(z.string()).readonly(),
