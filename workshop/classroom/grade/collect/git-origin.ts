@@ -6,6 +6,7 @@
 import { existsSync, lstatSync, mkdirSync, realpathSync } from "node:fs"
 import { join, resolve, sep } from "node:path"
 import { fileURLToPath } from "node:url"
+import { realPlaceOf } from "../../../lib/files.ts"
 import { git, reasonOf, tryGit } from "../../../lib/git.ts"
 import { stateFolder } from "../../../lib/root.ts"
 
@@ -40,13 +41,21 @@ export function originOf(clone: string, source: string): Origin | undefined {
     return { url, address: `${host}/${path.replace(/(\.git)?\/?$/, "")}`.toLowerCase() }
   }
 
-  return localOrigin(url.startsWith("file:///") ? fileURLToPath(url) : resolve(clone, url), source)
+  return localOrigin(url, clone, source)
 }
 
-function localOrigin(path: string, source: string): Origin | undefined {
-  const place = existsSync(path) ? realpathSync(path) : path
-  const isInSource = (place + sep).startsWith(realpathSync(source) + sep)
-  return isInSource ? undefined : { url: place, address: place }
+function localOrigin(url: string, clone: string, source: string): Origin | undefined {
+  let place: string
+  try {
+    // The path need not exist, since git also tries it with `.git` at the end.
+    place = realPlaceOf(url.startsWith("file:///") ? fileURLToPath(url) : resolve(clone, url))
+  } catch {
+    return undefined // one student's invalid address must not stop the collection
+  }
+
+  // The clone itself is outside the source if the instructor has linked it there.
+  const isUploaded = [source, clone].some((folder) => (place + sep).startsWith(realpathSync(folder) + sep))
+  return isUploaded ? undefined : { url: place, address: place }
 }
 
 const fetchTimeoutMs = 300_000

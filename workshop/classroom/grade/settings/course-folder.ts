@@ -1,8 +1,8 @@
 /** Creates and opens a course folder, which holds everything about one course's scores: see ADR 19. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
-import { basename, dirname, join, relative, resolve, sep } from "node:path"
+import { dirname, join, relative, resolve, sep } from "node:path"
 import { kitFile, stages } from "../../../course/stages.ts"
-import { writeAtomically } from "../../../lib/files.ts"
+import { realPlaceOf, writeAtomically } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { root } from "../../../lib/root.ts"
 import { formatSome } from "../../../lib/text/style.ts"
@@ -120,11 +120,6 @@ function requirePrivatePlace(folder: string): void {
       `--course ${folder}: git does not ignore this folder, so it could be published with the workshop. Use a name that begins with "course", or a folder outside this repository`,
     )
   }
-}
-
-/** Resolves the links in an absolute path, whose last parts need not exist yet. */
-function realPlaceOf(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(realPlaceOf(dirname(path)), basename(path))
 }
 
 function ancestorsOf(path: string): readonly string[] {

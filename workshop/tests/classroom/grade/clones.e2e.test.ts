@@ -79,8 +79,15 @@ describe.skipIf(process.platform === "win32")("an uploaded .git", () => {
     zip.addLocalFolder(folder)
     const link = join(makeFolder(), "link")
     symlinkSync(folder, link)
+    const withLinkToEve = makeFolder()
+    symlinkSync(eve, join(withLinkToEve, "eve"))
 
-    for (const source of [folder, link, join(makeFolder({ "class.zip": zip.toBuffer() }), "class.zip")]) {
+    for (const source of [
+      folder,
+      link,
+      withLinkToEve,
+      join(makeFolder({ "class.zip": zip.toBuffer() }), "class.zip"),
+    ]) {
       expect(textsIn(source)).toEqual(["uploaded"])
     }
     expect(() => findSubmissions(eve)).toThrow(/single submission|cannot be fetched/)
