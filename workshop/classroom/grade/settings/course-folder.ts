@@ -1,6 +1,6 @@
 /** Creates and opens a course folder, which holds everything about one course's scores: see ADR 19. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
-import { dirname, join, relative, resolve, sep } from "node:path"
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path"
 import { kitFile, stages } from "../../../course/stages.ts"
 import { realPlaceOf, writeAtomically } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
@@ -110,7 +110,8 @@ function requirePrivatePlace(folder: string): void {
 
   const inRepository = relative(realpathSync(root), place)
   const [top = ""] = inRepository.split(sep)
-  if (top === "..") return
+  const isOnAnotherDrive = isAbsolute(inRepository)
+  if (top === ".." || isOnAnotherDrive) return
 
   const isPublished = ["", "docs", "projects", "solutions", "tests", "workshop"].includes(top)
   const isRepository = existsSync(join(root, ".git"))
