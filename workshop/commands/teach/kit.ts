@@ -153,4 +153,8 @@ function printRelease(folder: string, asked: readonly Stage[], added: readonly S
 
   print(green(`The reference solution to ${formatProjects(added)} is now in ${folder}/solutions.`))
   print(`Nothing is committed yet. Add solutions/ and kit.json there, commit, push, and ${askStudents}`)
+
+  const numbers = added.map(({ n }) => n).join()
+  const reminder = `If you grade ${formatProjects(added)}, a copy of this solution must come too late. Before you push, set "closes" in course.yaml, wait for that time, and collect once more: npx workshop grade SOURCE ${numbers}`
+  print(`\n${wrap(reminder, 0)}`)
 }

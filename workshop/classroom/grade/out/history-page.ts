@@ -1,4 +1,5 @@
 /** Formats the instructor's page about one student: every submission, and the failures in the one that counts. */
+import { titleOf } from "../../../course/stages.ts"
 import { formatSome } from "../../../lib/text/style.ts"
 import { html, type Markup } from "../../../web/markup.ts"
 import { formatPerson } from "../../people/person.ts"
@@ -7,11 +8,10 @@ import type { TestRecord } from "../run/test-records.ts"
 import type { ExamScore, Gradebook, Row } from "../score/gradebook.ts"
 import type { ProjectScore, Submission } from "../score/project-score.ts"
 import type { Settings } from "../settings/settings.ts"
-import { causesOf, rulesBrokenIn, type Cause } from "./causes.ts"
+import { causesOf, type Cause } from "./causes.ts"
 import { describeOutcome, describeSubmission } from "./history.ts"
-import { formatPage, proseView } from "./page.ts"
-import { formatRules } from "./safety.ts"
-import { describeStanding, formatProjectHeading, formatScore } from "./sentences.ts"
+import { formatPage, proseView, testView } from "./page.ts"
+import { describeStanding, formatScore } from "./sentences.ts"
 
 /** These paths are in `out/`. The pages are not in `students/`, since they show private tests. */
 export const historyPath = ({ folderName }: Student): string => `history/${folderName}.html`
@@ -34,7 +34,7 @@ function projectView(score: ProjectScore, settings: Settings): Markup {
   const explanation = describeOutcome(score)
 
   return html`<h2 id="project-${project.stage.n}">
-      Project ${formatProjectHeading(project.stage)} <span>${formatScore(outcome.score, project.points)}</span>
+      ${titleOf(project.stage)} <span>${formatScore(outcome.score, project.points)}</span>
     </h2>
     ${explanation !== undefined && html`<p>${explanation}</p>`}
     <ol class="timeline">
@@ -58,16 +58,10 @@ function failuresView(tests: readonly TestRecord[]): readonly Markup[] {
 }
 
 function causeView([first, ...others]: Cause, isOpen: boolean): Markup {
-  const rules = rulesBrokenIn(first)
   const isUnsafe = [first, ...others].some(({ unsafe }) => unsafe)
 
   return html`<details class="failure" ${isOpen && "open"}>
-    <summary>
-      <b>${first.id}</b> ${proseView(first.title)} <span class="soft">${rules.length > 0 && formatRules(rules)}</span>
-      ${isUnsafe && html`<span class="tag unsafe">unsafe</span>`}
-      ${first.isPrivate && html`<span class="tag">private</span>`}
-      ${first.isOptional && html`<span class="tag">optional</span>`}
-    </summary>
+    <summary>${testView(isUnsafe ? { ...first, unsafe: true } : first)}</summary>
     <pre>${first.message}</pre>
     ${others.length > 0 && html`<p class="soft">Probably for the same reason: ${formatSome(others.map(({ id }) => id))}.</p>`}
   </details>`

@@ -5,6 +5,9 @@ import { root } from "../../../lib/root.ts"
 import { formatDocument, html, Markup } from "../../../web/markup.ts"
 import { courseTitle } from "../../../web/navigation.ts"
 import { standaloneStyles } from "../../../web/page-files.ts"
+import type { TestRecord } from "../run/test-records.ts"
+import { rulesBrokenIn } from "./causes.ts"
+import { formatRules } from "./safety.ts"
 
 export function pageStyles(): string {
   return standaloneStyles() + readFileSync(join(root, "workshop/classroom/grade/out/report.css"), "utf8")
@@ -36,6 +39,17 @@ export function formatPage(
       ${body}
     </main>`
   return formatDocument(`${title} · ${courseTitle}`, html`${refresh}${styles}`, page)
+}
+
+/** Shows a failed test in one line: its id, its title, the rules that were broken, and what kind of test it is. */
+export function testView(test: TestRecord): Markup {
+  const rules = rulesBrokenIn(test)
+
+  return html`<b>${test.id}</b> ${proseView(test.title)}
+    ${rules.length > 0 && html`<span class="soft">(${formatRules(rules)})</span>`}
+    ${test.unsafe && html`<span class="tag unsafe">unsafe</span>`}
+    ${test.isPrivate && html`<span class="tag">private</span>`}
+    ${test.isOptional && html`<span class="tag">optional</span>`}`
 }
 
 /** Shows a test's title or a rule, in which backticks mark code and asterisks mark emphasis. */

@@ -1,5 +1,6 @@
 /** Formats `report.html`, which shows the instructor the whole class, and `wall.html`, which the class may see. */
 import { specOf } from "../../../course/spec.ts"
+import { titleOf } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
 import { html, type Markup } from "../../../web/markup.ts"
 import { formatPerson } from "../../people/person.ts"
@@ -11,8 +12,8 @@ import { formatTime } from "../settings/times.ts"
 import { rulesBrokenIn } from "./causes.ts"
 import { historyPath } from "./history-page.ts"
 import { aboutInconsistent, openQuestions } from "./open-questions.ts"
-import { formatPage, proseView } from "./page.ts"
-import { formatCap, formatRules } from "./safety.ts"
+import { formatPage, proseView, testView } from "./page.ts"
+import { formatCap } from "./safety.ts"
 import { formatProjectHeading, formatScore, stateOf, states, type State } from "./sentences.ts"
 import { obstaclesIn, summarize, type Obstacle, type ProjectSummary } from "./statistics.ts"
 
@@ -64,7 +65,7 @@ function summaryView({ project, studentsIn, late, mean }: ProjectSummary, { sett
   const notes = [due !== undefined && `due ${formatTime(due, settings.timeZone)}`, late > 0 && `${late} late`]
 
   return html`<section class="card">
-    <h3>${formatProjectHeading(project.stage)}</h3>
+    <h3>${titleOf(project.stage)}</h3>
     <p><b class="mean">${mean ?? "–"}</b> <span class="soft">of ${project.points} on average</span></p>
     <div class="bar" aria-hidden="true">
       ${present.map((state) => html`<span class="${classOf(state)}" style="flex: ${studentsIn(state)}"></span>`)}
@@ -82,7 +83,7 @@ function stuckView(gradebook: Gradebook): Markup {
     const obstacles = obstaclesIn(gradebook, project).slice(0, maxObstacles)
     if (obstacles.length === 0) return []
 
-    return html`<h3>Project ${formatProjectHeading(project.stage)}</h3>
+    return html`<h3>${titleOf(project.stage)}</h3>
       ${obstacles.map((obstacle) => obstacleView(obstacle, project, gradebook.rows.length))}`
   })
   if (sections.length === 0) return html`<p>Nobody fails a required test in code that they have written.</p>`
@@ -101,11 +102,7 @@ function obstacleView({ test, students }: Obstacle, { stage }: GradedProject, cl
   return html`<details class="obstacle">
     <summary>
       <span class="share" style="--share: ${(100 * students.length) / classSize}%">${students.length}</span>
-      <span>
-        <b>${test.id}</b> ${proseView(test.title)} <span class="soft">${broken.length > 0 && formatRules(broken)}</span>
-        ${test.unsafe && html`<span class="tag unsafe">unsafe</span>`}
-        ${test.isPrivate && html`<span class="tag">private</span>`}
-      </span>
+      <span> ${testView(test)} </span>
     </summary>
     ${rules.map(({ number, text }) => html`<p class="rule"><b>Rule ${number}.</b> ${proseView(text)}</p>`)}
     <p>${students.map((student, i) => html`${i > 0 && ", "}${studentLink(student, `#project-${stage.n}`)}`)}</p>
@@ -121,17 +118,16 @@ function scoresView({ projects, exams, rows, totalPoints }: Gradebook): Markup {
   const rowView = (row: Row): Markup =>
     html`<tr>
       <th scope="row">${studentLink(row.student)}</th>
-      ${row.projects.map(cellView)}
       <td><b>${row.total ?? "pending"}</b></td>
-      ${row.exams.map(examCellView)}
+      ${row.projects.map(cellView)} ${row.exams.map(examCellView)}
     </tr>`
 
   return html`<div class="scroll" tabindex="0" role="region" aria-labelledby="scores">
     <table class="scores">
       <tr>
         <th>Student</th>
-        ${projects.map(({ stage, points }) => html`<th>${formatProjectHeading(stage)}<small>of ${points}</small></th>`)}
         <th>Total<small>of ${totalPoints}</small></th>
+        ${projects.map(({ stage, points }) => html`<th title="${stage.title}">Project ${stage.n}<small>of ${points}</small></th>`)}
         ${exams.map(({ name, points }) => html`<th>${name}<small>of ${points}</small></th>`)}
       </tr>
       ${rows.map(rowView)}

@@ -177,7 +177,7 @@ function judgeSubmission(
   const verdict = verdictOf(context, context.facts.resultsOf(run), submission.lateness)
   if (!verdict) return { ...submission, standing: { kind: "not run", run } }
 
-  const kind = needsTime(submission, all.filter(isValid)) ? "needs a time" : "graded"
+  const kind = needsTime(submission, project) ? "needs a time" : "graded"
   return { ...submission, standing: { kind, verdict } }
 }
 
@@ -192,18 +192,16 @@ function timeFor(
 }
 
 /**
- * Whether a submission without a time has turned up although the student's work had already been collected after the
- * project closed. It may be a copy of the released solution in a later week's download, or it may have been left out of
+ * Whether a submission without a time has turned up after the project closed, and was not in the first collection after
+ * the deadline. It may be a copy of the released solution in a later week's download, or it may have been left out of
  * the earlier download by mistake. Only the instructor can tell.
  */
-function needsTime(
-  { arrival, deadline, sighting }: Omit<Submission, "standing">,
-  sightings: readonly Sighting[],
-): boolean {
-  const { closes = Infinity } = deadline
-  const isAfterClosing = ({ collection }: Sighting) =>
-    closes < collection.time && collection.time < sighting.collection.time
-  return arrival.kind !== "exact" && sightings.some(isAfterClosing)
+function needsTime({ arrival, deadline, sighting }: Omit<Submission, "standing">, project: GradedProject): boolean {
+  const { closes = Infinity, due = closes } = deadline
+  const firstSeen = sighting.collection.time
+
+  const wasCollectedBefore = project.collections.some(({ time }) => due < time && time < firstSeen)
+  return arrival.kind === "unknown" && firstSeen > closes && wasCollectedBefore
 }
 
 /** Scores a submission by its results. If two runs disagree, the student gets the benefit of the doubt. */
