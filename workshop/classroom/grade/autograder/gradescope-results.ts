@@ -1,5 +1,5 @@
 /** Formats a result as Gradescope's `results.json`: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
-import type { CountedBefore } from "../collect/gradescope.ts"
+import type { CountedBefore } from "../collect/source.ts"
 import { formatOverview, formatProjectFeedback } from "../out/feedback.ts"
 import { formatProjectHeading, formatScore } from "../out/sentences.ts"
 import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"

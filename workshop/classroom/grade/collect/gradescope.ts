@@ -41,11 +41,9 @@ const numeric = z.union([
 
 /**
  * What our autograder notes in its results about the submission that counted for a project. Gradescope hands the
- * results back with the student's next submission, and in an export. `share` is from 0 to 1, before any late penalty.
+ * results back with the student's next submission, and in an export.
  */
 const countedBefore = z.object({ project: numeric, submission: z.string(), time: numeric, share: numeric })
-
-export type CountedBefore = Readonly<z.infer<typeof countedBefore>>
 
 const testResult = z.object({ extra_data: countedBefore })
 

@@ -1,6 +1,14 @@
 /** What a look at a source finds, whether that is a platform's download, a folder or a git repository. */
 import { formatPerson, type Person } from "../../people/person.ts"
-import type { CountedBefore } from "./gradescope.ts"
+
+/** A submission that counted for a project in one of a student's earlier uploads to Gradescope. */
+export interface CountedBefore {
+  readonly project: number
+  readonly submission: string
+  readonly time: number
+  /** The share of the points that it earned, before any late penalty. */
+  readonly share: number
+}
 
 /** The work of one student, or of a pair. Its files have not been read yet. */
 export interface FoundWork {
