@@ -31,7 +31,7 @@ export function stateOf({ outcome, best }: ProjectScore): State {
   return isComplete(requiredAndOptionalIn(tests).required) ? "done" : "unfinished"
 }
 
-export function describeArrival(arrival: Arrival, timeZone: string): string {
+function describeArrival(arrival: Arrival, timeZone: string): string {
   switch (arrival.kind) {
     case "exact":
       return `Handed in at ${formatTime(arrival.time, timeZone)}${arrival.by === "instructor" ? ", by the instructor's record" : ""}.`
