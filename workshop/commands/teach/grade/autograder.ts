@@ -20,7 +20,13 @@ import { print } from "../../../lib/text/output.ts"
 import { formatJson } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { NotGraded } from "../../../run/time/watchdog.ts"
-import type { GradeOptions } from "./grade.ts"
+
+export interface AutograderOptions {
+  readonly course: string
+  /** The file to write for Gradescope, or for Classroom 50. One of the two is given. */
+  readonly gradescope?: string
+  readonly classroom50?: string
+}
 
 /**
  * Writes the platform's file, and prints the student's feedback. If there is no score, it writes no file, so that the
@@ -30,7 +36,7 @@ import type { GradeOptions } from "./grade.ts"
 export async function gradeInAutograder(
   path: string | undefined,
   projects: string | undefined,
-  options: GradeOptions,
+  options: AutograderOptions,
 ): Promise<boolean> {
   const file = options.gradescope ?? options.classroom50 ?? ""
   const identity = options.classroom50 === undefined ? undefined : readIdentity(process.env)

@@ -19,23 +19,20 @@ import { print } from "../../../lib/text/output.ts"
 import { messageOf } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { requireSandbox } from "../../../run/sandbox/sandbox.ts"
-import { gradeInAutograder } from "./autograder.ts"
+import { gradeInAutograder, type AutograderOptions } from "./autograder.ts"
 import { printHistory } from "./history.ts"
 import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
 import { runSuites } from "./run-suites.ts"
 import { printCollected, printQuestion, printSummary } from "./summary.ts"
 
 /** None of these changes a score. Whatever can is in `course.yaml`. */
-export interface GradeOptions {
-  readonly course: string
+export interface GradeOptions extends AutograderOptions {
   readonly jobs?: number
   /** `false` after `--no-run`. */
   readonly run: boolean
   readonly shard?: Shard
   readonly watch?: boolean
   readonly history?: string
-  readonly gradescope?: string
-  readonly classroom50?: string
 }
 
 /** What to collect. */
