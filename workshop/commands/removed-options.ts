@@ -12,9 +12,9 @@ export const removedOptions: Readonly<Record<string, string>> = {
   "--fields": `It belonged to --mit, which is gone too. ${useProgram}`,
 }
 
-const inSettings = (name: string): string => `Set "${name}" in course/course.yaml: see docs/teach/grading.md`
+const inSettings = (name: string): string => `Set "${name}" in course/course.yaml`
 const nameProjects = "Name the projects after the source, as in: npx workshop grade ../week-3 4"
-const useCourse = "The course folder, which --course names, has taken its place: see docs/teach/grading.md"
+const useCourse = "The course folder, which --course names, has taken its place"
 
 /** The same, for the options that only some commands have lost, by the command's name. */
 const removedFromCommand: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -25,7 +25,7 @@ const removedFromCommand: Readonly<Record<string, Readonly<Record<string, string
     "--seconds": inSettings("limits"),
     "--memory": inSettings("limits"),
     "--trust": inSettings("trusted"),
-    "--students": "The class list is now course/roster.csv: see docs/teach/grading.md",
+    "--students": "The class list is now course/roster.csv",
     "--out": useCourse,
     "--private": useCourse,
   },

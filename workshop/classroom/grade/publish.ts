@@ -38,8 +38,10 @@ export function publish(
   }
 }
 
-/** Returns a text that is different whenever a fact has been added, or the settings or the roster have been edited. */
-export function stateOf(folder: string, store: FactStore): string {
-  const edited = [settingsPath(folder), rosterPath(folder)].filter(existsSync).map((file) => readFileSync(file, "utf8"))
-  return [...edited, store.listing()].join("\n")
+/** Returns a text that is different whenever the settings or the roster have been edited. */
+export function decisionsIn(folder: string): string {
+  const files = [settingsPath(folder), rosterPath(folder)].filter(existsSync)
+  return files.map((file) => readFileSync(file, "utf8")).join("\n")
 }
+
+const stateOf = (folder: string, store: FactStore): string => decisionsIn(folder) + store.listing()

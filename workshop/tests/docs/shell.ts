@@ -7,6 +7,9 @@ import type { Document, TextWithLine } from "../../book/markdown.ts"
 /** Programs that exist on Windows, macOS and Linux. */
 const programs = ["npx", "npm", "node", "git", "cd", "java", "docker", "python", "python3", "go"]
 
+/** `grade` does not run on Windows, so the pages about it may use these too. */
+const gradingPrograms = ["sh", "sbatch"]
+
 const bareWord = /^[\w./:=+…-][\w./:=+@~^…-]*$/
 
 /**
@@ -45,7 +48,7 @@ export function commandsIn({ fences, code }: Document): readonly TextWithLine[] 
 /** Says why a command cannot be typed into every shell, if so. */
 export function shellProblem(command: string): string | undefined {
   const [program = "", ...args] = quotedWordsOf(command)
-  if (!programs.includes(program)) return `${program} is not available on every system`
+  if (![...programs, ...gradingPrograms].includes(program)) return `${program} is not available on every system`
 
   const unportable = args.find((word) => !bareWord.test(word) && !quotedWord.test(word))
   if (unportable !== undefined) {

@@ -1,11 +1,12 @@
 /** Fetches the students' own repositories, when the source is a folder with a clone of each. */
 import { realpathSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
-import { git } from "../../../lib/git.ts"
+import { stages } from "../../../course/stages.ts"
+import { git, tryGit } from "../../../lib/git.ts"
 import { progressLine } from "../../../lib/text/output.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
 import { archiveProjects, fetchInto, originOf, type Origin } from "./git-origin.ts"
-import { readGitFile } from "./read-submission.ts"
+import { readGitFile, readSubmission } from "./read-submission.ts"
 import { formatAuthors, type FoundWork, type Source } from "./source.ts"
 
 /** A clone, and the branch that is checked out in it. */
@@ -29,7 +30,7 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
   const failures: string[] = []
   const line = progressLine()
 
-  const work = source.work.map((found, i) => {
+  const work = source.work.flatMap((found, i): FoundWork | readonly FoundWork[] => {
     const clone = clones.get(found)
     if (!clone) return found
 
@@ -49,12 +50,27 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
     if (archive === undefined) return found
 
     fetched.push(address)
-    return { ...found, folder: archive, commit, repository: address }
+    const pushed = { ...found, folder: archive, commit, repository: address }
+    return hasUnpushedWork(found, repository, scratch) ? [pushed, { ...found, isUnpushed: true }] : pushed
   })
   line.clear()
 
   const warning = `these cannot be fetched, so their clones were collected as they are, and may be behind: ${formatSome(failures)}`
   return { ...source, work, fetched, warnings: failures.length > 0 ? [...source.warnings, warning] : source.warnings }
+}
+
+/**
+ * Whether a clone's files are more than a checkout of something that was pushed. Then it is either an upload after all,
+ * or the instructor has tried something out in it. We cannot tell which, so its files are kept and marked.
+ */
+function hasUnpushedWork(clone: FoundWork, repository: string, scratch: string): boolean {
+  const { files, commit } = readSubmission(clone, stages)
+  const wasFetched = commit !== null && tryGit(repository, ["cat-file", "-e", commit]) !== undefined
+  const archive = wasFetched ? archiveProjects(repository, commit, scratch) : undefined
+  if (archive === undefined) return true
+
+  const committed = readSubmission({ folder: archive }, stages).files
+  return [...files].some(([path, bytes]) => committed.get(path)?.equals(bytes) !== true)
 }
 
 /** Finds the work that is a clone of a branch which no other clone has. */

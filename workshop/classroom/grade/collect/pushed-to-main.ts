@@ -12,6 +12,9 @@ export interface Branch {
   readonly commit: string
 }
 
+/** One wrong push can put a whole project on `main`. */
+const maxWarnings = 5
+
 /** Returns a warning for each file of somebody's work that is on `main`, or that was there and is in a branch. */
 export function describeWorkOnMain(clone: string, branches: readonly Branch[]): readonly string[] {
   const main = remoteCommit(clone, "main")
@@ -41,7 +44,8 @@ export function describeWorkOnMain(clone: string, branches: readonly Branch[]): 
     else warnings.push(`${pushed}, and the same file is in the work of ${formatList(owners)}. Ask who wrote it`)
   }
 
-  return warnings
+  if (warnings.length <= maxWarnings) return warnings
+  return [...warnings.slice(0, maxWarnings), `${warnings.length - maxWarnings} more files of work were pushed to main`]
 }
 
 const hashesIn = (clone: string, commit: string): ReadonlySet<string> =>

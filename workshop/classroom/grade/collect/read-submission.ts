@@ -32,7 +32,7 @@ export interface SubmittedFiles {
 
 const maxEntries = 50_000
 const maxRemarks = 20
-const maxGitFileBytes = 1_000
+const maxGitFileBytes = 100_000
 
 /**
  * The error codes that indicate a fault of the grading machine. They say nothing about the submission, so its files
@@ -186,8 +186,14 @@ function commitOf(folder: string): string | null {
 
   const head = readGitFile(join(git, "HEAD"))
   const ref = /^ref: (refs\/(?!.*\.\.)[\w./-]+)$/.exec(head)?.[1] // without "..", which could lead to any file
-  const commit = ref === undefined ? head : readGitFile(join(git, ref))
+  const commit = ref === undefined ? head : readGitFile(join(git, ref)) || packedRef(git, ref)
   return /^[0-9a-f]{40,64}$/.test(commit) ? commit : null
+}
+
+/** `git gc` moves a branch's commit from a file of its own to a line in `packed-refs`. */
+function packedRef(git: string, ref: string): string {
+  const lines = readGitFile(join(git, "packed-refs")).split("\n")
+  return lines.find((line) => line.endsWith(` ${ref}`))?.split(" ")[0] ?? ""
 }
 
 /** Reads a small file. Returns an empty string if it does not exist. */

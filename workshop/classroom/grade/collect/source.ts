@@ -24,6 +24,8 @@ export interface FoundWork {
   readonly commit?: string
   /** The address of the repository that the work is from. */
   readonly repository?: string
+  /** Whether this is what a clone has on disk, and is not in the repository that it was cloned from. */
+  readonly isUnpushed?: true
 }
 
 export interface Source {

@@ -17,6 +17,8 @@ const entry = z.object({
   commit: z.string().nullable(),
   /** The address of the git repository that the work is from, if any. For a clone, it ends in `#branch`. */
   repository: z.string().nullable(),
+  /** Whether it was found only in the files of a clone, so that it may not be the student's. */
+  isUnpushed: z.literal(true).optional(),
   /** Notes on the files for the feedback, such as which were ignored and why. */
   remarks: z.array(z.string()).readonly(),
 })

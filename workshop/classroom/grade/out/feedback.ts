@@ -5,7 +5,7 @@ import { clip } from "../../../lib/text/style.ts"
 import { withoutSecrets } from "../run/secrets.ts"
 import { commonFailureOf, requiredAndOptionalIn } from "../run/test-records.ts"
 import type { Gradebook, Row } from "../score/gradebook.ts"
-import type { GradedSubmission, ProjectScore } from "../score/project-score.ts"
+import type { GradedProject, GradedSubmission, ProjectScore, Submission } from "../score/project-score.ts"
 import type { Settings } from "../settings/settings.ts"
 import { describeFirst, formatCauses, quoted, type TestedProject } from "./failures.ts"
 import { formatCap, formatCapFeedback } from "./safety.ts"
@@ -70,7 +70,8 @@ export function formatProjectFeedback(settings: Settings, row: Row, score: Proje
 
   const paragraphs: string[] = []
   if (outcome.kind === "set by hand") paragraphs.push(`Your instructor has set this score by hand: ${outcome.reason}\n`)
-  if (score.submissions.length === 0) paragraphs.push(`Nothing was handed in for project ${project.stage.n}.\n`)
+  if (!best && !score.submissions.some((submission) => isKnownToStudent(submission, project)))
+    {paragraphs.push(`Nothing was handed in for project ${project.stage.n}.\n`)}
   if (best) paragraphs.push(formatSummary(settings, score, best))
   paragraphs.push(...formatOtherSubmissions(settings, score))
   if (!best) return paragraphs.join("\n")
@@ -97,12 +98,18 @@ function formatSummary({ timeZone }: Settings, { project }: ProjectScore, best: 
 /** `--watch` can collect dozens of versions, and a student only wonders about the recent ones. */
 const maxOtherSubmissions = 3
 
+/** A void collection or an edit in a clone is the instructor's slip, and would only puzzle the student. */
+function isKnownToStudent({ sighting }: Submission, { collections }: GradedProject): boolean {
+  return !sighting.entry.isUnpushed && collections.includes(sighting.collection)
+}
+
 /** Lists the submissions that are newer than the one that counts, since a student expects the newest to count. */
 function formatOtherSubmissions(
   { timeZone }: Settings,
   { project, submissions, best }: ProjectScore,
 ): readonly string[] {
-  const newer = submissions.slice(submissions.findIndex(({ id }) => id === best?.id) + 1).slice(-maxOtherSubmissions)
+  const later = submissions.slice(submissions.findIndex(({ id }) => id === best?.id) + 1)
+  const newer = later.filter((submission) => isKnownToStudent(submission, project)).slice(-maxOtherSubmissions)
   if (newer.length === 0) return []
 
   const lines = newer.map((submission) => `- ${describeOtherSubmission(submission, project, timeZone)}\n`)

@@ -8,6 +8,7 @@ import type { Student } from "../../people/roster.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import type { ProjectScore, Submission } from "../score/project-score.ts"
+import { describeDoubt } from "./sentences.ts"
 
 export interface OpenQuestion {
   /** What is the matter, and what to do. */
@@ -59,10 +60,10 @@ function aboutTimes(gradebook: Gradebook): OpenQuestion {
   )
 
   return {
-    text: 'These submissions turned up after their project had closed, and their source has no times. In course.yaml, give each a time under "times", or put its collection under "void".',
+    text: 'These submissions would raise a score, but it is not clear that they were handed in on time. In course.yaml, put each one or its whole collection under "times", with a time, or under "void", with a reason.',
     cases: waiting.map(
       ({ id, student, sighting }) =>
-        `- { submission: ${id}, student: ${quoteStudent(student)}, time: … } # collection ${sighting.collection.id}`,
+        `- { submission: ${id}, student: ${quoteStudent(student)}, … } # collection ${sighting.collection.id}: ${describeDoubt(sighting)}`,
     ),
   }
 }

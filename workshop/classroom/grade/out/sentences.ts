@@ -3,7 +3,7 @@ import { isComplete } from "../../../course/required.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
-import type { Arrival } from "../score/lateness.ts"
+import type { Arrival, Sighting } from "../score/lateness.ts"
 import type { GradedProject, ProjectScore, Submission } from "../score/project-score.ts"
 import { formatTime } from "../settings/times.ts"
 
@@ -86,8 +86,16 @@ export function describeOtherSubmission(submission: Submission, { points }: Grad
   }
 }
 
+/** Says why a submission needs a time. */
+export function describeDoubt({ entry }: Sighting): string {
+  return entry.isUnpushed ? "it is in the clone, but was never pushed" : "it turned up after the project closed"
+}
+
 /** Tells the instructor what became of a submission, and why. */
-export function describeStanding({ id, standing }: Submission, { outcome, best, project }: ProjectScore): string {
+export function describeStanding(
+  { id, standing, sighting }: Submission,
+  { outcome, best, project }: ProjectScore,
+): string {
   switch (standing.kind) {
     case "void":
       return `void: ${standing.reason}`
@@ -96,7 +104,7 @@ export function describeStanding({ id, standing }: Submission, { outcome, best, 
     case "not run":
       return "has not been run yet"
     case "needs a time":
-      return `would get ${formatScore(standing.verdict.score, project.points)}, but needs a time: it turned up after the project closed`
+      return `would get ${formatScore(standing.verdict.score, project.points)}, but needs a time: ${describeDoubt(sighting)}`
     case "graded":
       break
   }

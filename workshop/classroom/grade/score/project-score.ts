@@ -51,7 +51,7 @@ export interface Verdict extends Points {
 export type Standing =
   | { readonly kind: "graded"; readonly verdict: Verdict }
   | { readonly kind: "not run"; readonly run: RunId }
-  /** It may have come after the closing date, and counts only once the instructor has said when it came. */
+  /** It may have come after the closing date, or never been pushed. It counts once the instructor gives it a time. */
   | { readonly kind: "needs a time"; readonly verdict: Verdict }
   | { readonly kind: "closed" }
   | { readonly kind: "void"; readonly reason: string }
@@ -177,7 +177,9 @@ function judgeSubmission(
   const verdict = verdictOf(context, context.facts.resultsOf(run), submission.lateness)
   if (!verdict) return { ...submission, standing: { kind: "not run", run } }
 
-  const kind = needsTime(submission, project) ? "needs a time" : "graded"
+  const wasNeverPushed = [sighting, ...later].every(({ entry }) => entry.isUnpushed)
+  const isInDoubt = arrival.kind === "unknown" && (wasNeverPushed || turnedUpAfterClosing(submission, project))
+  const kind = isInDoubt ? "needs a time" : "graded"
   return { ...submission, standing: { kind, verdict } }
 }
 
@@ -192,16 +194,16 @@ function timeFor(
 }
 
 /**
- * Whether a submission without a time has turned up after the project closed, and was not in the first collection after
+ * Whether a submission has turned up after the project closed, and was not in the first collection after
  * the deadline. It may be a copy of the released solution in a later week's download, or it may have been left out of
  * the earlier download by mistake. Only the instructor can tell.
  */
-function needsTime({ arrival, deadline, sighting }: Omit<Submission, "standing">, project: GradedProject): boolean {
+function turnedUpAfterClosing({ deadline, sighting }: Omit<Submission, "standing">, project: GradedProject): boolean {
   const { closes = Infinity, due = closes } = deadline
   const firstSeen = sighting.collection.time
 
   const wasCollectedBefore = project.collections.some(({ time }) => due < time && time < firstSeen)
-  return arrival.kind === "unknown" && firstSeen > closes && wasCollectedBefore
+  return firstSeen > closes && wasCollectedBefore
 }
 
 /** Scores a submission by its results. If two runs disagree, the student gets the benefit of the doubt. */

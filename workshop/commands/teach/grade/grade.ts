@@ -5,12 +5,12 @@
 import { availableParallelism } from "node:os"
 import { resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
-import { collect } from "../../../classroom/grade/collect/collect.ts"
+import { collect, type Collected } from "../../../classroom/grade/collect/collect.ts"
 import { findSubmissions } from "../../../classroom/grade/collect/find-submissions.ts"
 import type { Source } from "../../../classroom/grade/collect/source.ts"
 import { FactStore } from "../../../classroom/grade/facts/fact-store.ts"
 import { describeProblems } from "../../../classroom/grade/out/open-questions.ts"
-import { publish, readGradebook, stateOf } from "../../../classroom/grade/publish.ts"
+import { decisionsIn, publish, readGradebook } from "../../../classroom/grade/publish.ts"
 import type { Shard } from "../../../classroom/grade/run/run-missing.ts"
 import { isCourse, openCourse } from "../../../classroom/grade/settings/course-folder.ts"
 import { requireProjects } from "../../../classroom/grade/settings/settings.ts"
@@ -23,7 +23,7 @@ import { gradeInAutograder, type AutograderOptions } from "./autograder.ts"
 import { printHistory } from "./history.ts"
 import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
 import { runSuites } from "./run-suites.ts"
-import { printCollected, printQuestion, printSummary } from "./summary.ts"
+import { printCollected, printQuestion, printSummary, type AddedCollection } from "./summary.ts"
 
 /** None of these changes a score. Whatever can is in `course.yaml`. */
 export interface GradeOptions extends AutograderOptions {
@@ -109,12 +109,15 @@ function collectInto(folder: string, { path, projects }: Request, look: Look): v
   const authors = look.work.flatMap((work) => work.authors)
   createRosterIfMissing(folder, authors, path)
 
+  printCollected(openCourse(folder).settings, look, addToCourse(folder, collected))
+}
+
+function addToCourse(folder: string, collected: readonly Collected[]): readonly AddedCollection[] {
   const store = new FactStore(folder)
-  const added = collected.map(({ collection, submissions }) => ({
+  return collected.map(({ collection, submissions }) => ({
     collection,
     added: store.addCollection(collection, submissions),
   }))
-  printCollected(openCourse(folder).settings, look, added)
 }
 
 /** @param first  the projects to run first, so that two assistants who collect different ones do not run the same */
@@ -136,22 +139,29 @@ async function runAndPublish(options: GradeOptions, first: readonly Stage[]): Pr
 
 const pollIntervalMs = 10_000
 
-/** Collects again whenever somebody has pushed, and grades again whenever the course folder has changed. */
+const commitsIn = ({ work }: Look): string => JSON.stringify(work.map(({ authors, commit }) => [authors, commit]))
+
+/** Collects again whenever somebody has pushed, and grades again whenever the instructor has edited a setting. */
 async function watch(request: Request | undefined, options: GradeOptions): Promise<never> {
   if (!request) throw new UsageError("--watch: expected a source and projects, as in: grade ../raft-course 4-5 --watch")
 
   const folder = options.course
-  const store = new FactStore(folder)
-  let collected: string | undefined
+  let previous: Look | undefined
   let published: string | undefined
 
   async function update(look: Look, request: Request): Promise<void> {
-    const commits = JSON.stringify(look.work.map(({ authors, commit }) => [authors, commit]))
-    if (commits !== collected) collectInto(folder, request, look)
-    collected = commits
+    const hasPushed = !previous || commitsIn(look) !== commitsIn(previous)
+    if (hasPushed) {
+      // Of the looks that find nothing new, only the last is kept, since it proves the most about the time of the push.
+      if (previous)
+        {addToCourse(folder, collect(previous, request.projects, { source: request.path, time: previous.time }))}
+      collectInto(folder, request, look)
+    }
+    previous = look
 
-    if (stateOf(folder, store) !== published) await runAndPublish(options, request.projects)
-    published = stateOf(folder, store)
+    const decisions = decisionsIn(folder)
+    if (hasPushed || decisions !== published) await runAndPublish(options, request.projects)
+    published = decisions
   }
 
   const first = lookAt(request, folder)

@@ -25,7 +25,7 @@ function printList(lines: readonly string[], whereIsTheRest: string): void {
   if (lines.length > maxListed) print(dim(`    and ${lines.length - maxListed} more, in ${whereIsTheRest}`))
 }
 
-interface AddedCollection {
+export interface AddedCollection {
   readonly collection: Collection
   /** How many of its submissions are new. */
   readonly added: number

@@ -10,6 +10,7 @@ import { writeFiles } from "../../../lib/files.ts"
 import { git } from "../../../lib/git.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import { expectFailure, expectSuccess } from "../../helpers/run-here.ts"
 import { cloneInto, logFile, makeHost, pushTo } from "./repositories.ts"
 
 /** The text of each student's project 4 in a source. */
@@ -41,6 +42,27 @@ describe.skipIf(process.platform === "win32")("a folder of clones", () => {
     }
 
     expect(course.scores()).toEqual(["ada 10", "ben 10"])
+  })
+
+  test("neither loses nor silently counts better work that was never pushed", async () => {
+    const folder = makeFolder()
+    cloneInto(folder, "ben", makeHost(workPassing(3)))
+    const course = new CourseFolder()
+    await course.collect(folder)
+    expect(findSubmissions(folder).work).toHaveLength(1)
+
+    writeFiles(join(folder, "ben"), [[logFile, workPassing(9)]])
+    await course.collect(folder)
+    expect(course.scores()).toEqual(["ben pending"])
+
+    const printed = await expectFailure(course.command(), "was never pushed")
+    const id = /submission: (\w+)/.exec(printed)?.[1] ?? ""
+
+    course.configure(`times: [{ submission: ${id}, student: ben, time: 2026-01-01 12:00 }]`)
+    await expectSuccess(course.command(), "3 → 9")
+
+    course.configure(`void: [{ submission: ${id}, student: ben, reason: My own edit }]`)
+    await expectSuccess(course.command(), "9 → 3")
   })
 })
 
