@@ -11,6 +11,9 @@ import { timesBetween, Stopwatch } from "../time/stopwatch.ts"
 /** CPU time in milliseconds, and memory in MiB. */
 const limits = { computed: 15_000, memory: 1024 }
 
+/** The latest call of `stopBundler`. */
+let lastStop = Promise.resolve()
+
 /**
  * Has Linux limit the bundler's memory, in case it grows too fast for `withinLimits` to notice. The limit is set on
  * this process, and the bundler inherits it. It is a soft limit, so a sandbox can set a higher one.
@@ -28,11 +31,29 @@ export async function limitBundler(): Promise<() => void> {
 }
 
 /**
- * Waits for a build. If the bundler dies, or the result is `null` (a limit was exceeded), the build fails as it would
+ * Sends a request to the bundler. If the bundler dies, a new one tries once more, because something else may have killed
+ * it, such as a system that is short of memory. The code must not get the blame for that.
+ */
+export async function retryIfKilled<T>(request: () => Promise<T>): Promise<T> {
+  const stopBefore = lastStop
+
+  try {
+    return await request()
+  } catch (error) {
+    if (!hasDied(error)) throw error
+
+    // Other requests have failed too. If one of them has already replaced the bundler, the new one must go on.
+    await (lastStop === stopBefore ? stopBundler() : lastStop)
+    return await request()
+  }
+}
+
+/**
+ * Runs a build. If the bundler dies twice, or the result is `null` (a limit was exceeded), the build fails as it would
  * for a syntax error, and the next build gets a new bundler.
  */
-export async function withCrashRecovery<T>(build: Promise<T | null>): Promise<T> {
-  const built = await build.catch(nullIfDied)
+export async function withCrashRecovery<T>(build: () => Promise<T | null>): Promise<T> {
+  const built = await retryIfKilled(build).catch(nullIfDied)
   if (built !== null) return built
 
   await stopBundler()
@@ -44,30 +65,35 @@ export async function withCrashRecovery<T>(build: Promise<T | null>): Promise<T>
  * Like `withCrashRecovery`, but also gives up at a limit. An exception in one of our plugins is rethrown, so that it is
  * not blamed on the code.
  */
-export async function withinLimits<T>(build: Promise<T>): Promise<T> {
-  const done = new AbortController()
+export async function withinLimits<T>(build: () => Promise<T>): Promise<T> {
+  async function buildUpToLimit(): Promise<T | null> {
+    const done = new AbortController()
+    try {
+      return await Promise.race([build(), limitExceeded(done.signal)])
+    } finally {
+      done.abort()
+    }
+  }
+
   try {
-    return await withCrashRecovery(Promise.race([build, limitExceeded(done.signal)]))
+    return await withCrashRecovery(buildUpToLimit)
   } catch (error) {
     const thrown: unknown = (error as Partial<BuildFailure>).errors?.[0]?.detail
     throw thrown instanceof Error ? thrown : error
-  } finally {
-    done.abort()
   }
 }
 
 /** Stops esbuild's process. The next build starts a new one. */
-async function stopBundler(): Promise<void> {
-  const { stop } = await import("esbuild")
-  await stop()
+function stopBundler(): Promise<void> {
+  lastStop = import("esbuild").then(({ stop }) => stop())
+  return lastStop
 }
 
-/**
- * Returns `null` for the error that says that esbuild's process has died, which begins with "The service". Any other
- * error is rethrown.
- */
+/** Whether an error says that esbuild's process has died. */
+const hasDied = (error: unknown): boolean => error instanceof Error && error.message.startsWith("The service")
+
 function nullIfDied(error: unknown): null {
-  if (error instanceof Error && error.message.startsWith("The service")) return null
+  if (hasDied(error)) return null
   throw error
 }
 

@@ -52,10 +52,10 @@ const enqueue = createQueue()
 export function compile(source: CodeSource, options: CompileOptions): Promise<CompileResult> {
   const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, probed, ...rest } = options
 
-  return enqueue(async () => {
+  async function buildOnce(): Promise<CompileResult> {
     const { build } = await import("esbuild") // most processes that import this module bundle nothing
     const imports = new Imports(source, rest.external)
-    const building = build({
+    const built = await build({
       ...bundleDefaults,
       ...rest,
       absWorkingDir: source.sourceRoot,
@@ -64,14 +64,18 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       write: false,
     })
 
-    const supervised = hasLimits ? withinLimits(building) : withCrashRecovery(building)
+    return { ...built, fallbacks: imports.fallbacks(built.metafile) }
+  }
+
+  return enqueue(async () => {
+    const supervised = hasLimits ? withinLimits(buildOnce) : withCrashRecovery(buildOnce)
     const built = await supervised.catch(async (error: unknown) => {
       await pointToBracket(source, firstErrorOf(error))
       throw error
     })
 
-    saveOutlines() // `imports` has parsed source files to find their exports; cache that on disk for the next command
-    return { ...built, fallbacks: imports.fallbacks(built.metafile) }
+    saveOutlines() // `Imports` has parsed source files to find their exports; cache that on disk for the next command
+    return built
   })
 }
 

@@ -1,5 +1,6 @@
 /** Parses one file into an outline: what it imports, declares and exports. */
 import type { AnyNode, ImportDeclaration, Program } from "acorn"
+import { retryIfKilled } from "./bundler-process.ts"
 import { childrenOf, nameOf } from "./syntax-tree.ts"
 
 export interface Outline {
@@ -45,7 +46,9 @@ export async function parseOutline(text: string): Promise<Outline | undefined> {
   try {
     // This removes types and unused imports, turns all exports into one list, and renames locals that hide a top-level
     // name.
-    const { code } = await transform(text, { loader: "ts", format: "esm", target: "node20", tsconfigRaw: {} })
+    const { code } = await retryIfKilled(() =>
+      transform(text, { loader: "ts", format: "esm", target: "node20", tsconfigRaw: {} }),
+    )
     return outline(parse(code, { ecmaVersion: "latest", sourceType: "module" }))
   } catch {
     return undefined
