@@ -1,8 +1,9 @@
 /** Creates temporary folders, and removes them when the process exits. */
 import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { hostname } from "node:os"
 import { join } from "node:path"
-import { writeFiles } from "./files.ts"
+import { hashFiles, writeFiles } from "./files.ts"
 import { root, stateFolder } from "./root.ts"
 
 /**
@@ -10,6 +11,9 @@ import { root, stateFolder } from "./root.ts"
  * Each has a package.json of its own, which makes `#NN-name` imports resolve within that folder.
  */
 const parentFolder = join(stateFolder, "trees")
+
+/** A folder's name ends in this and a process id. The nodes of a cluster share a clone, but not their processes. */
+const thisMachine = hashFiles([["", hostname()]]).slice(0, 6)
 
 const createdFolders: string[] = []
 process.once("exit", () => {
@@ -20,7 +24,7 @@ process.once("exit", () => {
 export function makeTempFolder(name: string): string {
   if (createdFolders.length === 0) removeAbandonedFolders()
 
-  const folder = join(parentFolder, `${name}-${randomBytes(4).toString("hex")}-${process.pid}`)
+  const folder = join(parentFolder, `${name}-${randomBytes(4).toString("hex")}-${thisMachine}-${process.pid}`)
   const { type, imports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Record<string, unknown>
   writeFiles(folder, [["package.json", JSON.stringify({ private: true, type, imports })]])
 
@@ -32,13 +36,13 @@ export function removeTempFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 }) // on Windows, a killed process may still hold a file
 }
 
-/** Removes the folders left behind by killed processes. */
+/** Removes the folders left behind by killed processes. Those of another machine may still be in use. */
 function removeAbandonedFolders(): void {
   if (!existsSync(parentFolder)) return
 
   for (const name of readdirSync(parentFolder)) {
-    const ownerPid = Number(name.split("-").at(-1))
-    if (!isRunning(ownerPid)) removeTempFolder(join(parentFolder, name))
+    const [machine, pid] = name.split("-").slice(-2)
+    if (machine === thisMachine && !isRunning(Number(pid))) removeTempFolder(join(parentFolder, name))
   }
 }
 
