@@ -9,7 +9,6 @@ jobs:
   shard:
     if: github.event.repository.private
     runs-on: ubuntu-latest
-    timeout-minutes: 240
     # A trusted submission runs outside the sandbox, so this job gets no token that could write.
     permissions:
       contents: read
@@ -35,24 +34,28 @@ jobs:
         working-directory: workshop
       - run: npx workshop grade --course ../course --shard "$SHARD"
         working-directory: workshop
+        timeout-minutes: 240
         env:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
-      # What a shard has finished is kept even if some of its submissions could not be graded.
-      - if: ${{ !cancelled() }}
-        run: git ls-files --others --exclude-standard results | tar --create --file "../shard-$SHARD.tar" --files-from -
+      # What a shard has finished is kept even if it fails, runs out of time or is cancelled.
+      - if: always()
+        run: |
+          mkdir ../new
+          git ls-files -z --others --modified --exclude-standard results |
+            xargs --null --no-run-if-empty cp --parents --target-directory ../new
         working-directory: course
-        env:
-          SHARD: ${{ matrix.shard }}
-      - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+      - if: always()
+        uses: actions/upload-artifact@v7
         with:
           name: shard-${{ matrix.shard }}
-          path: shard-*.tar
+          path: new/results
+          if-no-files-found: ignore
+          overwrite: true
           retention-days: 1
 
   merge:
     needs: shard
-    if: ${{ !cancelled() && github.event.repository.private }}
+    if: always() && github.event.repository.private
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -60,11 +63,12 @@ jobs:
       - uses: actions/checkout@v7
         with:
           path: course
-      - uses: actions/download-artifact@v4
+      # Whatever a shard has uploaded goes into results/, so it cannot change the settings or git's own files.
+      - uses: actions/download-artifact@v8
         with:
+          path: course/results
           merge-multiple: true
       - run: |
-          for shard in ../shard-*.tar; do tar --extract --file "$shard"; done
           git config user.name "Grading workflow"
           git config user.email "grading@example.invalid"
           git add --all
