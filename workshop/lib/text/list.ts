@@ -3,10 +3,12 @@
 /** A word, or something that is known by its number, such as a project. */
 type Item = string | { readonly n: number }
 
+const listFormat = new Intl.ListFormat("en-GB")
+
 /** Joins items, as in `4`, `4 and 6` or `4, 5 and 6`. */
 export function formatList(all: readonly Item[]): string {
   const words = all.map((item) => (typeof item === "string" ? item : String(item.n)))
-  return new Intl.ListFormat("en-GB").format(words)
+  return listFormat.format(words)
 }
 
 /** Joins items after a noun, as in `rule 3` or `projects 4 and 5`. */

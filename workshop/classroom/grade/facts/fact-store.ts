@@ -71,7 +71,8 @@ export class FactStore {
   }
 
   addResult(run: RunId, fact: Result): void {
-    addFile(this.#folderOf("results", run.project), nameOf(run), "json", Buffer.from(formatJson(fact)))
+    // Results are most of a course folder, and each `grade` reads them all, so they are not indented.
+    addFile(this.#folderOf("results", run.project), nameOf(run), "json", Buffer.from(`${JSON.stringify(fact)}\n`))
   }
 
   addMarking(fact: ExamMarking): void {
