@@ -1,9 +1,10 @@
 /**
- * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab, real servers, and how well `test`
- * explains a failure; `npm run bench -- search lab` runs only those two. To evaluate a change, run the benchmarks
- * before and after it, on the same machine.
+ * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab, real servers, how well `test`
+ * explains a failure, and the gradebook; `npm run bench -- search lab` runs only those two. To evaluate a change, run
+ * the benchmarks before and after it, on the same machine.
  */
 import { measureAllDiagnosis, measureDiagnosis, measureDiagnosisInStores } from "./diagnosis/diagnosis.ts"
+import { measureGradebook } from "./gradebook-speed.ts"
 import { measureHunts, measureTickets } from "./hunt-speed.ts"
 import { measureLab } from "./lab-speed.ts"
 import { measureSearch } from "./search-speed.ts"
@@ -17,6 +18,7 @@ const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
   servers: measureServers,
   snapshots: measureSnapshots,
   diagnosis: measureDiagnosis,
+  gradebook: measureGradebook,
 }
 
 /** These take too long to run unless they are asked for. */
