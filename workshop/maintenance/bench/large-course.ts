@@ -10,7 +10,7 @@ import { openCourse, settingsPath, startRoster, type Course } from "../../classr
 import { formatSuitesSetting } from "../../classroom/grade/settings/suites-version.ts"
 import type { Person } from "../../classroom/people/person.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
-import { splitRequired } from "../../course/required.ts"
+import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { hashFiles, writeAtomically } from "../../lib/files.ts"
@@ -110,12 +110,13 @@ function resultOf(stage: Stage, tests: readonly TestInfo[], student: Person, rou
 
   const broken = [...new Set(tests.flatMap(({ rules }) => rules))].filter(isBroken)
   const doesNotLoad = chance("loads", student, stage.n, round) < 0.015
-  const { optional } = splitRequired(readSpec(stage), tests)
-  const unwritten = new Set(chance("optional", student, stage.n) < 0.75 ? optional : [])
+  const spec = readSpec(stage)
+  const skipsOptional = chance("optional", student, stage.n) < 0.75
 
   function failureOf(test: TestInfo): Failure | undefined {
     if (doesNotLoad) return { kind: "load", summary: `projects/${stage.name}/index.ts:41: Expected ")" but found "{"` }
-    if (unwritten.has(test)) return { kind: "not-written", summary: "this optional part is not written yet" }
+    if (skipsOptional && isOptional(spec, test))
+      return { kind: "not-written", summary: "this optional part is not written yet" }
 
     const rule = test.rules.find((each) => broken.includes(each) && chance("shows", test.id, each) < 0.7)
     return rule === undefined ? undefined : failureFor(stage, test, rule)

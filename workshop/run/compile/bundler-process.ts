@@ -31,8 +31,8 @@ export async function limitBundler(): Promise<() => void> {
 }
 
 /**
- * Sends a request to the bundler. If the bundler dies, a new one tries once more, because something else may have killed
- * it, such as a system that is short of memory. The code must not get the blame for that.
+ * Sends a request to the bundler. If the bundler dies, a new one tries once more, because something else may have
+ * killed it, such as a system that is short of memory. The code must not get the blame for that.
  */
 export async function retryIfKilled<T>(request: () => Promise<T>): Promise<T> {
   const stopBefore = lastStop
