@@ -165,8 +165,11 @@ function judgeSubmission(
   const [sighting, ...later] = own.some(isValid) ? own.filter(isValid) : own
   if (!sighting) return undefined
 
+  // A partner is often added after the first upload, and their extension counts all the same.
+  const authors = [sighting, ...later].flatMap(({ students }) => students)
+
   const arrival = timeFor(context, id, [sighting, ...later], sighting.students)
-  const deadline = deadlineFor(context, sighting.students)
+  const deadline = deadlineFor(context, authors)
   const submission = { id, sighting, arrival, deadline, lateness: latenessOf(arrival, deadline, course.settings) }
 
   const reason = decisions.whySubmissionIsVoid(student, id) ?? decisions.whyCollectionIsVoid(sighting.collection)

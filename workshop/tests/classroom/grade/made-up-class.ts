@@ -129,7 +129,12 @@ function expectedScore({ uploads, extensions, handScores }: MadeUpClass, name: s
   const isVoid = ({ code }: Upload): boolean =>
     own.some((each) => each.code === code && each.voided === "submission" && each.authors[0] === name)
 
-  function scoreOf({ authors, code, daysLate }: Upload): number {
+  /** Uploads of the same files are one submission, which has the earliest of their times and all of their authors. */
+  function scoreOf({ code }: Upload): number {
+    const same = own.filter((each) => each.code === code)
+    const daysLate = Math.min(...same.map((each) => each.daysLate))
+    const authors = same.flatMap((each) => each.authors)
+
     const days = daysLate - Math.max(...authors.map((author) => extensions[author] ?? 0))
     if (days > closesAfterDays) return 0
 

@@ -11,6 +11,7 @@ import type { Graders } from "../../../classroom/grade/run/graders.ts"
 import { isInShard, runMissing, type Shard } from "../../../classroom/grade/run/run-missing.ts"
 import { computeGradebook, missingRuns } from "../../../classroom/grade/score/gradebook.ts"
 import { openCourse, readRoster } from "../../../classroom/grade/settings/course-folder.ts"
+import { parseStage } from "../../../course/stages.ts"
 import { filesIn, readFiles, writeFiles } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { removeTempFolder } from "../../../lib/temp-folders.ts"
@@ -167,4 +168,12 @@ async function checkHistory(madeUp: MadeUpClass, history: readonly Action[], sch
 
 test("any order, repetition, sharding, interleaving, killing and merging of runs gives the same grades.csv", async () => {
   await fc.assert(fc.asyncProperty(madeUpClass, actions, fc.scheduler(), checkHistory), { seed: 110, numRuns: 25 })
+})
+
+test("a partner's extension counts even if the same files were first collected without the partner", async () => {
+  const upload = { stage: parseStage("4"), code: 5, daysLate: 2, voided: undefined }
+  const uploads = [["ada"], ["ada", "ben"]].map((authors) => ({ ...upload, authors }))
+
+  const [grades] = await finish(makeCourse({ uploads, extensions: { ben: 2 }, handScores: {} }, "forwards"), 1)
+  expect(grades).toContain("ada,,,10,10,10")
 })
