@@ -115,8 +115,9 @@ function resultOf(stage: Stage, tests: readonly TestInfo[], student: Person, rou
 
   function failureOf(test: TestInfo): Failure | undefined {
     if (doesNotLoad) return { kind: "load", summary: `projects/${stage.name}/index.ts:41: Expected ")" but found "{"` }
-    if (skipsOptional && isOptional(spec, test))
+    if (skipsOptional && isOptional(spec, test)) {
       return { kind: "not-written", summary: "this optional part is not written yet" }
+    }
 
     const rule = test.rules.find((each) => broken.includes(each) && chance("shows", test.id, each) < 0.7)
     return rule === undefined ? undefined : failureFor(stage, test, rule)
