@@ -3,11 +3,13 @@
 /** A word, or something that is known by its number, such as a project. */
 type Item = string | { readonly n: number }
 
-const listFormat = new Intl.ListFormat("en-GB")
+/** It is made on first use, because that takes a while, and most processes never format a list. */
+let listFormat: Intl.ListFormat | undefined
 
 /** Joins items, as in `4`, `4 and 6` or `4, 5 and 6`. */
 export function formatList(all: readonly Item[]): string {
   const words = all.map((item) => (typeof item === "string" ? item : String(item.n)))
+  listFormat ??= new Intl.ListFormat("en-GB")
   return listFormat.format(words)
 }
 
