@@ -14,7 +14,7 @@ export const headings = {
 const firstName = /^(first|given) ?name$/i
 const lastName = /^(last ?name|family name|surname)$/i
 
-export interface ClassListRow {
+interface ClassListRow {
   readonly person: Person
   /** What else identifies the student, such as a login. */
   readonly otherIds: readonly string[]

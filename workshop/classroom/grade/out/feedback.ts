@@ -70,8 +70,9 @@ export function formatProjectFeedback(settings: Settings, row: Row, score: Proje
 
   const paragraphs: string[] = []
   if (outcome.kind === "set by hand") paragraphs.push(`Your instructor has set this score by hand: ${outcome.reason}\n`)
-  if (!best && !score.submissions.some((submission) => isKnownToStudent(submission, project)))
-    {paragraphs.push(`Nothing was handed in for project ${project.stage.n}.\n`)}
+  if (!best && !score.submissions.some((submission) => isKnownToStudent(submission, project))) {
+    paragraphs.push(`Nothing was handed in for project ${project.stage.n}.\n`)
+  }
   if (best) paragraphs.push(formatSummary(settings, score, best))
   paragraphs.push(...formatOtherSubmissions(settings, score))
   if (!best) return paragraphs.join("\n")

@@ -8,7 +8,7 @@ import type { Extension, SettingPath, Settings, Target } from "../settings/setti
 import type { Authors } from "./authors.ts"
 import { moves } from "./lateness.ts"
 
-export type HandScore = Settings["scores"][number]
+type HandScore = Settings["scores"][number]
 
 /** A setting, with the students that it is about. */
 type Resolved<Setting> = Setting & { readonly students: readonly Student[] }

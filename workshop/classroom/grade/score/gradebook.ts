@@ -14,7 +14,7 @@ import { Decisions } from "./decisions.ts"
 import { roundToHundredths, scoreFor } from "./points.ts"
 import { scoreProject, type GradedProject, type Outcome, type OwnSighting, type ProjectScore } from "./project-score.ts"
 
-export interface GradedExam {
+interface GradedExam {
   readonly name: string
   readonly points: number
   /** Every run of `exam mark` for it, oldest first. */

@@ -48,7 +48,7 @@ export interface Verdict extends Points {
   readonly score: number
 }
 
-export type Standing =
+type Standing =
   | { readonly kind: "graded"; readonly verdict: Verdict }
   | { readonly kind: "not run"; readonly run: RunId }
   /** It may have come after the closing date, or never been pushed. It counts once the instructor gives it a time. */
@@ -90,7 +90,7 @@ export interface ProjectScore {
   readonly remarks: readonly string[]
 }
 
-export interface ScoringContext {
+interface ScoringContext {
   readonly course: Course
   readonly facts: Facts
   readonly decisions: Decisions

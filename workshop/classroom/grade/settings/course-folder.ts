@@ -128,7 +128,7 @@ function ancestorsOf(path: string): readonly string[] {
 }
 
 /** The text of a new `course.yaml`, with every default and a comment on each. */
-export function formatDefaultSettings(): string {
+function formatDefaultSettings(): string {
   const projects = stages.map((stage) => `  ${stage.n}: { points: ${defaultPoints(stage)} }`)
 
   return readFileSync(join(root, "workshop/classroom/grade/settings/course.yaml.in"), "utf8")

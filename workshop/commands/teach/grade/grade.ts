@@ -26,7 +26,7 @@ import { runSuites } from "./run-suites.ts"
 import { printCollected, printQuestion, printSummary, type AddedCollection } from "./summary.ts"
 
 /** None of these changes a score. Whatever can is in `course.yaml`. */
-export interface GradeOptions extends AutograderOptions {
+interface GradeOptions extends AutograderOptions {
   readonly jobs?: number
   /** `false` after `--no-run`. */
   readonly run: boolean
@@ -153,8 +153,9 @@ async function watch(request: Request | undefined, options: GradeOptions): Promi
     const hasPushed = !previous || commitsIn(look) !== commitsIn(previous)
     if (hasPushed) {
       // Of the looks that find nothing new, only the last is kept, since it proves the most about the time of the push.
-      if (previous)
-        {addToCourse(folder, collect(previous, request.projects, { source: request.path, time: previous.time }))}
+      if (previous) {
+        addToCourse(folder, collect(previous, request.projects, { source: request.path, time: previous.time }))
+      }
       collectInto(folder, request, look)
     }
     previous = look
