@@ -155,6 +155,6 @@ function printRelease(folder: string, asked: readonly Stage[], added: readonly S
   print(`Nothing is committed yet. Add solutions/ and kit.json there, commit, push, and ${askStudents}`)
 
   const numbers = added.map(({ n }) => n).join()
-  const reminder = `If you grade ${formatProjects(added)}, a copy of this solution must come too late. Before you push, set "closes" in course.yaml, wait for that time, and collect once more: npx workshop grade SOURCE ${numbers}`
+  const reminder = `If you grade ${formatProjects(added)}, a copy of this solution must come too late. Before you push, make sure that its "closes" in course.yaml has passed, and that you have collected since then: npx workshop grade SOURCE ${numbers}`
   print(`\n${wrap(reminder, 0)}`)
 }

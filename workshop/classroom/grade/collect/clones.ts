@@ -9,10 +9,16 @@ import { archiveProjects, fetchInto, originOf, type Origin } from "./git-origin.
 import { readGitFile, readSubmission } from "./read-submission.ts"
 import { formatAuthors, type FoundWork, type Source } from "./source.ts"
 
-/** A clone, and the branch that is checked out in it. */
 interface Clone extends Origin {
+  /** The branch that is checked out, or `defaultBranch` if none is. */
   readonly branch: string
 }
+
+/** Git's name for the branch that a new clone of a repository would check out. */
+const defaultBranch = "HEAD"
+
+/** Only one branch is fetched, so a look proves nothing about the others, which may be classmates'. */
+const addressOf = ({ address, branch }: Clone): string => `${address}#${branch}`
 
 /**
  * Replaces the files of each clone by what its student has pushed. The clone itself is not changed.
@@ -22,36 +28,32 @@ interface Clone extends Origin {
  * @param folder  the folder that `source` was found in
  */
 export function withClonesFetched(source: Source, folder: string, scratch: string): Source {
-  const clones = distinctClones(source.work, folder)
-  if (clones.size <= source.work.length / 2) return source
+  const clones = source.work.map((found) => cloneIn(found, folder))
+  const addresses = clones.flatMap((clone) => (clone ? addressOf(clone) : []))
+  if (new Set(addresses).size <= source.work.length / 2) return source
 
-  const repository = join(scratch, "clones.git")
   const fetched: string[] = []
   const failures: string[] = []
   const line = progressLine()
 
-  const work = source.work.flatMap((found, i): FoundWork | readonly FoundWork[] => {
-    const clone = clones.get(found)
-    if (!clone) return found
+  const work = source.work.flatMap((found, i): readonly FoundWork[] => {
+    const clone = clones[i]
+    if (!clone) return [found]
+
+    // Somebody has probably pasted the wrong address, and we cannot tell whose work this is.
+    const isShared = addresses.filter((address) => address === addressOf(clone)).length > 1
+    if (isShared) return [{ ...found, doubt: "shared repository" }]
 
     line.show(() => `fetching ${i + 1} of ${source.work.length} repositories`)
-    const ref = `refs/clones/${i}`
-
-    // Only one branch is fetched, so this look proves nothing about the others, which may be classmates'.
-    const address = `${clone.address}#${clone.branch}`
-    const error = fetchInto(repository, clone, `+refs/heads/${clone.branch}:${ref}`)
-    if (error !== undefined) {
-      failures.push(`${formatAuthors(found)} (${oneLine(error)})`)
-      return { ...found, repository: address }
+    const pushed = fetchWork(clone, `refs/clones/${i}`, scratch)
+    if ("error" in pushed) {
+      failures.push(`${formatAuthors(found)} (${oneLine(pushed.error)})`)
+      return [{ ...found, repository: addressOf(clone) }]
     }
 
-    const commit = git(repository, ["rev-parse", ref])
-    const archive = archiveProjects(repository, commit, scratch)
-    if (archive === undefined) return found
-
-    fetched.push(address)
-    const pushed = { ...found, folder: archive, commit, repository: address }
-    return hasUnpushedWork(found, repository, scratch) ? [pushed, { ...found, isUnpushed: true }] : pushed
+    fetched.push(pushed.repository)
+    const unpushed: readonly FoundWork[] = hasUnpushedWork(found, scratch) ? [{ ...found, doubt: "never pushed" }] : []
+    return [{ ...found, ...pushed }, ...unpushed]
   })
   line.clear()
 
@@ -59,38 +61,53 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
   return { ...source, work, fetched, warnings: failures.length > 0 ? [...source.warnings, warning] : source.warnings }
 }
 
-/**
- * Whether a clone's files are more than a checkout of something that was pushed. Then it is either an upload after all,
- * or the instructor has tried something out in it. We cannot tell which, so its files are kept and marked.
- */
-function hasUnpushedWork(clone: FoundWork, repository: string, scratch: string): boolean {
-  const { files, commit } = readSubmission(clone, stages)
-  const wasFetched = commit !== null && tryGit(repository, ["cat-file", "-e", commit]) !== undefined
-  const archive = wasFetched ? archiveProjects(repository, commit, scratch) : undefined
-  if (archive === undefined) return true
+/** All clones are fetched into one repository, since they share the kit's history. */
+const repositoryIn = (scratch: string): string => join(scratch, "clones.git")
 
-  const committed = readSubmission({ folder: archive }, stages).files
-  return [...files].some(([path, bytes]) => committed.get(path)?.equals(bytes) !== true)
+type Fetched = Required<Pick<FoundWork, "folder" | "commit" | "repository">> | { readonly error: string }
+
+/**
+ * Fetches the branch that is checked out. If that is not a pushed branch with projects, as when the instructor has
+ * switched to `feedback`, it fetches the default branch.
+ */
+function fetchWork(clone: Clone, ref: string, scratch: string): Fetched {
+  const repository = repositoryIn(scratch)
+
+  function fetchBranch(branch: string): Fetched {
+    const error = fetchInto(repository, clone, `+${branch === defaultBranch ? branch : `refs/heads/${branch}`}:${ref}`)
+    if (error !== undefined) return { error }
+
+    const commit = git(repository, ["rev-parse", ref])
+    const folder = archiveProjects(repository, commit, scratch)
+    if (folder === undefined) return { error: "it has no folder projects/" }
+    return { folder, commit, repository: addressOf({ ...clone, branch }) }
+  }
+
+  const checkedOut = fetchBranch(clone.branch)
+  return "error" in checkedOut && clone.branch !== defaultBranch ? fetchBranch(defaultBranch) : checkedOut
 }
 
-/** Finds the work that is a clone of a branch which no other clone has. */
-function distinctClones(work: readonly FoundWork[], folder: string): ReadonlyMap<FoundWork, Clone> {
-  const all = work.flatMap((found) => {
-    const clone = cloneIn(found, folder)
-    return clone ? [{ found, clone }] : []
-  })
+/**
+ * Whether a clone's files are more than a checkout of something that was pushed. Then it is either an upload after all,
+ * or the instructor has tried something out in it.
+ */
+function hasUnpushedWork(clone: FoundWork, scratch: string): boolean {
+  const repository = repositoryIn(scratch)
+  const { files, commit } = readSubmission(clone, stages)
 
-  const isSame = (a: Clone, b: Clone): boolean => a.address === b.address && a.branch === b.branch
-  const distinct = all.filter((one) => !all.some((other) => other !== one && isSame(one.clone, other.clone)))
-  return new Map(distinct.map(({ found, clone }) => [found, clone]))
+  const wasFetched = commit !== null && tryGit(repository, ["cat-file", "-e", commit]) !== undefined
+  const archive = wasFetched ? archiveProjects(repository, commit, scratch) : undefined
+  const committed = archive === undefined ? undefined : readSubmission({ folder: archive }, stages).files
+
+  return [...files].some(([path, bytes]) => committed?.get(path)?.equals(bytes) !== true)
 }
 
 function cloneIn({ authors, folder: path }: FoundWork, folder: string): Clone | undefined {
   // What a platform has named, or what was unpacked from an archive, is an upload.
   const isUpload = authors.some(({ id, email }) => id !== null || email !== null) || dirname(path) !== resolve(folder)
-  if (isUpload) return undefined
+  const origin = isUpload ? undefined : originOf(path, realpathSync(folder))
+  if (!origin) return undefined
 
   const branch = /^ref: refs\/heads\/(\w[\w./-]*)$/.exec(readGitFile(join(path, ".git/HEAD")))?.[1]
-  const origin = branch === undefined ? undefined : originOf(path, realpathSync(folder))
-  return origin && branch !== undefined ? { ...origin, branch } : undefined
+  return { ...origin, branch: branch ?? defaultBranch }
 }

@@ -76,6 +76,6 @@ function toEntry(found: FoundWork, { commit, remarks }: SubmittedFiles, submissi
   const earlier = found.countedBefore?.filter((before) => before.submission === submission) ?? []
   const time = found.time === undefined ? null : Math.min(found.time, ...earlier.map((before) => before.time))
 
-  const { authors, repository = null, isUnpushed } = found
-  return { authors, submission, time, commit, repository, isUnpushed, remarks }
+  const { authors, repository = null, doubt } = found
+  return { authors, submission, time, commit, repository, doubt, remarks }
 }

@@ -6,9 +6,9 @@ import { copyFileSync, cpSync, existsSync, mkdtempSync, statSync, symlinkSync } 
 import { basename, join, resolve } from "node:path"
 import { folder as folderOf, stages } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { formatList, oneLine, messageOf } from "../../../lib/text/style.ts"
+import { oneLine, messageOf } from "../../../lib/text/style.ts"
 import { makeTempFolder } from "../../../lib/temp-folders.ts"
-import { formatPerson, moodleId, type Person } from "../../people/person.ts"
+import { moodleId } from "../../people/person.ts"
 import { findInBranches } from "./branches.ts"
 import { withClonesFetched } from "./clones.ts"
 import { exportMetadata, findInExport } from "./gradescope.ts"
@@ -166,19 +166,16 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Source {
     copyFileSync(source, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")))
   }
 
-  const work = [...people.values()].map(({ student, id, folder }) => ({ authors: [toAuthor(student, id)], folder }))
-  return { work, skipped, fetched: [], warnings: describeCanvasLate(entries.map(([name]) => name)) }
+  const lateIds = entries.flatMap(([name]) => (isMarkedLate(name) ? parseName(name).id : []))
+  const work = [...people.values()].map(({ student, id, folder }): FoundWork => {
+    const authors = [{ student: oneLine(student), id, email: null }]
+    return { authors, folder, doubt: lateIds.includes(id) ? "marked late" : undefined }
+  })
+  return { work, skipped, fetched: [], warnings: [] }
 }
 
-const toAuthor = (name: string, id: string | null): Person => ({ student: oneLine(name), id, email: null })
-
-/** Returns a warning that names the students whose files Canvas has marked with `_late`. */
-function describeCanvasLate(names: readonly string[]): readonly string[] {
-  const late = names.filter((name) => canvasName.exec(name)?.groups?.late !== undefined).map(parseName)
-  const who = new Set(late.map(({ student, id }) => formatPerson(toAuthor(student, id))))
-  if (who.size === 0) return []
-  return [`Canvas says that these were late, but not how late: ${formatList([...who])}`]
-}
+/** Canvas says in a file's name that it was late, but not how late. */
+const isMarkedLate = (name: string): boolean => canvasName.exec(name)?.groups?.late !== undefined
 
 /** Returns a path to the same file that is valid UTF-8. */
 function linkTo(path: Buffer): string {

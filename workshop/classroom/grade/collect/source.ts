@@ -1,6 +1,11 @@
 /** What a look at a source finds, whether that is a platform's download, a folder or a git repository. */
 import { formatPerson, type Person } from "../../people/person.ts"
 
+/** The reasons why work must not simply count as its author's, and as on time. The instructor then has to decide. */
+export const doubts = ["never pushed", "shared repository", "marked late"] as const
+
+export type Doubt = (typeof doubts)[number]
+
 /** A submission that counted for a project in one of a student's earlier uploads to Gradescope. */
 export interface CountedBefore {
   readonly project: number
@@ -24,8 +29,7 @@ export interface FoundWork {
   readonly commit?: string
   /** The address of the repository that the work is from. */
   readonly repository?: string
-  /** Whether this is what a clone has on disk, and is not in the repository that it was cloned from. */
-  readonly isUnpushed?: true
+  readonly doubt?: Doubt | undefined
 }
 
 export interface Source {

@@ -4,6 +4,7 @@
  */
 import * as z from "zod"
 import { person } from "../../people/person.ts"
+import { doubts } from "../collect/source.ts"
 import { testRecord } from "../run/test-records.ts"
 
 /** What a collection found for one student, or for a pair. */
@@ -17,8 +18,7 @@ const entry = z.object({
   commit: z.string().nullable(),
   /** The address of the git repository that the work is from, if any. For a clone, it ends in `#branch`. */
   repository: z.string().nullable(),
-  /** Whether it was found only in the files of a clone, so that it may not be the student's. */
-  isUnpushed: z.literal(true).optional(),
+  doubt: z.enum(doubts).optional(),
   /** Notes on the files for the feedback, such as which were ignored and why. */
   remarks: z.array(z.string()).readonly(),
 })

@@ -7,7 +7,10 @@ import { join } from "node:path"
 import { writeAtomically } from "../../../lib/files.ts"
 import { formatCsv, parseCsv, readText } from "../../csv.ts"
 import { formatPerson } from "../../people/person.ts"
-import { identityColumns } from "./grades-csv.ts"
+import type { Gradebook } from "../score/gradebook.ts"
+import { formatTime } from "../settings/times.ts"
+import { formatGrades, identityColumns } from "./grades-csv.ts"
+import { describeBriefly } from "./sentences.ts"
 
 export interface ScoreChange {
   readonly student: string
@@ -16,6 +19,8 @@ export interface ScoreChange {
   readonly before: string
   /** `removed` if the student or the project is no longer in the gradebook. */
   readonly after: string
+  /** What the new score comes from, so that the instructor can see whether an edit did what they meant. */
+  readonly note: string
 }
 
 export const changesFile = "changes.csv"
@@ -63,28 +68,34 @@ function lastKnownScores(out: string): Scores {
   return known
 }
 
-/**
- * Compares new scores with those in `out`, and appends the changes to `changes.csv` there.
- * @param grades  the text of the new `grades.csv`
- * @param when  the time to write beside each change
- */
-export function recordChanges(out: string, grades: string, when: string): readonly ScoreChange[] {
-  const now = scoresIn(grades)
+function noteOn({ rows }: Gradebook, student: string, column: string): string {
+  const row = rows.find((each) => formatPerson(each.student) === student)
+  const score = row?.projects.find(({ project }) => `project ${project.stage.n}` === column)
+  return score ? describeBriefly(score) : ""
+}
+
+/** Compares a gradebook with the scores in `out`, and appends the changes to `changes.csv` there. */
+export function recordChanges(out: string, gradebook: Gradebook): readonly ScoreChange[] {
+  const now = scoresIn(formatGrades(gradebook))
   const changes: ScoreChange[] = []
   const stillPending: (readonly string[])[] = []
 
   for (const [key, [student, column, before]] of lastKnownScores(out)) {
     const after = now.get(key)?.[2] || "removed"
-    if (after === "pending") stillPending.push([student, column, before])
-    else if (after !== before) changes.push({ student, column, before, after })
+    if (after === "pending") {
+      stillPending.push([student, column, before])
+    } else if (after !== before) {
+      changes.push({ student, column, before, after, note: noteOn(gradebook, student, column) })
+    }
   }
 
   writeAtomically(join(out, beforePendingFile), formatCsv(stillPending))
   if (changes.length === 0) return []
 
   const file = join(out, changesFile)
-  const heading = existsSync(file) ? [] : [["time", "student", "column", "before", "after"]]
-  const lines = changes.map(({ student, column, before, after }) => [when, student, column, before, after])
+  const heading = existsSync(file) ? [] : [["time", "student", "column", "before", "after", "note"]]
+  const when = formatTime(Date.now(), gradebook.settings.timeZone)
+  const lines = changes.map(({ student, column, before, after, note }) => [when, student, column, before, after, note])
   appendFileSync(file, formatCsv([...heading, ...lines]))
   return changes
 }

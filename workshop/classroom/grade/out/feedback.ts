@@ -50,7 +50,7 @@ export function formatOverview({ settings, totalPoints }: Gradebook, row: Row): 
 function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines: number): readonly string[] {
   const { outcome, best } = score
   const heading = `**${formatHeading(score)}**`
-  if (outcome.kind === "pending") return [`- ${heading}. It has not been graded yet.`]
+  if (outcome.kind === "pending") return [`- ${heading}. Your instructor has yet to settle this score.`]
   if (outcome.kind === "set by hand") return [`- ${heading}, set by hand.`]
   if (!best) return [`- ${heading}. Nothing that counts was handed in.`]
 
@@ -65,7 +65,7 @@ function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines
 export function formatProjectFeedback(settings: Settings, row: Row, score: ProjectScore): string {
   const { outcome, best, project } = score
   if (outcome.kind === "pending") {
-    return "This project has no score yet. Your instructor can see what it is waiting for.\n"
+    return "This score is waiting for a test run, or for a decision by your instructor. Nothing that you handed in is lost.\n"
   }
 
   const paragraphs: string[] = []
@@ -99,9 +99,10 @@ function formatSummary({ timeZone }: Settings, { project }: ProjectScore, best: 
 /** `--watch` can collect dozens of versions, and a student only wonders about the recent ones. */
 const maxOtherSubmissions = 3
 
-/** A void collection or an edit in a clone is the instructor's slip, and would only puzzle the student. */
+/** A void collection or a doubtful clone is the instructor's slip, and would only puzzle the student. */
 function isKnownToStudent({ sighting }: Submission, { collections }: GradedProject): boolean {
-  return !sighting.entry.isUnpushed && collections.includes(sighting.collection)
+  const isSlip = sighting.entry.doubt === "never pushed" || sighting.entry.doubt === "shared repository"
+  return !isSlip && collections.includes(sighting.collection)
 }
 
 /** Lists the submissions that are newer than the one that counts, since a student expects the newest to count. */

@@ -8,7 +8,7 @@ import type { Student } from "../../people/roster.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import type { ProjectScore, Submission } from "../score/project-score.ts"
-import { describeDoubt } from "./sentences.ts"
+import { doubtDescriptions } from "./sentences.ts"
 
 export interface OpenQuestion {
   /** What is the matter, and what to do. */
@@ -37,7 +37,7 @@ const quoteStudent = ({ student, id, email }: Student): string => JSON.stringify
 export function openQuestions(gradebook: Gradebook, problems: readonly RunProblem[]): readonly OpenQuestion[] {
   const questions = [
     aboutUnknownAuthors(gradebook),
-    aboutTimes(gradebook),
+    aboutDoubts(gradebook),
     ...describeProblems(gradebook, problems),
     aboutUntried(gradebook, problems),
   ]
@@ -46,25 +46,23 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
 
 export function aboutUnknownAuthors({ unknownAuthors }: Gradebook): OpenQuestion {
   return {
-    text: 'The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or under "aliases" or "ignored" in course.yaml. Until then, students who seem to have handed in nothing are pending.',
+    text: 'The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or copy these names to "aliases" or "ignored" in course.yaml. Until then, students who seem to have handed in nothing are pending.',
     cases: unknownAuthors.map((author) => JSON.stringify(formatPerson(author))),
   }
 }
 
-function aboutTimes(gradebook: Gradebook): OpenQuestion {
-  const waiting = allSubmissions(gradebook).filter(
-    ({ standing, score }) =>
-      standing.kind === "needs a time" &&
-      score.outcome.kind === "pending" &&
-      standing.verdict.score > (score.best?.verdict.score ?? 0),
-  )
+function aboutDoubts(gradebook: Gradebook): OpenQuestion {
+  const cases = allSubmissions(gradebook).flatMap(({ id, student, sighting, standing, score }) => {
+    if (standing.kind !== "in doubt" || score.outcome.kind !== "pending") return []
+    if (standing.verdict.score <= (score.best?.verdict.score ?? 0)) return []
+
+    const why = `collection ${sighting.collection.id}: ${doubtDescriptions[standing.doubt]}`
+    return `- { submission: ${id}, student: ${quoteStudent(student)}, … } # ${why}`
+  })
 
   return {
-    text: 'These submissions would raise a score, but it is not clear that they were handed in on time. In course.yaml, put each one or its whole collection under "times", with a time, or under "void", with a reason.',
-    cases: waiting.map(
-      ({ id, student, sighting }) =>
-        `- { submission: ${id}, student: ${quoteStudent(student)}, … } # collection ${sighting.collection.id}: ${describeDoubt(sighting)}`,
-    ),
+    text: 'These submissions would raise a score, and wait for your decision. To let one count, put it under "times" in course.yaml, with the time at which it came. Otherwise, put it or its collection under "void", with a reason.',
+    cases,
   }
 }
 

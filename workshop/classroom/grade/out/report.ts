@@ -89,8 +89,8 @@ function stuckView(gradebook: Gradebook): Markup {
   if (sections.length === 0) return html`<p>Nobody fails a required test in code that they have written.</p>`
 
   return html`<p class="soft">
-      One mistake fails many tests, so each is counted under the first test that shows it. Open a line to see the rule
-      and the students.
+      Failures that break the same rule are counted once, under the first test that shows them. Open a line to see the
+      rule and the students.
     </p>
     ${sections}`
 }
@@ -168,7 +168,8 @@ function collectionsView({ collections, settings }: Gradebook): Markup {
   )
 
   return html`<p class="soft">
-      A collection is one look at a source, for one project. Its id begins with the project's number.
+      A collection is one look at a source, for one project. Its id begins with the project's number, and is the same
+      whenever the same work is found.
     </p>
     <div class="scroll" tabindex="0" role="region" aria-labelledby="collections">
       <table class="list">

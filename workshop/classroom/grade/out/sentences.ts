@@ -3,8 +3,8 @@ import { isComplete } from "../../../course/required.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
-import type { Arrival, Sighting } from "../score/lateness.ts"
-import type { GradedProject, ProjectScore, Submission } from "../score/project-score.ts"
+import type { Arrival } from "../score/lateness.ts"
+import type { GradedProject, ProjectScore, ReasonToDecide, Submission } from "../score/project-score.ts"
 import { formatTime } from "../settings/times.ts"
 
 export const formatProjectHeading = ({ n, title }: Stage): string => `${n} ${title}`
@@ -75,7 +75,7 @@ export function describeOtherSubmission(submission: Submission, { points }: Grad
 
   switch (standing.kind) {
     case "graded":
-    case "needs a time":
+    case "in doubt":
       return `${name} would get ${formatScore(standing.verdict.score, points)}${lateness.penaltyPercent > 0 ? " after its late penalty" : ""}.`
     case "not run":
       return `${name} has not been graded.`
@@ -86,16 +86,15 @@ export function describeOtherSubmission(submission: Submission, { points }: Grad
   }
 }
 
-/** Says why a submission needs a time. */
-export function describeDoubt({ entry }: Sighting): string {
-  return entry.isUnpushed ? "it is in the clone, but was never pushed" : "it turned up after the project closed"
+export const doubtDescriptions: Readonly<Record<ReasonToDecide, string>> = {
+  "never pushed": "it is in the clone, but was never pushed",
+  "shared repository": "another student's clone is of the same repository",
+  "marked late": "Canvas says that it was late, but not how late",
+  "after closing": "it turned up after the project closed",
 }
 
 /** Tells the instructor what became of a submission, and why. */
-export function describeStanding(
-  { id, standing, sighting }: Submission,
-  { outcome, best, project }: ProjectScore,
-): string {
+export function describeStanding({ id, standing }: Submission, { outcome, best, project }: ProjectScore): string {
   switch (standing.kind) {
     case "void":
       return `void: ${standing.reason}`
@@ -103,8 +102,8 @@ export function describeStanding(
       return "does not count: it came after the project closed"
     case "not run":
       return "has not been run yet"
-    case "needs a time":
-      return `would get ${formatScore(standing.verdict.score, project.points)}, but needs a time: ${describeDoubt(sighting)}`
+    case "in doubt":
+      return `would get ${formatScore(standing.verdict.score, project.points)}, but waits for your decision: ${doubtDescriptions[standing.doubt]}`
     case "graded":
       break
   }
@@ -115,4 +114,13 @@ export function describeStanding(
   return outcome.kind === "pending"
     ? `${score}, the best so far`
     : `${score}, which counts: it is the best after any late penalty`
+}
+
+/** Says in a few words what a score comes from, as in `unsafe, 2 days late`. */
+export function describeBriefly(score: ProjectScore): string {
+  const { outcome, best, deadline } = score
+  if (outcome.kind !== "scored" || !best || deadline.due === undefined) return stateOf(score)
+
+  const { days } = best.lateness
+  return `${stateOf(score)}, ${days === 0 ? "on time" : `${count(days, "day")} late`}`
 }

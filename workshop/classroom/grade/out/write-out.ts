@@ -2,9 +2,9 @@
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../../../lib/files.ts"
+import type { Student } from "../../people/roster.ts"
 import type { RunProblem } from "../run/run-missing.ts"
-import type { Gradebook, Row } from "../score/gradebook.ts"
-import { formatTime } from "../settings/times.ts"
+import type { Gradebook } from "../score/gradebook.ts"
 import { recordChanges, type ScoreChange } from "./changes.ts"
 import { formatFeedback } from "./feedback.ts"
 import { formatForCanvas, formatForMoodle, formatGrades } from "./grades-csv.ts"
@@ -21,11 +21,10 @@ export interface OutOptions {
 
 /** @returns the scores that differ from those that were in the folder */
 export function writeOut(out: string, gradebook: Gradebook, options: OutOptions): readonly ScoreChange[] {
-  const grades = formatGrades(gradebook)
-  const changes = recordChanges(out, grades, formatTime(Date.now(), gradebook.settings.timeZone))
+  const changes = recordChanges(out, gradebook)
 
   // A spreadsheet then opens the file as read-only, before anybody has typed a correction into it.
-  writeAtomically(join(out, "grades.csv"), grades)
+  writeAtomically(join(out, "grades.csv"), formatGrades(gradebook))
   chmodSync(join(out, "grades.csv"), 0o444)
 
   const files = filesFor(gradebook, options)
@@ -43,7 +42,7 @@ function filesFor(gradebook: Gradebook, { problems, isLive }: OutOptions): Reado
   const files = new Map([
     ["report.html", formatReportPage(gradebook, problems, isLive)],
     ["addresses.tsv", addresses.join("")],
-    ["clones.tsv", gradebook.rows.map(formatClone).join("")],
+    ["clones.tsv", formatClones(gradebook)],
     [historyStylesPath, pageStyles()],
     ...formatForMoodle(gradebook),
   ])
@@ -61,17 +60,19 @@ function filesFor(gradebook: Gradebook, { problems, isLive }: OutOptions): Reado
 }
 
 /**
- * Tells `push.sh` which clone a student's latest work came from. A team's repository gets nothing, since each member's
- * feedback is their own.
+ * Tells `push.sh` which clone each student was last collected from. A team's repository gets nothing, since each
+ * member's feedback is their own.
  */
-function formatClone({ student, projects }: Row): string {
-  const submissions = projects.flatMap((score) => score.submissions).filter(({ standing }) => standing.kind !== "void")
-  const sightings = submissions
-    .map(({ sighting }) => sighting)
-    .toSorted((a, b) => a.collection.time - b.collection.time)
+function formatClones({ collections, authors }: Gradebook): string {
+  const entries = collections.filter(({ voidReason }) => voidReason === undefined).flatMap((each) => each.entries)
+  const lines = new Map<Student, string>()
 
-  const latest = sightings.findLast(({ entry, students }) => entry.repository !== null && students.length === 1)
-  return latest ? `${student.folderName}\t${latest.entry.authors[0]?.student ?? ""}\n` : ""
+  for (const author of entries.filter(({ repository }) => repository !== null).flatMap((entry) => entry.authors)) {
+    const [student, ...others] = authors.studentsOf(author) ?? []
+    if (student && others.length === 0) lines.set(student, `${student.folderName}\t${author.student}\n`)
+  }
+
+  return [...lines.values()].join("")
 }
 
 /** Removes what we wrote earlier and would not write now, so that nobody sends or uploads old scores. */

@@ -3,8 +3,9 @@
  * an error, because whoever wrote it believes that it has one.
  */
 import type { Student } from "../../people/roster.ts"
-import type { Collection, Facts } from "../facts/facts.ts"
+import type { Collection, Entry, Facts } from "../facts/facts.ts"
 import type { Extension, SettingPath, Settings, Target } from "../settings/settings.ts"
+import { formatTime } from "../settings/times.ts"
 import type { Authors } from "./authors.ts"
 import { moves } from "./lateness.ts"
 
@@ -34,6 +35,7 @@ export class Decisions {
     this.#void = settings.void.map((each, i) => this.#resolveTarget(each, ["void", i]))
     this.#times = settings.times.map((each, i) => this.#resolveTarget(each, ["times", i]))
 
+    for (const [i, each] of this.#times.entries()) this.#refuseImpossibleTime(each, ["times", i, "time"])
     for (const [i, id] of settings.trusted.entries()) this.#requireSubmission(id, ["trusted", i])
     this.#refuseRepeats("scores", this.#scores, ({ project, exam }) => [project, exam])
     this.#refuseRepeats("times", this.#times, ({ collection, submission }) => [collection, submission])
@@ -76,7 +78,12 @@ export class Decisions {
     const isMoved = (project: number | string): boolean => moves(extension, Number(project), this.#settings)
 
     const hasEffect = extension.projects ? extension.projects.every(isMoved) : Object.keys(projects).some(isMoved)
-    if (!hasEffect) throw errorAt(path, 'this extension has no effect; expected an earlier "due" for its projects')
+    if (!hasEffect) {
+      throw errorAt(
+        path,
+        'this extension has no effect; its projects must have a "due" or "closes", and "until" must be after that',
+      )
+    }
 
     return { ...extension, students: this.#authors.named(extension.student, [...path, "student"]) }
   }
@@ -113,6 +120,19 @@ export class Decisions {
       throw errorAt([...path, "submission"], `${student} has not handed in ${submission}; see grade --history`)
     }
     return { ...setting, students }
+  }
+
+  /** Work cannot have been handed in after we collected it, so such a time has a typing error. */
+  #refuseImpossibleTime(setting: Resolved<Settings["times"][number]>, path: SettingPath): void {
+    const { errorAt, timeZone } = this.#settings
+    const hasIt = ({ submission, authors }: Entry): boolean =>
+      submission === setting.submission &&
+      authors.some((author) => this.#authors.studentsOf(author)?.some((student) => setting.students.includes(student)))
+
+    const first = this.#facts.collections.find(({ id, entries }) => id === setting.collection || entries.some(hasIt))
+    if (first && setting.time > first.time) {
+      throw errorAt(path, `expected a time before ${formatTime(first.time, timeZone)}, when this work was collected`)
+    }
   }
 
   /** @returns the students who have handed in the submission */

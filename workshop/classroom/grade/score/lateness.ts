@@ -54,11 +54,11 @@ export interface Sighting {
 }
 
 /** All sightings of one student's submission, oldest first. */
-export type Sightings = readonly [Sighting, ...Sighting[]]
+type Sightings = readonly [Sighting, ...Sighting[]]
 
 /**
  * Says what the facts prove about a submission's time.
- * @param collections  all collections of the project that count, oldest first
+ * @param collections  all collections, oldest first
  */
 export function arrivalOf(sightings: Sightings, collections: readonly Collection[]): Arrival {
   // If we had the work before the platform's time, that is only the time at which it was handed in once more.
@@ -70,7 +70,10 @@ export function arrivalOf(sightings: Sightings, collections: readonly Collection
   const [first] = sightings
   const repositories = sightings.flatMap(({ entry }) => entry.repository ?? [])
   const lastWithout = collections.findLast(
-    ({ time, fetched }) => time < first.collection.time && repositories.some((address) => fetched.includes(address)),
+    ({ project, time, fetched }) =>
+      project === first.collection.project &&
+      time < first.collection.time &&
+      repositories.some((address) => fetched.includes(address)),
   )
   return lastWithout ? { kind: "after", time: lastWithout.time } : { kind: "unknown" }
 }

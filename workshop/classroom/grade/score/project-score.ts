@@ -4,6 +4,7 @@
  */
 import type { Stage } from "../../../course/stages.ts"
 import type { Student } from "../../people/roster.ts"
+import type { Doubt } from "../collect/source.ts"
 import type { Collection, Facts, Result, RunId } from "../facts/facts.ts"
 import { runIdFor } from "../run/run-id.ts"
 import type { TestRecord } from "../run/test-records.ts"
@@ -19,7 +20,6 @@ import {
   type Deadline,
   type Lateness,
   type Sighting,
-  type Sightings,
 } from "./lateness.ts"
 import { pointsFor, scoreFor, type Points } from "./points.ts"
 
@@ -48,11 +48,13 @@ export interface Verdict extends Points {
   readonly score: number
 }
 
+export type ReasonToDecide = Doubt | "after closing"
+
 type Standing =
   | { readonly kind: "graded"; readonly verdict: Verdict }
   | { readonly kind: "not run"; readonly run: RunId }
-  /** It may have come after the closing date, or never been pushed. It counts once the instructor gives it a time. */
-  | { readonly kind: "needs a time"; readonly verdict: Verdict }
+  /** It counts once the instructor has given it a time. */
+  | { readonly kind: "in doubt"; readonly verdict: Verdict; readonly doubt: ReasonToDecide }
   | { readonly kind: "closed" }
   | { readonly kind: "void"; readonly reason: string }
 
@@ -132,7 +134,7 @@ function outcomeOf(
   bestScore: number | undefined,
 ): Outcome {
   const mayBeBetter = ({ standing }: Submission): boolean =>
-    standing.kind === "not run" || (standing.kind === "needs a time" && standing.verdict.score > (bestScore ?? 0))
+    standing.kind === "not run" || (standing.kind === "in doubt" && standing.verdict.score > (bestScore ?? 0))
 
   if (submissions.some(mayBeBetter)) return { kind: "pending" }
   if (bestScore !== undefined) return { kind: "scored", score: bestScore }
@@ -160,15 +162,23 @@ function judgeSubmission(
   const { course, decisions, project } = context
   const isValid = ({ collection }: Sighting): boolean => project.collections.includes(collection)
 
-  // A void collection is treated as if it had never happened. It is only listed, for a submission that no other has.
-  const own = all.filter(({ entry }) => entry.submission === id)
-  const [sighting, ...later] = own.some(isValid) ? own.filter(isValid) : own
-  if (!sighting) return undefined
+  const [first, ...later] = all.filter(({ entry }) => entry.submission === id)
+  if (!first) return undefined
+
+  // A submission that only void collections have is still listed.
+  const sightings = [first, ...later].filter(isValid)
+  const [sighting = first] = sightings
 
   // A partner is often added after the first upload, and their extension counts all the same.
-  const authors = [sighting, ...later].flatMap(({ students }) => students)
+  const authors = [sighting, ...sightings].flatMap(({ students }) => students)
 
-  const arrival = timeFor(context, id, [sighting, ...later], sighting.students)
+  // What a look has proved about a time stays true, even if the work that it found is void.
+  const time = decisions.timeOf(authors, id, sighting.collection)
+  const arrival: Arrival =
+    time === undefined
+      ? arrivalOf([first, ...later], context.facts.collections)
+      : { kind: "exact", time, by: "instructor" }
+
   const deadline = deadlineFor(context, authors)
   const submission = { id, sighting, arrival, deadline, lateness: latenessOf(arrival, deadline, course.settings) }
 
@@ -180,20 +190,30 @@ function judgeSubmission(
   const verdict = verdictOf(context, context.facts.resultsOf(run), submission.lateness)
   if (!verdict) return { ...submission, standing: { kind: "not run", run } }
 
-  const wasNeverPushed = [sighting, ...later].every(({ entry }) => entry.isUnpushed)
-  const isInDoubt = arrival.kind === "unknown" && (wasNeverPushed || turnedUpAfterClosing(submission, project))
-  const kind = isInDoubt ? "needs a time" : "graded"
-  return { ...submission, standing: { kind, verdict } }
+  const doubt = doubtAbout(submission, sightings, project)
+  return { ...submission, standing: doubt ? { kind: "in doubt", verdict, doubt } : { kind: "graded", verdict } }
 }
 
-function timeFor(
-  { decisions, project }: ScoringContext,
-  id: string,
-  sightings: Sightings,
-  authors: readonly Student[],
-): Arrival {
-  const time = decisions.timeOf(authors, id, sightings[0].collection)
-  return time === undefined ? arrivalOf(sightings, project.collections) : { kind: "exact", time, by: "instructor" }
+/** Says why the instructor has to decide about a submission, if so. A time settles every doubt. */
+function doubtAbout(
+  submission: Omit<Submission, "standing">,
+  sightings: readonly Sighting[],
+  project: GradedProject,
+): ReasonToDecide | undefined {
+  const { arrival, deadline, sighting } = submission
+  if (arrival.kind === "exact") return undefined
+
+  const { doubt } = sighting.entry
+  const hasDeadline = (deadline.due ?? deadline.closes) !== undefined
+  if (doubt === "marked late" && hasDeadline) return doubt
+
+  // Work from a doubtful clone is cleared as soon as it is also found in a proper place.
+  const isOnlyInDoubtfulClones = sightings.every(
+    ({ entry }) => entry.doubt !== undefined && entry.doubt !== "marked late",
+  )
+  if (isOnlyInDoubtfulClones) return doubt
+
+  return arrival.kind === "unknown" && turnedUpAfterClosing(submission, project) ? "after closing" : undefined
 }
 
 /**

@@ -137,11 +137,19 @@ function formatDefaultSettings(): string {
     .replace("PROJECTS", projects.join("\n"))
 }
 
+const gitAttributes = `# A fact's name has its checksum, so git must not change line endings.
+* -text
+
+# When two assistants each add a line, git keeps both. If the lines contradict each other, grade says so.
+/${courseFiles.settings} merge=union
+/${courseFiles.roster} merge=union
+`
+
 /** Writes the default settings, and what git needs if the folder becomes a repository. */
 export function createCourse(folder: string): void {
   const files = {
     ".gitignore": `/${courseFiles.out}\n*.tmp\n`,
-    ".gitattributes": "* -text\n", // a fact's name has its checksum, so git must not change line endings
+    ".gitattributes": gitAttributes,
     [courseFiles.settings]: formatDefaultSettings(),
   }
 

@@ -1,5 +1,5 @@
 /** The settings in `course.yaml`: their format, their defaults, and errors that name the line of a wrong one. */
-import { isMap, isNode, isScalar, LineCounter, parseDocument, type Document } from "yaml"
+import { isMap, isNode, isScalar, LineCounter, parseDocument, type Document, type YAMLError } from "yaml"
 import * as z from "zod"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { formatList } from "../../../lib/text/style.ts"
@@ -160,7 +160,7 @@ export function parseSettings(file: string, yaml: string): Settings {
     new UsageError(`${file}:${lineCounter.linePos(offset).line}: ${problem}`)
 
   const [syntaxError] = document.errors
-  if (syntaxError) throw errorAtOffset(syntaxError.pos[0], `this is not valid YAML: ${syntaxError.message}`)
+  if (syntaxError) throw errorAtOffset(syntaxError.pos[0], describeSyntaxError(syntaxError, yaml))
 
   function errorAt(path: SettingPath, problem: string): UsageError {
     const name = path.findLast((key) => typeof key === "string")
@@ -181,6 +181,13 @@ export function parseSettings(file: string, yaml: string): Settings {
   // The other times can only be read once the time zone is known.
   const zone = parse(z.object({ timeZone }, "expected settings such as timeZone: Europe/Berlin")).timeZone
   return { ...parse(schemaFor(zone)), errorAt }
+}
+
+function describeSyntaxError({ code, message, pos }: YAMLError, yaml: string): string {
+  if (code !== "DUPLICATE_KEY") return `this is not valid YAML: ${message}`
+
+  const key = /^[^:]*/.exec(yaml.slice(pos[0]))?.[0] ?? ""
+  return `"${key}" is set twice; put everything under one of them`
 }
 
 /** The position of a setting in the text, or of the nearest setting around it if it is missing. */

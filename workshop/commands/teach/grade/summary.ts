@@ -66,10 +66,10 @@ export function printCollected(settings: Settings, source: Source, all: readonly
   }
 }
 
-/** Whether a collection after the deadline has work that is neither from a repository nor stamped by a platform. */
+/** Whether a collection was made after the deadline, from neither a repository nor a platform that gives times. */
 function hasUntimedWork({ project, time, entries }: Collection, { projects }: Settings): boolean {
   const isAfterDeadline = time > (projects[project]?.due ?? projects[project]?.closes ?? Infinity)
-  return isAfterDeadline && entries.some((entry) => entry.time === null && entry.repository === null)
+  return isAfterDeadline && entries.every((entry) => entry.time === null && entry.repository === null)
 }
 
 /**
@@ -103,7 +103,10 @@ export function printChanges(folder: string, changes: readonly ScoreChange[]): v
   if (changes.length === 0) return
 
   print(`\n${count(changes.length, "score")} changed:`)
-  const lines = changes.map(({ student, column, before, after }) => `${student}, ${column}: ${before} → ${after}`)
+  const lines = changes.map(({ student, column, before, after, note }) => {
+    const change = `${student}, ${column}: ${before} → ${after}`
+    return note === "" ? change : `${change} (${note})`
+  })
   printList(lines, join(outFolderOf(folder), changesFile))
 }
 

@@ -1,5 +1,5 @@
 /** Tests which `.git` folders are fetched. One that a student has uploaded must never start a program. */
-import { appendFileSync, readdirSync, symlinkSync } from "node:fs"
+import { appendFileSync, readdirSync, rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { describe, expect, test } from "vitest"
@@ -42,6 +42,36 @@ describe.skipIf(process.platform === "win32")("a folder of clones", () => {
     }
 
     expect(course.scores()).toEqual(["ada 10", "ben 10"])
+  })
+
+  test("does not give a student the work of a classmate whose repository was cloned by mistake", async () => {
+    const [ada, ben] = [makeHost(workPassing(10)), makeHost(workPassing(5))]
+    const folder = makeFolder()
+    for (const [name, host] of Object.entries({ ada, ben: ada, cy: makeHost(workPassing(7)) }))
+      cloneInto(folder, name, host)
+
+    const course = new CourseFolder()
+    await course.collect(folder)
+    expect(course.scores()).toEqual(["ada pending", "ben pending", "cy 7"])
+
+    rmSync(join(folder, "ben"), { recursive: true })
+    cloneInto(folder, "ben", ben)
+    await course.collect(folder)
+    expect(course.scores()).toEqual(["ada 10", "ben pending", "cy 7"])
+    expect(course.read("out/clones.tsv")).toContain("ada\tada\n")
+  })
+
+  test.each([
+    ["--orphan", "feedback"],
+    ["--detach", "HEAD"],
+  ])("fetches the default branch of a clone that was left after git switch %s %s", (...args) => {
+    const host = makeHost("old")
+    const folder = makeFolder()
+    cloneInto(folder, "ben", host)
+    git(join(folder, "ben"), ["switch", "--quiet", ...args])
+    pushTo(host, "main", "new")
+
+    expect(textsIn(folder)).toEqual(["new"])
   })
 
   test("neither loses nor silently counts better work that was never pushed", async () => {

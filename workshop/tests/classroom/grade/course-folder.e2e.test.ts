@@ -1,15 +1,35 @@
 /** Tests which folders are refused as a course folder, and what happens if its facts are damaged. */
-import { existsSync, rmSync, symlinkSync } from "node:fs"
+import { appendFileSync, existsSync, rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { isCourse } from "../../../classroom/grade/settings/course-folder.ts"
+import { createCourse, isCourse, openCourse } from "../../../classroom/grade/settings/course-folder.ts"
 import { filesIn, readFiles } from "../../../lib/files.ts"
+import { git } from "../../../lib/git.ts"
 import { root } from "../../../lib/root.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
 
 const source = makeFolder({ "ada/index.ts": workPassing(7) })
+
+test("git keeps the lines that two assistants add at the same place in course.yaml", () => {
+  const folder = makeFolder()
+  createCourse(folder)
+  const commit = (): string => git(folder, ["commit", "--quiet", "--all", "--message", "an edit"])
+
+  git(folder, ["init", "--quiet"])
+  git(folder, ["add", "--all"])
+  commit()
+
+  for (const name of ["ada", "ben"]) {
+    git(folder, ["switch", "--quiet", "--create", name, "main"])
+    appendFileSync(join(folder, "course.yaml"), `  - ${name}\n`)
+    commit()
+  }
+  git(folder, ["merge", "--quiet", "--no-edit", "ada"])
+
+  expect(openCourse(folder).settings.ignored).toEqual(["ben", "ada"])
+})
 
 describe.skipIf(process.platform === "win32")("grade", () => {
   test.each([

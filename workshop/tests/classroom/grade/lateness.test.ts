@@ -63,11 +63,11 @@ describe("with a repository", () => {
     expect(totalsOf({ settings: due, roster: "ada", collections })).toEqual([score])
   })
 
-  test("a void look proves nothing", () => {
+  test("a void look still proves that a later push was late", () => {
     const collections = [look("2026-11-03", "5"), look("2026-11-05", "10")]
     const settings = `${due}void: [{ collection: 2026-11-03, reason: x }]`
 
-    expect(totalsOf({ settings, roster: "ada", collections })).toEqual([10])
+    expect(totalsOf({ settings, roster: "ada", collections })).toEqual([8])
   })
 })
 
@@ -86,6 +86,20 @@ describe("with downloads that have no times", () => {
     ["void: [{ submission: 10, student: ada, reason: x }]", [5, 8]],
   ])("better work that turns up after the closing date, with the settings %j, gives %j", (more, totals) => {
     expect(totalsOf({ settings: due + more, collections })).toEqual(totals)
+  })
+
+  test("a time after the work was collected is refused", () => {
+    const settings = `${due}times: [{ submission: 10, student: ada, time: 2027-11-01 12:00 }]`
+    expect(() => totalsOf({ settings, collections })).toThrow("course.yaml:3: time: expected a time before 2026-11-15")
+  })
+
+  test.each([
+    ["", 10],
+    [due, "pending"],
+    [`${due}times: [{ submission: 10, student: ada, time: 2026-11-01 12:00 }]`, 9],
+  ])("work that Canvas marks as late, with the settings %j, gives %j", (settings, total) => {
+    const late = collection("2026-11-03", [entry("ada", "10", { doubt: "marked late" })])
+    expect(totalsOf({ settings, roster: "ada", collections: [late] })).toEqual([total])
   })
 
   test("nothing is late while the project has no closing date", () => {

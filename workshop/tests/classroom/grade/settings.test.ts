@@ -7,7 +7,7 @@ const due = "projects:\n  4: { due: 2026-10-31 23:59 }\n"
 const score = "  - { student: ada, project: 4, score: 8 of 10, reason: x }\n"
 
 test.each([
-  ["seeds: 1\nseeds: 2", "3: this is not valid YAML"],
+  ["seeds: 1\nseeds: 2", '3: "seeds" is set twice'],
   ["seeds: 1\nbonus: 5", "3: bonus: there is no such setting"],
   ["late:\n  maxPercent: 50\n  grace: 15", "4: grace: there is no such setting; here you can set percentPerDay and"],
   ["late:\n  maxPercent: 150", "3: maxPercent: expected a number from 0 to 100"],

@@ -340,7 +340,7 @@ test("the commit is reported, even in a worktree; an invalid .git is ignored", (
   }
 })
 
-test("the students that Canvas marks as late are named", () => {
+test("the students that Canvas marks as late are in doubt", () => {
   const folder = makeFolder({ "al_LATE_1_5_index.ts": "", "al_LATE_1_6_log.ts": "", "bo_2_7_index.ts": "" })
-  expect(findSubmissions(folder).warnings).toEqual([expect.stringMatching(/not how late: al \(1\)$/)])
+  expect(findSubmissions(folder).work.map(({ doubt }) => doubt)).toEqual(["marked late", undefined])
 })
