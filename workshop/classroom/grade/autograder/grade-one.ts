@@ -5,6 +5,7 @@
 import type { Stage } from "../../../course/stages.ts"
 import { withCleanUp } from "../../../lib/clean-up.ts"
 import { toPlainRow } from "../../people/class-list.ts"
+import { foldCase } from "../../people/person.ts"
 import { Roster } from "../../people/roster.ts"
 import { collect } from "../collect/collect.ts"
 import type { FoundWork } from "../collect/source.ts"
@@ -43,7 +44,10 @@ export async function gradeOne(course: Course, work: FoundWork, projects: readon
 
 /** Leaves out the settings that are about other students, or about the course folder's facts. */
 function forAuthors(course: Course, roster: Roster): Course {
-  const extensions = course.settings.extensions.filter(({ student }) => roster.named(student).length === 1)
+  // Only the email address counts, since students can type their own names and ids.
+  const emails = roster.students.flatMap(({ email }) => (email === null ? [] : foldCase(email)))
+  const extensions = course.settings.extensions.filter(({ student }) => emails.includes(foldCase(student)))
+
   const withoutExceptions = { scores: [], void: [], times: [], trusted: [], aliases: {} }
   return { ...course, settings: { ...course.settings, ...withoutExceptions, extensions } }
 }

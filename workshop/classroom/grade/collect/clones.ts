@@ -2,7 +2,7 @@
 import { realpathSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { stages } from "../../../course/stages.ts"
-import { git, tryGit } from "../../../lib/git.ts"
+import { tryGit } from "../../../lib/git.ts"
 import { progressLine } from "../../../lib/text/output.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
 import { archiveProjects, fetchInto, originOf, type Origin } from "./git-origin.ts"
@@ -17,20 +17,20 @@ interface Clone extends Origin {
 /** Git's name for the branch that a new clone of a repository would check out. */
 const defaultBranch = "HEAD"
 
-/** Only one branch is fetched, so a look proves nothing about the others, which may be classmates'. */
+/** Only one branch is collected, so a look proves nothing about the others, which may be classmates'. */
 const addressOf = ({ address, branch }: Clone): string => `${address}#${branch}`
 
 /**
  * Replaces the files of each clone by what its student has pushed. The clone itself is not changed.
  *
- * Students also upload their clones, with work that they never pushed, so a folder is taken for the instructor's clones
- * only if most of its entries come from different places. Uploaded clones all come from the kit.
+ * Students also upload their clones, with work that they never pushed. Those all come from the kit, so if there are
+ * several clones and they have one address, they are left as they are.
  * @param folder  the folder that `source` was found in
  */
 export function withClonesFetched(source: Source, folder: string, scratch: string): Source {
   const clones = source.work.map((found) => cloneIn(found, folder))
   const addresses = clones.flatMap((clone) => (clone ? addressOf(clone) : []))
-  if (new Set(addresses).size <= source.work.length / 2) return source
+  if (addresses.length > 1 && new Set(addresses).size === 1) return source
 
   const fetched: string[] = []
   const failures: string[] = []
@@ -40,20 +40,20 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
     const clone = clones[i]
     if (!clone) return [found]
 
-    // Somebody has probably pasted the wrong address, and we cannot tell whose work this is.
-    const isShared = addresses.filter((address) => address === addressOf(clone)).length > 1
-    if (isShared) return [{ ...found, doubt: "shared repository" }]
+    // If two clones have one address, somebody has probably pasted the wrong one, and we cannot tell whose work it is.
+    const repository = addressOf(clone)
+    const doubt = addresses.filter((address) => address === repository).length > 1 ? "shared repository" : undefined
 
     line.show(() => `fetching ${i + 1} of ${source.work.length} repositories`)
     const pushed = fetchWork(clone, `refs/clones/${i}`, scratch)
     if ("error" in pushed) {
       failures.push(`${formatAuthors(found)} (${oneLine(pushed.error)})`)
-      return [{ ...found, repository: addressOf(clone) }]
+      return [{ ...found, repository, doubt }]
     }
 
-    fetched.push(pushed.repository)
+    fetched.push(repository)
     const unpushed: readonly FoundWork[] = hasUnpushedWork(found, scratch) ? [{ ...found, doubt: "never pushed" }] : []
-    return [{ ...found, ...pushed }, ...unpushed]
+    return [{ ...found, ...pushed, repository, doubt }, ...unpushed]
   })
   line.clear()
 
@@ -64,27 +64,30 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
 /** All clones are fetched into one repository, since they share the kit's history. */
 const repositoryIn = (scratch: string): string => join(scratch, "clones.git")
 
-type Fetched = Required<Pick<FoundWork, "folder" | "commit" | "repository">> | { readonly error: string }
+type Fetched = Required<Pick<FoundWork, "folder" | "commit">> | { readonly error: string }
 
 /**
  * Fetches the branch that is checked out. If that is not a pushed branch with projects, as when the instructor has
  * switched to `feedback`, it fetches the default branch.
  */
-function fetchWork(clone: Clone, ref: string, scratch: string): Fetched {
+function fetchWork(clone: Clone, refs: string, scratch: string): Fetched {
   const repository = repositoryIn(scratch)
 
-  function fetchBranch(branch: string): Fetched {
-    const error = fetchInto(repository, clone, `+${branch === defaultBranch ? branch : `refs/heads/${branch}`}:${ref}`)
-    if (error !== undefined) return { error }
-
-    const commit = git(repository, ["rev-parse", ref])
-    const folder = archiveProjects(repository, commit, scratch)
-    if (folder === undefined) return { error: "it has no folder projects/" }
-    return { folder, commit, repository: addressOf({ ...clone, branch }) }
+  function workAt(ref: string): Fetched | undefined {
+    const commit = tryGit(repository, ["rev-parse", "--verify", "--quiet", ref])
+    const folder = commit === undefined ? undefined : archiveProjects(repository, commit, scratch)
+    return commit === undefined || folder === undefined ? undefined : { folder, commit }
   }
 
-  const checkedOut = fetchBranch(clone.branch)
-  return "error" in checkedOut && clone.branch !== defaultBranch ? fetchBranch(defaultBranch) : checkedOut
+  // Fetching all branches tells a branch that is gone from a repository that cannot be reached.
+  const error = fetchInto(repository, clone, `+refs/heads/*:${refs}/heads/*`)
+  if (error !== undefined) return { error }
+
+  const checkedOut = workAt(`${refs}/heads/${clone.branch}`)
+  if (checkedOut) return checkedOut
+
+  const defaultError = fetchInto(repository, clone, `+${defaultBranch}:${refs}/default`)
+  return workAt(`${refs}/default`) ?? { error: defaultError ?? "it has no folder projects/" }
 }
 
 /**

@@ -108,8 +108,10 @@ const canvasName = /^(?<student>[^_]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+\
  * There is an id only if Moodle or Canvas made the name.
  */
 function parseName(name: string): { readonly student: string; readonly id: string | null; readonly file: string } {
-  const moodle = moodleName.exec(name)?.groups
-  const { student = withoutExtension(name), id, file = name } = moodle ?? canvasName.exec(name)?.groups ?? {}
+  // Canvas comes first, because the end of its name is the student's choice, and could look like Moodle's.
+  const canvas = canvasName.exec(name)?.groups
+  const moodle = canvas ? undefined : moodleName.exec(name)?.groups
+  const { student = withoutExtension(name), id, file = name } = canvas ?? moodle ?? {}
   if (id === undefined) return { student, id: null, file }
   return { student, id: moodle ? moodleId(id) : id, file }
 }
@@ -163,7 +165,8 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Source {
     }
 
     // Canvas adds a number to resubmitted files.
-    copyFileSync(source, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")))
+    const ownName = file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")
+    copyFileSync(source, join(folder, /^\.*$/.test(ownName) ? "upload" : ownName))
   }
 
   const lateIds = entries.flatMap(([name]) => (isMarkedLate(name) ? parseName(name).id : []))

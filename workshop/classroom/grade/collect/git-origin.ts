@@ -3,7 +3,7 @@
  * uploaded by a student, and its configuration can make git start any program. So we only read the address from it, and
  * fetch into a repository of our own.
  */
-import { existsSync, lstatSync, mkdirSync, realpathSync } from "node:fs"
+import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync } from "node:fs"
 import { join, resolve, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import { realPlaceOf } from "../../../lib/files.ts"
@@ -84,13 +84,16 @@ export function fetchInto(repository: string, { url }: Origin, refspec: string):
 
 /**
  * Writes a commit's `projects/` to an archive in the folder `scratch`, and returns its path.
- * @returns `undefined` if the commit has no such folder
+ * @returns `undefined` if the commit has no such folder, or one that git cannot read
  */
 export function archiveProjects(repository: string, commit: string, scratch: string): string | undefined {
   const archive = join(scratch, `${commit}.tar`)
   if (existsSync(archive)) return archive
-  if (git(repository, ["ls-tree", "--name-only", commit, "projects"]) === "") return undefined
 
-  git(repository, ["archive", "--format=tar", `--output=${archive}`, commit, "projects"])
-  return archive
+  // Without the option, git would obey the student's `.gitattributes`, which can change the files or make it fail.
+  const options = ["--worktree-attributes", "--format=tar", `--output=${archive}`]
+  if (tryGit(repository, ["archive", ...options, commit, "projects"]) !== undefined) return archive
+
+  rmSync(archive, { force: true })
+  return undefined
 }

@@ -1,10 +1,9 @@
 /** Reads zip and tar archives that students have submitted, within limits on their size. */
 import { isUtf8 } from "node:buffer"
 import { readdirSync } from "node:fs"
-import { join, relative } from "node:path"
 import AdmZip from "adm-zip"
 import { list } from "tar"
-import { writeFiles } from "../../../lib/files.ts"
+import { hasCode, writeFiles } from "../../../lib/files.ts"
 
 export interface SubmittedFile {
   readonly path: string
@@ -113,11 +112,24 @@ function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpa
   return found
 }
 
-/** Unpacks an archive into a folder, without ever writing outside it. */
-export function unpackInto(folder: string, file: string): void {
-  const staysInside = (path: string): boolean => !relative(folder, join(folder, path)).startsWith("..")
+/**
+ * The error codes for a file that cannot be written to disk because of its path. There may be a file where it needs a
+ * folder, or the reverse, or this file system may refuse its name.
+ */
+export const badPathCodes = ["EEXIST", "EISDIR", "ENOTDIR", "ENAMETOOLONG", "EILSEQ", "ERR_INVALID_ARG_VALUE"]
 
-  for (const { path, read } of openArchive(file, staysInside)) {
-    if (read !== null) writeFiles(folder, [[path, read()]])
+/**
+ * Unpacks a class's archive into a folder. Students choose the names of their files, so a file is left out if its path
+ * could lead into a classmate's folder, or cannot be written.
+ */
+export function unpackInto(folder: string, file: string): void {
+  const goesOnlyDown = (path: string): boolean => !path.split("/").includes("..")
+
+  for (const { path, read } of openArchive(file, goesOnlyDown)) {
+    try {
+      if (read !== null) writeFiles(folder, [[path, read()]])
+    } catch (error) {
+      if (!hasCode(error, badPathCodes)) throw error
+    }
   }
 }

@@ -8,6 +8,9 @@ import type { GradedProject } from "../score/project-score.ts"
 /** The columns of `grades.csv` that say who a row is about. */
 export const identityColumns = ["student", "id", "email"]
 
+/** Whether a file in `out/` is one to upload to Canvas or Moodle. */
+export const isForPlatform = (name: string): boolean => /^(canvas(-.+)?|moodle-[\d-]+)\.csv$/.test(name)
+
 /** A student who has not sat an exam gets an empty cell, since what that means is for the instructor to decide. */
 function examCell({ outcome }: ExamScore): string | number {
   return outcome.kind === "missing" ? "" : (outcome.score ?? "pending")
@@ -36,13 +39,13 @@ export function formatGrades({ projects, exams, rows, totalPoints }: Gradebook):
 }
 
 /**
- * Formats the scores for Canvas's gradebook, if the roster is an export of it. The importer wants the columns up to
- * "Section" as it exported them, and takes every later one for an assignment:
+ * Formats the scores for Canvas's gradebook, by file name, if the roster is an export of it. The importer wants the
+ * columns up to "Section" as it exported them, and takes every later one for an assignment:
  * https://github.com/instructure/canvas-lms/blob/master/lib/gradebook_importer.rb
  */
-export function formatForCanvas({ roster, projects, exams, rows }: Gradebook): string | undefined {
+export function formatForCanvas({ roster, projects, exams, rows }: Gradebook): ReadonlyMap<string, string> {
   const identity = roster.heading.slice(0, roster.heading.indexOf("Section") + 1)
-  if (!identity.includes("ID") || !["Student", "LastName"].includes(identity[0] ?? "")) return undefined
+  if (!identity.includes("ID") || !["Student", "LastName"].includes(identity[0] ?? "")) return new Map()
 
   // Canvas exports an assignment as "Project 4 (77)", with its id. Without an id, the importer goes by the title.
   function headingFor(title: string): string {
@@ -52,22 +55,43 @@ export function formatForCanvas({ roster, projects, exams, rows }: Gradebook): s
     return exported.length === 1 ? (exported[0] ?? title) : title
   }
 
-  const titles = [...projects.map(({ stage }) => `Project ${stage.n}`), ...exams.map(({ name }) => name)]
-  const points = [...projects, ...exams].map((column) => column.points)
+  /** An empty cell would erase the score in Canvas, so a student who lacks one of the scores is left out. */
+  function formatFile(
+    columns: readonly { name: string; points: number }[],
+    scoresOf: (row: Row) => readonly (number | undefined)[],
+  ): string {
+    const heading = [...identity, ...columns.map(({ name }) => headingFor(name))]
+    const points = [
+      ...identity.map((_, i) => (i === 0 ? "Points Possible" : "")),
+      ...columns.map((each) => each.points),
+    ]
 
-  // An empty cell would erase the score in Canvas, so a student with a pending score is left out altogether.
-  const isSettled = (row: Row): boolean =>
-    [...row.projects, ...row.exams].every(({ outcome }) => outcome.kind !== "pending")
-  const lines = rows
-    .filter(isSettled)
-    .map((row): CsvRow => [
-      ...identity.map((_, i) => row.student.cells[i] ?? ""),
-      ...row.projects.map(({ outcome }) => outcome.score ?? ""),
-      ...row.exams.map(examCell),
-    ])
+    const lines = rows.flatMap((row): readonly CsvRow[] => {
+      const scores = scoresOf(row).filter((score) => score !== undefined)
+      return scores.length < columns.length ? [] : [[...identity.map((_, i) => row.student.cells[i] ?? ""), ...scores]]
+    })
+    return formatCsv([heading, points, ...lines])
+  }
 
-  const pointsLine = [...identity.map((_, i) => (i === 0 ? "Points Possible" : "")), ...points]
-  return formatCsv([[...identity, ...titles.map(headingFor)], pointsLine, ...lines])
+  const files = new Map<string, string>()
+  const projectColumns = projects.map(({ stage, points }) => ({ name: `Project ${stage.n}`, points }))
+  if (projects.length > 0)
+    files.set(
+      "canvas.csv",
+      formatFile(projectColumns, (row) => row.projects.map(({ outcome }) => outcome.score)),
+    )
+
+  // Each exam has a file of its own, so that a student who has not sat it still gets their projects' scores.
+  for (const exam of exams) {
+    const scoresOf = (row: Row) =>
+      row.exams
+        .filter((score) => score.exam === exam)
+        .map(examCell)
+        .filter((cell) => typeof cell === "number")
+    files.set(`canvas-${exam.name}.csv`, formatFile([exam], scoresOf))
+  }
+
+  return files
 }
 
 /**

@@ -7,7 +7,7 @@ import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import { recordChanges, type ScoreChange } from "./changes.ts"
 import { formatFeedback } from "./feedback.ts"
-import { formatForCanvas, formatForMoodle, formatGrades } from "./grades-csv.ts"
+import { formatForCanvas, formatForMoodle, formatGrades, isForPlatform } from "./grades-csv.ts"
 import { formatHistoryPage, historyPath, historyStylesPath } from "./history-page.ts"
 import { pageStyles } from "./page.ts"
 import { formatReportPage, formatWallPage } from "./report.ts"
@@ -44,11 +44,10 @@ function filesFor(gradebook: Gradebook, { problems, isLive }: OutOptions): Reado
     ["addresses.tsv", addresses.join("")],
     ["clones.tsv", formatClones(gradebook)],
     [historyStylesPath, pageStyles()],
+    ...formatForCanvas(gradebook),
     ...formatForMoodle(gradebook),
   ])
 
-  const canvas = formatForCanvas(gradebook)
-  if (canvas !== undefined) files.set("canvas.csv", canvas)
   if (isLive) files.set("wall.html", formatWallPage(gradebook))
 
   for (const row of gradebook.rows) {
@@ -81,7 +80,7 @@ function removeOutdated(out: string, written: ReadonlySet<string>): void {
     existsSync(join(out, folder)) ? readdirSync(join(out, folder)) : []
 
   const outdated = [
-    ...namesIn(".").filter((name) => /^(canvas|moodle-[\d-]+)\.csv$/.test(name) && !written.has(name)),
+    ...namesIn(".").filter((name) => isForPlatform(name) && !written.has(name)),
     ...namesIn("history")
       .map((name) => `history/${name}`)
       .filter((path) => path.endsWith(".html") && !written.has(path)),

@@ -28,6 +28,7 @@ import type { TestInfo, Failure, FailureKind, TestConfig } from "../../../suite/
 import { languageUsed, referenceSubmission } from "./reference-submission.ts"
 import type { PrivateTests } from "../settings/private.ts"
 import type { ProjectFiles } from "../collect/read-submission.ts"
+import { badPathCodes } from "../collect/unpack.ts"
 import { exerciseTestedBy } from "../../../course/exercises.ts"
 
 export interface GraderOptions {
@@ -71,19 +72,8 @@ const doubtfulKinds: readonly FailureKind[] = [
   "harness",
 ]
 
-/**
- * The error codes for a submission whose files cannot be written to disk. It can have a file where we need a folder, or
- * the reverse, or a name that this file system refuses.
- */
-const badPathCodes = [
-  "EEXIST",
-  "EISDIR",
-  "ENOTDIR",
-  "ENAMETOOLONG",
-  "EILSEQ",
-  "ERR_FS_CP_DIR_TO_NON_DIR",
-  "ERR_FS_CP_NON_DIR_TO_DIR",
-]
+/** The error codes for a submission whose files cannot be written to disk, or have a file where we copy a folder. */
+const cannotUnpackCodes = [...badPathCodes, "ERR_FS_CP_DIR_TO_NON_DIR", "ERR_FS_CP_NON_DIR_TO_DIR"]
 
 /** The results of a run, and the language other than TypeScript that it needed. */
 interface Run {
@@ -186,7 +176,7 @@ export class SubmissionGrader {
     try {
       subject = subjectFromFiles("a submission", stage, files)
     } catch (error) {
-      if (!hasCode(error, badPathCodes)) throw error
+      if (!hasCode(error, cannotUnpackCodes)) throw error
       return failed({ kind: "load", summary: `your files cannot be unpacked: ${messageOf(error)}` })
     }
 

@@ -58,10 +58,13 @@ export class Authors {
   #identify(author: Person, hasNamesake: boolean): readonly Student[] | undefined {
     const names = namesOf(author)
     const alias = names.find((name) => this.#aliases.has(name))
-    if (alias !== undefined) return this.#aliases.get(alias)
+
+    // An alias for a mere name must not take the work of a namesake whom the roster knows by their id or address.
+    const isOnlyForName = alias === foldCase(author.student) && alias !== foldCase(formatPerson(author))
+    const student = this.#roster.identify(author, hasNamesake)
+    if (alias !== undefined && !(isOnlyForName && student)) return this.#aliases.get(alias)
 
     // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.
-    const student = this.#roster.identify(author, hasNamesake)
     if (student) return [student]
     return names.some((name) => this.#ignored.has(name)) ? [] : undefined
   }

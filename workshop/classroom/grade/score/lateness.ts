@@ -67,13 +67,10 @@ export function arrivalOf(sightings: Sightings, collections: readonly Collection
   if (!wasHereBefore) return { kind: "exact", time, by: "platform" }
 
   // A download proves nothing by what it lacks, since it may have been made long before it was collected.
-  const [first] = sightings
-  const repositories = sightings.flatMap(({ entry }) => entry.repository ?? [])
+  const [{ collection: first, entry }] = sightings
   const lastWithout = collections.findLast(
     ({ project, time, fetched }) =>
-      project === first.collection.project &&
-      time < first.collection.time &&
-      repositories.some((address) => fetched.includes(address)),
+      project === first.project && time < first.time && fetched.some((address) => address === entry.repository),
   )
   return lastWithout ? { kind: "after", time: lastWithout.time } : { kind: "unknown" }
 }

@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { formatAuthors, type Source } from "../../../classroom/grade/collect/source.ts"
 import type { Collection } from "../../../classroom/grade/facts/facts.ts"
 import { changesFile, type ScoreChange } from "../../../classroom/grade/out/changes.ts"
+import { isForPlatform } from "../../../classroom/grade/out/grades-csv.ts"
 import { aboutInconsistent, openQuestions, type OpenQuestion } from "../../../classroom/grade/out/open-questions.ts"
 import { formatProjectHeading, formatScore, states } from "../../../classroom/grade/out/sentences.ts"
 import { summarize } from "../../../classroom/grade/out/statistics.ts"
@@ -94,7 +95,7 @@ export function printSummary(
   for (const question of questions) printQuestion(question)
 
   const out = outFolderOf(folder)
-  const tables = existsSync(out) ? readdirSync(out).filter((name) => /^(canvas|moodle-.*)\.csv$/.test(name)) : []
+  const tables = existsSync(out) ? readdirSync(out).filter(isForPlatform) : []
   print(`\n${bold(join(out, "report.html"))}, ${["grades.csv", ...tables].join(", ")}, and the feedback in students/`)
   return questions.length === 0
 }

@@ -45,10 +45,12 @@ describe.skipIf(process.platform === "win32")("a folder of clones", () => {
   })
 
   test("does not give a student the work of a classmate whose repository was cloned by mistake", async () => {
-    const [ada, ben] = [makeHost(workPassing(10)), makeHost(workPassing(5))]
+    const ada = makeHost(workPassing(10))
+    const ben = makeHost(workPassing(5))
     const folder = makeFolder()
-    for (const [name, host] of Object.entries({ ada, ben: ada, cy: makeHost(workPassing(7)) }))
+    for (const [name, host] of Object.entries({ ada, ben: ada, cy: makeHost(workPassing(7)) })) {
       cloneInto(folder, name, host)
+    }
 
     const course = new CourseFolder()
     await course.collect(folder)
@@ -72,6 +74,21 @@ describe.skipIf(process.platform === "win32")("a folder of clones", () => {
     pushTo(host, "main", "new")
 
     expect(textsIn(folder)).toEqual(["new"])
+  })
+
+  test("still makes a push late if the student renames their branch, and ignores their .gitattributes", async () => {
+    const host = makeHost(workPassing(5))
+    const folder = makeFolder()
+    cloneInto(folder, "ben", host)
+    const course = new CourseFolder("projects: { 4: { due: 2020-01-01 00:00 } }\nlate: { maxPercent: 10 }")
+    await course.collect(folder)
+
+    writeFiles(host, [["projects/.gitattributes", "*.ts export-ignore"]])
+    pushTo(host, "main", workPassing(10))
+    git(host, ["branch", "--move", "trunk"])
+    await course.collect(folder)
+
+    expect(course.scores()).toEqual(["ben 9"])
   })
 
   test("neither loses nor silently counts better work that was never pushed", async () => {

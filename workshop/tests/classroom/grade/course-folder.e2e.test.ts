@@ -17,7 +17,7 @@ test("git keeps the lines that two assistants add at the same place in course.ya
   createCourse(folder)
   const commit = (): string => git(folder, ["commit", "--quiet", "--all", "--message", "an edit"])
 
-  git(folder, ["init", "--quiet"])
+  git(folder, ["init", "--quiet", "--initial-branch", "main"])
   git(folder, ["add", "--all"])
   commit()
 

@@ -17,14 +17,21 @@ test("canvas.csv has Canvas's own columns and ours, and leaves out a student who
     collection("2026-10-01", [entry(person("quillada", "1001"), "7"), entry(person("marshben", "1002"), "not run")]),
     collection("2026-10-08", [entry(person("quillada", "1001"), "9")], { project: 5 }),
   ]
+  const papers = [{ author: person("Ben Marsh", "1002"), points: 12 }]
+  const markings = [{ id: "A", name: "quiz", time: 1, maxPoints: 20, papers }]
+  const files = formatForCanvas(gradebookOf({ roster, collections, markings }))
 
-  expect(linesOf(formatForCanvas(gradebookOf({ roster, collections })))).toEqual([
+  expect(linesOf(files.get("canvas-quiz.csv")).slice(1)).toEqual([
+    "Points Possible,,,,,20",
+    '"Marsh, Ben",1002,s2,ben@x,A,12',
+  ])
+  expect(linesOf(files.get("canvas.csv"))).toEqual([
     "Student,ID,SIS User ID,SIS Login ID,Section,Project 4 (77),Project 5",
     "Points Possible,,,,,10,10",
     '"Quill, Ada",1001,s1,ada@x,A,7,9',
     '"Varga, Cleo",1003,s3,cleo@x,B,0,0',
   ])
-  expect(formatForCanvas(gradebookOf({}))).toBeUndefined()
+  expect(formatForCanvas(gradebookOf({})).size).toBe(0)
 })
 
 test("each Moodle assignment gets a worksheet with its own identifiers, and the sum of its projects", () => {

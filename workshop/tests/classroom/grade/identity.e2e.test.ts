@@ -195,3 +195,11 @@ test.skipIf(process.platform === "win32")(
     expect(git(join(folder, "ada.git"), ["show", "feedback:feedback.md"])).toMatch(/^# ada: 7 of 10/)
   },
 )
+
+test("an alias for a name does not take the work of a namesake whom the roster knows", () => {
+  const roster = "name,email\nWei Li,wei1@x\nW. Li,wei2@x"
+  const entries = [entry(person("Wei Li", null, "wei1@x"), "9"), entry(person("Wei Li", null, "private@y"), "4")]
+  const collections = [collection("2026-10-01", entries)]
+
+  expect(totalsOf({ roster, collections, settings: "aliases: { Wei Li: wei2@x }" })).toEqual([9, 4])
+})

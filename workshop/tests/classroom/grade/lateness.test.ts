@@ -63,6 +63,15 @@ describe("with a repository", () => {
     expect(totalsOf({ settings: due, roster: "ada", collections })).toEqual([score])
   })
 
+  test("work that first came by another route does not become late when it is pushed", () => {
+    const collections = [
+      look("2026-11-03", "5"),
+      collection("2026-11-04", [entry("ada", "10")]),
+      look("2026-11-05", "10"),
+    ]
+    expect(totalsOf({ settings: due, roster: "ada", collections })).toEqual([10])
+  })
+
   test("a void look still proves that a later push was late", () => {
     const collections = [look("2026-11-03", "5"), look("2026-11-05", "10")]
     const settings = `${due}void: [{ collection: 2026-11-03, reason: x }]`

@@ -344,3 +344,15 @@ test("the students that Canvas marks as late are in doubt", () => {
   const folder = makeFolder({ "al_LATE_1_5_index.ts": "", "al_LATE_1_6_log.ts": "", "bo_2_7_index.ts": "" })
   expect(findSubmissions(folder).work.map(({ doubt }) => doubt)).toEqual(["marked late", undefined])
 })
+
+test("no name that a student gives a file reaches a classmate's folder, or stops the collection", () => {
+  const zip = new AdmZip()
+  zip.addFile("Ada_1_assignsubmission_file/index.ts", Buffer.from("by Ada"))
+  zip.addFile(`Mal_2_assignsubmission_file/${"ä".repeat(130)}`, Buffer.from(""))
+  zip.addFile("Mal_2_assignsubmission_file_", Buffer.from(""))
+  zip.addFile("Mal_2_assignsubmission_file/x", Buffer.from("by Mal")).entryName =
+    "Mal_2_assignsubmission_file/..\\Ada_1_assignsubmission_file\\index.ts"
+
+  const [ada] = findSubmissions(join(makeFolder({ "class.zip": zip.toBuffer() }), "class.zip")).work
+  expect([...readProject4(ada?.folder ?? "").files.values()].map(String)).toEqual(["by Ada"])
+})

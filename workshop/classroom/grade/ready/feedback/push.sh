@@ -9,12 +9,15 @@ clones=${2:?expected the folder with the clones}
 tab=$(printf '\t')
 shared=$(for folder in "$clones"/*/; do git -C "$folder" remote get-url origin; done | sort | uniq -d)
 [ -z "$shared" ] || { echo "$shared: several students share this repository, and could read each other's feedback. Use mail.sh" >&2; exit 1; }
+status=0
 # Each line has the name of a student's folder, and that of the clone which their latest work came from.
 while IFS=$tab read -r student name; do
   folder=$clones/$name
-  [ -d "$folder/.git" ] || { echo "$student: $folder is not a clone" >&2; exit 1; }
+  [ -d "$folder/.git" ] || { echo "$student: $folder is not a clone" >&2; status=1; continue; }
   file=$(git -C "$folder" hash-object -w --stdin < "$grades/students/$student/feedback.md")
   tree=$(printf '100644 blob %s\tfeedback.md\n' "$file" | git -C "$folder" mktree)
   commit=$(git -C "$folder" commit-tree -m "Feedback" "$tree")
-  git -C "$folder" push --force origin "$commit:refs/heads/feedback" < /dev/null
+  git -C "$folder" push --force origin "$commit:refs/heads/feedback" < /dev/null ||
+    { echo "$student: the feedback was not pushed" >&2; status=1; }
 done < "$grades/clones.tsv"
+exit $status
