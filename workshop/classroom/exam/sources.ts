@@ -29,7 +29,7 @@ export function requireEarlierSources(folder: string, sources: readonly string[]
   const missing = earlier.map((path) => resolve(folder, path)).filter((path) => !isAmong(sources, path))
   if (missing.length > 0) {
     throw new UsageError(
-      `the last run also read ${formatList(missing)}. Name all files with answers each time, or add --replace to go on without it`,
+      `the last run also read ${formatList(missing)}. Name all files with answers each time, or add --replace to drop those points`,
     )
   }
 }

@@ -32,6 +32,9 @@ export function publish(
   for (let attempt = 1; ; attempt++) {
     const before = stateOf(folder, store)
     const gradebook = readGradebook(folder, store)
+    if (gradebook.projects.length + gradebook.exams.length > 0) {
+      for (const file of [courseFiles.settings, courseFiles.roster]) store.keepVersionOf(file, Date.now())
+    }
     changes.push(...writeOut(outFolderOf(folder), gradebook, options))
 
     if (attempt === maxAttempts || stateOf(folder, store) === before) return { gradebook, changes }

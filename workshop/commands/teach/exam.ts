@@ -1,7 +1,7 @@
 /** The commands `workshop exam make` and `workshop exam mark`. `classroom/exam/` does their work. */
 import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
-import { basename, join, resolve } from "node:path"
+import { join } from "node:path"
 import { formatAnswerTable, neededFields, readEntries, type AnswerEntry } from "../../classroom/exam/answer-files.ts"
 import { readClassList } from "../../classroom/people/class-list.ts"
 import { examFile, makeExam, readExam, type Exam } from "../../classroom/exam/exam.ts"
@@ -15,10 +15,10 @@ import {
   examTotalOf,
   type ExamResult,
 } from "../../classroom/exam/results.ts"
+import { addMarking } from "../../classroom/exam/marking.ts"
 import { matchAnswersToStudents, type MatchedAnswers } from "../../classroom/exam/match-answers.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"
 import { FactStore } from "../../classroom/grade/facts/fact-store.ts"
-import type { ExamMarking } from "../../classroom/grade/facts/facts.ts"
 import { aboutUnknownAuthors } from "../../classroom/grade/out/open-questions.ts"
 import { outFolderOf, publish } from "../../classroom/grade/publish.ts"
 import { isCourse, openCourse } from "../../classroom/grade/settings/course-folder.ts"
@@ -122,6 +122,9 @@ export async function mark(
 
   const rafts = await loadExamRafts()
   const results = gradePapers(exam, byStudent, rafts)
+
+  createCourseIfMissing(course)
+  createRosterIfMissing(course, exam.papers.map(personOf), folder)
   addMarking(course, folder, exam, results)
 
   rmSync(join(folder, feedbackFolder), { recursive: true, force: true })
@@ -170,28 +173,6 @@ function gradePapers(
 
   line.clear()
   return results
-}
-
-/**
- * Adds the points of the papers that were graded to the course folder.
- * @throws UsageError if the course has another exam of this name
- */
-function addMarking(course: string, folder: string, { papers }: Exam, results: readonly ExamResult[]): void {
-  createCourseIfMissing(course)
-  createRosterIfMissing(course, papers.map(personOf), folder)
-
-  const store = new FactStore(course)
-  const [{ code: id, questions }] = papers
-  const name = basename(resolve(folder))
-  if (store.read().markings.some((other) => other.name === name && other.id !== id)) {
-    throw new UsageError(`${course} has the scores of another exam named "${name}". Rename this exam's folder`)
-  }
-
-  const graded = results.map((result): ExamMarking["papers"][number] => {
-    const total = examTotalOf(result)
-    return { author: personOf(result.person), points: typeof total === "number" ? total : null }
-  })
-  store.addMarking({ id, name, time: Date.now(), maxPoints: totalPoints(questions), papers: graded })
 }
 
 function warnAbout(names: readonly string[], message: string): void {

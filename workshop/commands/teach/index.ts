@@ -90,7 +90,7 @@ function addExam(program: Command): void {
     .argument("<exam>", "the folder that make wrote")
     .argument("[answers...]", "CSV files, text files, or folders of them (default: the exam's answers.csv)")
     .addOption(courseOption())
-    .option("--replace", "go on without files that were graded last time, and are not named now")
+    .option("--replace", "forget the answers in files that were graded last time, and are not named now")
     .action(lazyAction(async () => (await import("./exam.ts")).mark))
 }
 

@@ -233,7 +233,7 @@ describe("an exam's column", () => {
 
   test("has each paper's latest points, unless a score is set by hand", () => {
     const first = marking({ author: person("Li", "1"), points: 5 }, { author: person("Li", "2"), points: 6 })
-    const second = marking({ author: person("Li", "1"), points: 4 }, { author: person("Li", "2"), points: null })
+    const second = marking({ author: person("Li", "1"), points: 4 }, { author: person("Li", "2"), points: "incomplete" })
     const byHand = "scores: [{ student: Bo, exam: final, score: 2 of 3, reason: oral }]"
 
     expect(columnOf([first, second], byHand)).toEqual([4, 6, 6])

@@ -6,7 +6,7 @@
  * copying one into the other. It needs no locks, which would not reach across machines anyway.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs"
-import { basename, join } from "node:path"
+import { basename, join, parse } from "node:path"
 import AdmZip from "adm-zip"
 import { parseStage } from "../../../course/stages.ts"
 import { hashFiles, writeAtomically } from "../../../lib/files.ts"
@@ -79,6 +79,19 @@ export class FactStore {
     addFile(this.#markings, `${toName(fact.time)}_${fact.id}`, "json", Buffer.from(formatJson(fact)))
   }
 
+  /**
+   * Keeps a copy of `course.yaml` or `roster.csv`, unless this version has been kept before. No score is computed from
+   * the copies. They are there for whoever has saved an old version over a colleague's edit.
+   */
+  keepVersionOf(file: string, time: number): void {
+    const folder = join(this.#folder, courseFiles.versions)
+    const bytes = readFileSync(join(this.#folder, file))
+    const { name, ext } = parse(file)
+
+    const isKept = existsSync(folder) && readdirSync(folder).some((kept) => kept.endsWith(checksumOf(bytes) + ext))
+    if (!isKept) addFile(folder, `${toName(time)}_${name}`, ext.slice(1), bytes)
+  }
+
   /** The path of the archive with a submission's files, or `undefined` if this copy of the folder lacks it. */
   archiveOf(project: number, submission: string): string | undefined {
     return listFacts(this.#folderOf("submissions", project)).get(submission)?.find(isIntact)
@@ -144,7 +157,7 @@ const nameOf = ({ submission, conditions }: RunId): string => `${submission}_${c
 /** Formats a time as `2027-02-05T235900123Z`, so that sorting names sorts by time. */
 const toName = (time: number): string => new Date(time).toISOString().replace(/[:.]/g, "")
 
-function addFile(folder: string, name: string, extension: "json" | "zip", bytes: Buffer): void {
+function addFile(folder: string, name: string, extension: string, bytes: Buffer): void {
   writeAtomically(join(folder, `${name}.${checksumOf(bytes)}.${extension}`), bytes)
 }
 

@@ -44,20 +44,26 @@ export const result = z.object({
   hasSecrets: z.boolean(),
 })
 
-/** One run of `exam mark`, with the papers that it had answers for. */
+/** A paper is `incomplete` while a person has to grade an answer, and `withdrawn` if its answers were taken back. */
+export const markedPaper = z.object({
+  author: person,
+  points: z.union([z.number(), z.enum(["incomplete", "withdrawn"])]),
+})
+
+/** One run of `exam mark`, with the papers whose points it changed. */
 export const examMarking = z.object({
   /** Tells two exams apart, whatever their folders are called. */
   id: z.string(),
   name: z.string(),
   time: z.number(),
   maxPoints: z.number(),
-  /** `points` is `null` while a person still has to grade one of the paper's answers. */
-  papers: z.array(z.object({ author: person, points: z.number().nullable() })).readonly(),
+  papers: z.array(markedPaper).readonly(),
 })
 
 export type Entry = Readonly<z.infer<typeof entry>>
 export type Collection = Readonly<z.infer<typeof collection>>
 export type Result = Readonly<z.infer<typeof result>>
+export type MarkedPaper = Readonly<z.infer<typeof markedPaper>>
 export type ExamMarking = Readonly<z.infer<typeof examMarking>>
 
 /** Names a result by everything that it depends on. */

@@ -6,7 +6,7 @@ import { appendFileSync, existsSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../../../lib/files.ts"
 import { formatCsv, parseCsv, readText } from "../../csv.ts"
-import { formatPerson } from "../../people/person.ts"
+import { formatPerson, type Person } from "../../people/person.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import { formatTime } from "../settings/times.ts"
 import { formatGrades, identityColumns } from "./grades-csv.ts"
@@ -28,65 +28,75 @@ export const changesFile = "changes.csv"
 /** The last score of each cell that is pending now. New tests or seeds make a score pending before they move it. */
 const beforePendingFile = ".before-pending.csv"
 
-type Scores = Map<string, readonly [student: string, column: string, score: string]>
+interface Cell {
+  /** Tells the students apart. It is the email address if possible, since a new roster from Moodle has other ids. */
+  readonly key: string
+  readonly student: string
+  readonly column: string
+  readonly score: string
+}
 
-const keyOf = (student: string, column: string): string => JSON.stringify([student, column])
+const keyOf = ({ student, id, email }: Person): string => email ?? id ?? student
 
-function scoresIn(grades: string): Scores {
+/** If a cell comes twice, the later one is kept. */
+const byPlace = (cells: readonly Cell[]): ReadonlyMap<string, Cell> =>
+  new Map(cells.map((cell) => [JSON.stringify([cell.key, cell.column]), cell]))
+
+function cellsIn(grades: string): readonly Cell[] {
   const [heading = [], ...rows] = parseCsv("grades.csv", grades)
   const isScore = (column: string): boolean =>
     ![...identityColumns, "total"].includes(column) && !/(^| )of$/.test(column)
 
-  const scores: Scores = new Map()
-  for (const row of rows) {
+  return rows.flatMap((row) => {
     const [name = "", id, email] = row
-    const student = formatPerson({ student: name, id: id || null, email: email || null })
+    const person = { student: name, id: id || null, email: email || null }
 
-    for (const [i, column] of heading.entries()) {
-      if (isScore(column)) scores.set(keyOf(student, column), [student, column, row[i] ?? ""])
-    }
-  }
-  return scores
+    const cells = heading.map((column, i) => ({
+      key: keyOf(person),
+      student: formatPerson(person),
+      column,
+      score: row[i] ?? "",
+    }))
+    return cells.filter(({ column }) => isScore(column))
+  })
 }
 
 /** The last known scores. If somebody has edited `grades.csv`, their numbers are used, and so show up as changes. */
-function lastKnownScores(out: string): Scores {
-  const known: Scores = new Map()
+function lastKnownScores(out: string): readonly Cell[] {
+  const read = (name: string): string => (existsSync(join(out, name)) ? readText(join(out, name)) : "")
 
   try {
-    const read = (name: string): string => (existsSync(join(out, name)) ? readText(join(out, name)) : "")
-    for (const [student = "", column = "", score = ""] of parseCsv(beforePendingFile, read(beforePendingFile))) {
-      known.set(keyOf(student, column), [student, column, score])
-    }
-    for (const [key, cell] of scoresIn(read("grades.csv"))) {
-      if (!["", "pending"].includes(cell[2])) known.set(key, cell)
-    }
+    const rows = parseCsv(beforePendingFile, read(beforePendingFile))
+    const beforePending = rows.map(([key = "", student = "", column = "", score = ""]) => ({
+      key,
+      student,
+      column,
+      score,
+    }))
+    return [...beforePending, ...cellsIn(read("grades.csv")).filter(({ score }) => !["", "pending"].includes(score))]
   } catch {
-    // A spreadsheet has saved the file in another format. It is about to be replaced anyway.
+    return [] // a spreadsheet has saved the file in another format, and it is about to be replaced anyway
   }
-
-  return known
 }
 
-function noteOn({ rows }: Gradebook, student: string, column: string): string {
-  const row = rows.find((each) => formatPerson(each.student) === student)
+function noteOn({ rows }: Gradebook, { key, column }: Cell): string {
+  const row = rows.find(({ student }) => keyOf(student) === key)
   const score = row?.projects.find(({ project }) => `project ${project.stage.n}` === column)
   return score ? describeBriefly(score) : ""
 }
 
 /** Compares a gradebook with the scores in `out`, and appends the changes to `changes.csv` there. */
 export function recordChanges(out: string, gradebook: Gradebook): readonly ScoreChange[] {
-  const now = scoresIn(formatGrades(gradebook))
+  const now = byPlace(cellsIn(formatGrades(gradebook)))
   const changes: ScoreChange[] = []
   const stillPending: (readonly string[])[] = []
 
-  for (const [key, [student, column, before]] of lastKnownScores(out)) {
-    const after = now.get(key)?.[2] || "removed"
-    if (after === "pending") {
-      stillPending.push([student, column, before])
-    } else if (after !== before) {
-      changes.push({ student, column, before, after, note: noteOn(gradebook, student, column) })
-    }
+  for (const [place, cell] of byPlace(lastKnownScores(out))) {
+    const { key, student, column, score: before } = cell
+    const after = now.get(place)?.score || "removed"
+
+    if (after === "pending") stillPending.push([key, student, column, before])
+    else if (after !== before) changes.push({ student, column, before, after, note: noteOn(gradebook, cell) })
   }
 
   writeAtomically(join(out, beforePendingFile), formatCsv(stillPending))

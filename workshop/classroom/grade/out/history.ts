@@ -1,6 +1,6 @@
 /** Describes each of a student's submissions, which is what an instructor needs to answer an appeal. */
 import { formatProgress } from "../../../course/required.ts"
-import { formatList } from "../../../lib/text/style.ts"
+import { formatList, formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
 import type { ProjectScore, Submission } from "../score/project-score.ts"
@@ -11,7 +11,7 @@ import { describeTiming } from "./sentences.ts"
 
 /** Returns the facts about a submission, as sentences. */
 export function describeSubmission(submission: Submission, { timeZone, trusted }: Settings): readonly string[] {
-  const { id, sighting, standing } = submission
+  const { id, sighting, foundIn, standing } = submission
   const { collection, entry, students } = sighting
   const commit = entry.commit === null ? "" : `, commit ${entry.commit.slice(0, 12)}`
 
@@ -19,6 +19,8 @@ export function describeSubmission(submission: Submission, { timeZone, trusted }
     `Collected at ${formatTime(collection.time, timeZone)} from ${collection.source}${commit} (collection ${collection.id}).`,
     describeTiming(submission, timeZone),
   ]
+  const others = [...new Set(foundIn.map((each) => each.id))].filter((other) => other !== collection.id)
+  if (others.length > 0) sentences.push(`It is also in ${formatSome(others)}.`)
   if (students.length > 1) sentences.push(`It is the work of ${formatList(students.map(formatPerson))}.`)
   if (trusted.includes(id)) sentences.push("It is trusted, and runs outside the sandbox.")
 

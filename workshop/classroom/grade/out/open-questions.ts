@@ -40,6 +40,7 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
     aboutDoubts(gradebook),
     ...describeProblems(gradebook, problems),
     aboutUntried(gradebook, problems),
+    aboutExams(gradebook),
   ]
   return questions.filter(({ cases }) => cases.length > 0)
 }
@@ -61,7 +62,19 @@ function aboutDoubts(gradebook: Gradebook): OpenQuestion {
   })
 
   return {
-    text: 'These submissions would raise a score, and wait for your decision. To let one count, put it under "times" in course.yaml, with the time at which it came. Otherwise, put it or its collection under "void", with a reason.',
+    text: 'These submissions would raise a score, and wait for your decision. In course.yaml, put each one under "times", with the time at which it came, or under "void", with a reason. If the same goes for all that is new in its collection, name that instead.',
+    cases,
+  }
+}
+
+function aboutExams({ rows }: Gradebook): OpenQuestion {
+  const cases = rows.flatMap(({ student, exams }) =>
+    exams
+      .filter(({ outcome }) => outcome.kind === "pending")
+      .map(({ exam }) => `${formatPerson(student)}, ${exam.name}`),
+  )
+  return {
+    text: "These exam papers have an answer that a person must grade. Then run `npx workshop exam mark` again.",
     cases,
   }
 }

@@ -3,8 +3,9 @@ import { isComplete } from "../../../course/required.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
+import type { ReasonToDecide } from "../score/doubt.ts"
 import type { Arrival } from "../score/lateness.ts"
-import type { GradedProject, ProjectScore, ReasonToDecide, Submission } from "../score/project-score.ts"
+import type { GradedProject, ProjectScore, Submission } from "../score/project-score.ts"
 import { formatTime } from "../settings/times.ts"
 
 export const formatProjectHeading = ({ n, title }: Stage): string => `${n} ${title}`
@@ -90,7 +91,7 @@ export const doubtDescriptions: Readonly<Record<ReasonToDecide, string>> = {
   "never pushed": "it is in the clone, but was never pushed",
   "shared repository": "another student's clone is of the same repository",
   "marked late": "Canvas says that it was late, but not how late",
-  "after closing": "it turned up after the project closed",
+  "after the deadline": "it has no time, and was not there when you collected after the deadline",
 }
 
 /** Tells the instructor what became of a submission, and why. */
@@ -122,5 +123,5 @@ export function describeBriefly(score: ProjectScore): string {
   if (outcome.kind !== "scored" || !best || deadline.due === undefined) return stateOf(score)
 
   const { days } = best.lateness
-  return `${stateOf(score)}, ${days === 0 ? "on time" : `${count(days, "day")} late`}`
+  return `${stateOf(score)}, ${days === 0 ? "no late penalty" : `${count(days, "day")} late`}`
 }

@@ -1,6 +1,6 @@
 /** Decides which student each author in the facts is, by the roster and by the settings `aliases` and `ignored`. */
 import { formatSome } from "../../../lib/text/style.ts"
-import { foldCase, formatPerson, type Person } from "../../people/person.ts"
+import { foldCase, formatPerson, hasMoodleId, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Facts } from "../facts/facts.ts"
 import type { SettingPath, Settings } from "../settings/settings.ts"
@@ -51,6 +51,26 @@ export class Authors {
 
       for (const name of namesOf(author)) {
         this.#byAuthorsName.set(name, new Set([...(this.#byAuthorsName.get(name) ?? []), ...(students ?? [])]))
+      }
+    }
+
+    this.#refuseMergedAccounts(authors.filter(hasMoodleId))
+  }
+
+  /** In one download, two of Moodle's participants are two people, so aliases that make them one have a mistake. */
+  #refuseMergedAccounts(participants: readonly Person[]): void {
+    const accountOf = new Map<Student, Person>()
+
+    for (const author of participants) {
+      for (const student of this.studentsOf(author) ?? []) {
+        const other = accountOf.get(student) ?? author
+        accountOf.set(student, author)
+        if (other.id === author.id) continue
+
+        const names = [...namesOf(author), ...namesOf(other)]
+        const alias = Object.keys(this.#settings.aliases).findLast((key) => names.includes(foldCase(key))) ?? ""
+        const problem = `${formatPerson(other)} and ${formatPerson(author)} cannot both be ${formatPerson(student)}`
+        throw this.#settings.errorAt(["aliases", alias], problem)
       }
     }
   }

@@ -63,14 +63,18 @@ export class Decisions {
   }
 
   /**
-   * The time that the instructor has given a submission. A collection's time is only for the submissions that were new
-   * in it, since a later download often has the whole class's earlier work too.
+   * The time that the instructor has given a submission. A later download often has the whole class's earlier work too,
+   * so a collection's time is only for what was new in it, and the earliest time of any collection counts.
+   * @param foundIn  the collections that have the submission, oldest first
    */
-  timeOf(authors: readonly Student[], id: string, firstSeenIn: Collection): number | undefined {
+  timeOf(authors: readonly Student[], id: string, foundIn: readonly Collection[]): number | undefined {
     const own = this.#times.find(
       ({ submission, students }) => submission === id && students.some((student) => authors.includes(student)),
     )
-    return (own ?? this.#times.find(({ collection }) => collection === firstSeenIn.id))?.time
+    if (own) return own.time
+
+    const times = foundIn.map(({ id }) => this.#times.find(({ collection }) => collection === id)?.time)
+    return times[0] === undefined ? undefined : Math.min(...times.filter((time) => time !== undefined))
   }
 
   #resolveExtension(extension: Extension, path: SettingPath): Resolved<Extension> {

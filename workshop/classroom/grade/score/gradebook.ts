@@ -6,7 +6,7 @@
 import { stages } from "../../../course/stages.ts"
 import { formatPerson, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
-import type { Collection, ExamMarking, Facts, RunId } from "../facts/facts.ts"
+import type { Collection, ExamMarking, Facts, MarkedPaper, RunId } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
 import { defaultPoints, type Settings } from "../settings/settings.ts"
 import { Authors } from "./authors.ts"
@@ -146,16 +146,14 @@ function gradedExams(facts: Facts): readonly GradedExam[] {
   })
 }
 
-/**
- * Each student's points in the latest marking that graded their whole paper, or `null` if none has. Assistants can thus
- * mark different papers, and a correction replaces only the points of the papers that it has.
- */
-function pointsByStudent({ markings }: GradedExam, authors: Authors): ReadonlyMap<Student, number | null> {
-  const byStudent = new Map<Student, number | null>()
+/** Each student's points in the latest marking that has their paper. An incomplete one does not replace a total. */
+function pointsByStudent({ markings }: GradedExam, authors: Authors): ReadonlyMap<Student, MarkedPaper["points"]> {
+  const byStudent = new Map<Student, MarkedPaper["points"]>()
 
   for (const { author, points } of markings.flatMap(({ papers }) => papers)) {
     for (const student of authors.studentsOf(author) ?? []) {
-      byStudent.set(student, points ?? byStudent.get(student) ?? null)
+      const hasTotal = typeof byStudent.get(student) === "number"
+      if (points !== "incomplete" || !hasTotal) byStudent.set(student, points)
     }
   }
 
@@ -166,7 +164,7 @@ function pointsByStudent({ markings }: GradedExam, authors: Authors): ReadonlyMa
 function scoreExam(
   exam: GradedExam,
   student: Student,
-  points: number | null | undefined,
+  points: MarkedPaper["points"] | undefined,
   decisions: Decisions,
 ): ExamScore {
   const hand = decisions.handScoreOf(student, exam.name)
@@ -174,8 +172,8 @@ function scoreExam(
     return { exam, outcome: { kind: "set by hand", score: scoreFor(hand.score, exam.points), reason: hand.reason } }
   }
 
-  if (points === undefined) return { exam, outcome: { kind: "missing", score: 0 } }
-  return { exam, outcome: points === null ? { kind: "pending" } : { kind: "scored", score: points } }
+  if (points === undefined || points === "withdrawn") return { exam, outcome: { kind: "missing", score: 0 } }
+  return { exam, outcome: points === "incomplete" ? { kind: "pending" } : { kind: "scored", score: points } }
 }
 
 /** The runs that the gradebook still needs. Students who have handed in the same files share one. */

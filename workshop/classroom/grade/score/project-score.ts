@@ -4,13 +4,13 @@
  */
 import type { Stage } from "../../../course/stages.ts"
 import type { Student } from "../../people/roster.ts"
-import type { Doubt } from "../collect/source.ts"
 import type { Collection, Facts, Result, RunId } from "../facts/facts.ts"
 import { runIdFor } from "../run/run-id.ts"
 import type { TestRecord } from "../run/test-records.ts"
 import type { Course } from "../settings/course-folder.ts"
 import type { ProjectSettings } from "../settings/settings.ts"
 import type { Decisions } from "./decisions.ts"
+import { doubtAbout, type ReasonToDecide } from "./doubt.ts"
 import {
   arrivalOf,
   cameAfterClosing,
@@ -48,8 +48,6 @@ export interface Verdict extends Points {
   readonly score: number
 }
 
-export type ReasonToDecide = Doubt | "after closing"
-
 type Standing =
   | { readonly kind: "graded"; readonly verdict: Verdict }
   | { readonly kind: "not run"; readonly run: RunId }
@@ -63,6 +61,8 @@ export interface Submission {
   readonly id: string
   /** The first collection that had it. */
   readonly sighting: OwnSighting
+  /** All collections that have it and are not void. */
+  readonly foundIn: readonly Collection[]
   readonly arrival: Arrival
   readonly deadline: Deadline
   readonly lateness: Lateness
@@ -172,61 +172,29 @@ function judgeSubmission(
   // A partner is often added after the first upload, and their extension counts all the same.
   const authors = [sighting, ...sightings].flatMap(({ students }) => students)
 
+  const foundIn = sightings.map(({ collection }) => collection)
+  const time = decisions.timeOf(authors, id, foundIn)
+
   // What a look has proved about a time stays true, even if the work that it found is void.
-  const time = decisions.timeOf(authors, id, sighting.collection)
   const arrival: Arrival =
     time === undefined
       ? arrivalOf([first, ...later], context.facts.collections)
       : { kind: "exact", time, by: "instructor" }
 
   const deadline = deadlineFor(context, authors)
-  const submission = { id, sighting, arrival, deadline, lateness: latenessOf(arrival, deadline, course.settings) }
+  const lateness = latenessOf(arrival, deadline, course.settings)
+  const submission = { id, sighting, foundIn, arrival, deadline, lateness }
 
   const reason = decisions.whySubmissionIsVoid(student, id) ?? decisions.whyCollectionIsVoid(sighting.collection)
   if (reason !== undefined) return { ...submission, standing: { kind: "void", reason } }
   if (cameAfterClosing(arrival, deadline)) return { ...submission, standing: { kind: "closed" } }
 
   const run = runIdFor(course, project.stage, id)
-  const verdict = verdictOf(context, context.facts.resultsOf(run), submission.lateness)
+  const verdict = verdictOf(context, context.facts.resultsOf(run), lateness)
   if (!verdict) return { ...submission, standing: { kind: "not run", run } }
 
-  const doubt = doubtAbout(submission, sightings, project)
+  const doubt = doubtAbout(submission, all.filter(isValid), project.collections)
   return { ...submission, standing: doubt ? { kind: "in doubt", verdict, doubt } : { kind: "graded", verdict } }
-}
-
-/** Says why the instructor has to decide about a submission, if so. A time settles every doubt. */
-function doubtAbout(
-  submission: Omit<Submission, "standing">,
-  sightings: readonly Sighting[],
-  project: GradedProject,
-): ReasonToDecide | undefined {
-  const { arrival, deadline, sighting } = submission
-  if (arrival.kind === "exact") return undefined
-
-  const { doubt } = sighting.entry
-  const hasDeadline = (deadline.due ?? deadline.closes) !== undefined
-  if (doubt === "marked late" && hasDeadline) return doubt
-
-  // Work from a doubtful clone is cleared as soon as it is also found in a proper place.
-  const isOnlyInDoubtfulClones = sightings.every(
-    ({ entry }) => entry.doubt !== undefined && entry.doubt !== "marked late",
-  )
-  if (isOnlyInDoubtfulClones) return doubt
-
-  return arrival.kind === "unknown" && turnedUpAfterClosing(submission, project) ? "after closing" : undefined
-}
-
-/**
- * Whether a submission has turned up after the project closed, and was not in the first collection after
- * the deadline. It may be a copy of the released solution in a later week's download, or it may have been left out of
- * the earlier download by mistake. Only the instructor can tell.
- */
-function turnedUpAfterClosing({ deadline, sighting }: Omit<Submission, "standing">, project: GradedProject): boolean {
-  const { closes = Infinity, due = closes } = deadline
-  const firstSeen = sighting.collection.time
-
-  const wasCollectedBefore = project.collections.some(({ time }) => due < time && time < firstSeen)
-  return firstSeen > closes && wasCollectedBefore
 }
 
 /** Scores a submission by its results. If two runs disagree, the student gets the benefit of the doubt. */

@@ -11,6 +11,7 @@ export const courseFiles = {
   submissions: "submissions",
   collections: "submissions/collections",
   results: "results",
+  versions: "results/versions",
 
   // What is computed from all of these.
   out: "out",

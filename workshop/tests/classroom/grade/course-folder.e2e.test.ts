@@ -32,6 +32,18 @@ test("git keeps the lines that two assistants add at the same place in course.ya
 })
 
 describe.skipIf(process.platform === "win32")("grade", () => {
+  test("keeps a score by hand that somebody has saved an older course.yaml over", async () => {
+    const course = new CourseFolder()
+    await course.collect(source)
+    course.configure("scores: [{ student: ada, project: 4, score: 9 of 10, reason: x }]")
+    await expectSuccess(course.command(), "7 → 9 (by hand)")
+    course.configure("")
+    await expectSuccess(course.command(), "9 → 7")
+
+    const versions = filesIn("results/versions", course.path).filter((file) => file.endsWith(".yaml"))
+    expect(versions.map((file) => course.read(file).includes("9 of 10"))).toEqual([false, true])
+  })
+
   test.each([
     ["records/ada/result.json", "from release 5 or earlier"],
     ["students/ada/result.json", "from release 5 or earlier"],

@@ -203,3 +203,15 @@ test("an alias for a name does not take the work of a namesake whom the roster k
 
   expect(totalsOf({ roster, collections, settings: "aliases: { Wei Li: wei2@x }" })).toEqual([9, 4])
 })
+
+test("aliases cannot make two of Moodle's participants one student", () => {
+  const collections = [
+    collection(
+      "2026-10-01",
+      [1, 2].map((n) => entry(person("Wei", `Participant ${n}`), `${n}`)),
+    ),
+  ]
+  const settings = "aliases:\n  Participant 1: ada\n  Participant 2: ada"
+
+  expect(() => totalsOf({ collections, settings })).toThrow(/course.yaml:4: .* cannot both be ada/)
+})

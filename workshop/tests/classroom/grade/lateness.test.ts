@@ -111,8 +111,21 @@ describe("with downloads that have no times", () => {
     expect(totalsOf({ settings, roster: "ada", collections: [late] })).toEqual([total])
   })
 
-  test("nothing is late while the project has no closing date", () => {
-    expect(totalsOf({ settings: "projects: { 4: { due: 2026-10-31 23:59 } }", collections })).toEqual([10, 8])
+  test("before the project closes, a second version waits for a time, but another section's first does not", () => {
+    const settings = "projects: { 4: { due: 2026-10-31 23:59 } }"
+    const sections = [collection("2026-11-02", [entry("ada", "5")]), collection("2026-11-03", [entry("ben", "8")])]
+
+    expect(totalsOf({ settings, collections })).toEqual(["pending", 8])
+    expect(totalsOf({ settings, collections: sections })).toEqual([5, 8])
+  })
+
+  test("if the late download was collected first, a time for the other one makes its work punctual", () => {
+    const late = collection("2026-11-09", [entry("ada", "10"), entry("ben", "8")])
+    const punctual = collection("2026-11-10", [entry("ben", "8")])
+    const times =
+      "{ collection: 2026-11-09, time: 2026-11-01 12:00 }, { collection: 2026-11-10, time: 2026-10-31 12:00 }"
+
+    expect(totalsOf({ settings: `${due}times: [${times}]`, collections: [late, punctual] })).toEqual([9, 8])
   })
 })
 

@@ -1,0 +1,58 @@
+/**
+ * Finds the submissions that may or may not deserve their score. A guess either way could be wrong without anybody
+ * noticing, so such a score is pending until the instructor gives the submission a time, or voids it.
+ */
+import type { Doubt } from "../collect/source.ts"
+import type { Collection } from "../facts/facts.ts"
+import type { Arrival, Deadline, Sighting } from "./lateness.ts"
+
+export type ReasonToDecide = Doubt | "after the deadline"
+
+interface Evidence {
+  readonly id: string
+  /** The first collection that had the submission. */
+  readonly sighting: Sighting
+  readonly arrival: Arrival
+  readonly deadline: Deadline
+}
+
+/**
+ * @param studentsSightings  all that was found for the student in `collections`
+ * @param collections  the project's collections that are not void
+ */
+export function doubtAbout(
+  evidence: Evidence,
+  studentsSightings: readonly Sighting[],
+  collections: readonly Collection[],
+): ReasonToDecide | undefined {
+  const { id, sighting, arrival, deadline } = evidence
+  if (arrival.kind === "exact") return undefined
+
+  const { doubt } = sighting.entry
+  const hasDeadline = (deadline.due ?? deadline.closes) !== undefined
+  if (doubt === "marked late" && hasDeadline) return doubt
+
+  // Work from a doubtful clone is cleared as soon as it is also found in a proper place.
+  const doubts = studentsSightings.filter(({ entry }) => entry.submission === id).map(({ entry }) => entry.doubt)
+  if (doubts.every((each) => each === "never pushed" || each === "shared repository")) return doubt
+
+  const isSuspect = arrival.kind === "unknown" && turnedUpLater(evidence, studentsSightings, collections)
+  return isSuspect ? "after the deadline" : undefined
+}
+
+/**
+ * Whether a submission has turned up although the project had already been collected after its deadline. It may be late
+ * work or a copy of the released solution, or the earlier download may have been made too soon.
+ */
+function turnedUpLater(
+  { sighting, deadline }: Evidence,
+  studentsSightings: readonly Sighting[],
+  collections: readonly Collection[],
+): boolean {
+  const { closes = Infinity, due = closes } = deadline
+  const firstSeen = sighting.collection.time
+
+  // While the project is open, a collection without the student says nothing: it may be that of another section.
+  const relevant = firstSeen > closes ? collections : studentsSightings.map(({ collection }) => collection)
+  return relevant.some(({ time }) => due < time && time < firstSeen)
+}
