@@ -126,7 +126,7 @@ describe("grading", () => {
     expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
 
     const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper graded ·/)
-    expect(corrected).toEqual(["quiz", "7", "", "4"])
+    expect(corrected).toEqual(["quiz", "7", "", ""])
   })
 
   test("answers never go to a student who may be the wrong one", async () => {
@@ -233,7 +233,10 @@ describe("an exam's column", () => {
 
   test("has each paper's latest points, unless a score is set by hand", () => {
     const first = marking({ author: person("Li", "1"), points: 5 }, { author: person("Li", "2"), points: 6 })
-    const second = marking({ author: person("Li", "1"), points: 4 }, { author: person("Li", "2"), points: "incomplete" })
+    const second = marking(
+      { author: person("Li", "1"), points: 4 },
+      { author: person("Li", "2"), points: "incomplete" },
+    )
     const byHand = "scores: [{ student: Bo, exam: final, score: 2 of 3, reason: oral }]"
 
     expect(columnOf([first, second], byHand)).toEqual([4, 6, 6])

@@ -54,5 +54,14 @@ function turnedUpLater(
 
   // While the project is open, a collection without the student says nothing: it may be that of another section.
   const relevant = firstSeen > closes ? collections : studentsSightings.map(({ collection }) => collection)
-  return relevant.some(({ time }) => due < time && time < firstSeen)
+
+  // Nor does one that could not fetch the student's repository.
+  const failed = studentsSightings.filter(isFailedFetch).map(({ collection }) => collection)
+  return relevant.some(
+    (collection) => due < collection.time && collection.time < firstSeen && !failed.includes(collection),
+  )
+}
+
+function isFailedFetch({ entry, collection }: Sighting): boolean {
+  return entry.repository !== null && !collection.fetched.includes(entry.repository)
 }

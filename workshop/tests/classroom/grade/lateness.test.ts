@@ -69,7 +69,9 @@ describe("with a repository", () => {
       collection("2026-11-04", [entry("ada", "10")]),
       look("2026-11-05", "10"),
     ]
-    expect(totalsOf({ settings: due, roster: "ada", collections })).toEqual([10])
+    const { rows } = gradebookOf({ settings: due, roster: "ada", collections })
+
+    expect(rows[0]?.projects[0]?.submissions[1]?.arrival).toEqual({ kind: "unknown" })
   })
 
   test("a void look still proves that a later push was late", () => {

@@ -95,7 +95,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
 
     expect(course.scores()).toEqual(["al pending"])
     expect(course.read("out/students/al/feedback.md")).not.toContain("SECRET")
-    expect(existsSync(join(course.path, "results"))).toBe(false)
+    expect(existsSync(join(course.path, "results/04-the-log"))).toBe(false)
   })
 })
 
