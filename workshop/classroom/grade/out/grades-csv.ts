@@ -75,11 +75,12 @@ export function formatForCanvas({ roster, projects, exams, rows }: Gradebook): R
 
   const files = new Map<string, string>()
   const projectColumns = projects.map(({ stage, points }) => ({ name: `Project ${stage.n}`, points }))
-  if (projects.length > 0)
+  if (projects.length > 0) {
     files.set(
       "canvas.csv",
       formatFile(projectColumns, (row) => row.projects.map(({ outcome }) => outcome.score)),
     )
+  }
 
   // Each exam has a file of its own, so that a student who has not sat it still gets their projects' scores.
   for (const exam of exams) {
