@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { hostname } from "node:os"
 import { join } from "node:path"
-import { hashFiles, writeFiles } from "./files.ts"
+import { hashOf, writeFiles } from "./files.ts"
 import { root, stateFolder } from "./root.ts"
 
 /**
@@ -13,7 +13,7 @@ import { root, stateFolder } from "./root.ts"
 const parentFolder = join(stateFolder, "trees")
 
 /** A folder's name ends in this and a process id. The nodes of a cluster share a clone, but not their processes. */
-const thisMachine = hashFiles([["", hostname()]]).slice(0, 6)
+const thisMachine = hashOf(hostname()).slice(0, 6)
 
 const createdFolders: string[] = []
 process.once("exit", () => {

@@ -13,7 +13,7 @@ import { exerciseTestedBy } from "../../course/exercises.ts"
 import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
-import { hashFiles, writeAtomically } from "../../lib/files.ts"
+import { hashOf, writeAtomically } from "../../lib/files.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import type { Failure, TestInfo } from "../../suite/protocol.ts"
 
@@ -36,7 +36,7 @@ const dueTimeOf = ({ n }: Stage): number => Date.UTC(2026, 8, 4, 23, 59) + 7 * n
 
 /** A number from 0 to 1 that depends only on the arguments, so that every run of the benchmark has the same class. */
 function chance(...about: readonly unknown[]): number {
-  return parseInt(hashFiles([["", JSON.stringify(about)]]).slice(0, 8), 16) / 2 ** 32
+  return parseInt(hashOf(JSON.stringify(about)).slice(0, 8), 16) / 2 ** 32
 }
 
 export async function writeLargeCourse(folder: string): Promise<void> {
@@ -86,7 +86,7 @@ function addProject(course: Course, stage: Stage, tests: readonly TestInfo[]): v
       if (!handsIn) continue
 
       const code = `// ${student.student}, project ${stage.n}, version ${round}\n`
-      const submission = hashFiles([["", code]]).slice(0, 16)
+      const submission = hashOf(code).slice(0, 16)
       submissions.set(submission, new Map([[`projects/${stage.name}/index.ts`, Buffer.from(code)]]))
       store.addResult(runIdFor(course, stage, submission), resultOf(stage, tests, student, round))
 
@@ -95,7 +95,7 @@ function addProject(course: Course, stage: Stage, tests: readonly TestInfo[]): v
       latest.set(student, { authors: [student], submission, time, commit: null, repository: null, remarks: [] })
     }
 
-    const id = `${stage.n}-${hashFiles([["", [...submissions.keys()].join()]]).slice(0, 8)}`
+    const id = `${stage.n}-${hashOf([...submissions.keys()].join()).slice(0, 8)}`
     const time = due + (round === 1 ? 9 * hourMs : 4 * dayMs)
     const look = { source: `week-${stage.n}.zip`, time, fetched: [] }
     store.addCollection({ id, project: stage.n, ...look, entries: [...latest.values()] }, submissions)

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { parseKit } from "../../../course/sealed/kit-info.ts"
 import { kitFile } from "../../../course/stages.ts"
-import { hashFiles } from "../../../lib/files.ts"
+import { hashOf } from "../../../lib/files.ts"
 import { git, remoteRef } from "../../../lib/git.ts"
 import { stateFolder } from "../../../lib/root.ts"
 import { formatList, oneLine } from "../../../lib/text/style.ts"
@@ -20,7 +20,7 @@ const courseBranches = ["HEAD", "main", "master"]
  */
 export function findInBranches(origin: Origin, scratch: string): Source {
   // The mirror is kept, so that its reflog remembers what was on `main` before a force push.
-  const mirror = join(stateFolder, "mirrors", hashFiles([["", origin.address]]).slice(0, 16))
+  const mirror = join(stateFolder, "mirrors", hashOf(origin.address).slice(0, 16))
   const fetchError = fetchInto(mirror, origin, `+refs/heads/*:${remoteRef("*")}`)
   if (fetchError !== undefined) {
     throw new UsageError(`${origin.address} cannot be fetched, so nothing was collected: ${fetchError}`)

@@ -1,6 +1,6 @@
 /** Turns what was found in a source into facts: a collection for each project, and the submissions that it names. */
 import { stages, type Stage } from "../../../course/stages.ts"
-import { hashFiles } from "../../../lib/files.ts"
+import { hashFiles, hashOf } from "../../../lib/files.ts"
 import type { Collection, Entry } from "../facts/facts.ts"
 import { readSubmission, type ProjectFiles, type SubmittedFiles } from "./read-submission.ts"
 import type { FoundWork, Source } from "./source.ts"
@@ -45,21 +45,23 @@ export function collect(
  * @returns `undefined` if the project itself is not there
  */
 function filesFor(stage: Stage, all: ProjectFiles): ProjectFiles | undefined {
-  const paths = [...all.keys()].toSorted()
-  const isIn = (path: string, { name }: Stage): boolean => path.startsWith(`projects/${name}/`)
-  if (!paths.some((path) => isIn(path, stage))) return undefined
+  const files = [...all]
+  if (!files.some(([path]) => isIn(path, stage))) return undefined
 
+  // A later project that is kept may name another one in turn.
   let omitted = stages.slice(stage.n)
   for (;;) {
-    const kept = [...all].filter(([path]) => !omitted.some((later) => isIn(path, later)))
-    const named = omitted.filter(({ name }) =>
-      kept.some(([, bytes]) => bytes.includes(`../${name}/`) || bytes.includes(`#${name}`)),
-    )
+    const kept = files.filter(([path]) => !omitted.some((later) => isIn(path, later)))
+    const named = omitted.filter((later) => kept.some(([, bytes]) => isNamedIn(bytes, later)))
     if (named.length === 0) return new Map(kept.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 
     omitted = omitted.filter((later) => !named.includes(later))
   }
 }
+
+const isIn = (path: string, { name }: Stage): boolean => path.startsWith(`projects/${name}/`)
+
+const isNamedIn = (code: Buffer, { name }: Stage): boolean => code.includes(`../${name}/`) || code.includes(`#${name}`)
 
 /** The id is long enough that nobody can write other code with the id of a submission that the instructor trusts. */
 function submissionId(stage: Stage, files: ProjectFiles): string {
@@ -68,7 +70,7 @@ function submissionId(stage: Stage, files: ProjectFiles): string {
 
 function collectionId(stage: Stage, entries: readonly Entry[]): string {
   const contents = entries.map(({ authors, submission, time }) => [authors, submission, time])
-  return `${stage.n}-${hashFiles([["", JSON.stringify(contents)]]).slice(0, 8)}`
+  return `${stage.n}-${hashOf(JSON.stringify(contents)).slice(0, 8)}`
 }
 
 function toEntry(found: FoundWork, { commit, remarks }: SubmittedFiles, submission: string | null): Entry {

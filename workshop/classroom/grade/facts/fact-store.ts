@@ -9,7 +9,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { basename, join, parse } from "node:path"
 import AdmZip from "adm-zip"
 import { parseStage } from "../../../course/stages.ts"
-import { hashFiles, writeAtomically } from "../../../lib/files.ts"
+import { hashOf, writeAtomically } from "../../../lib/files.ts"
 import { formatJson } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import type { ProjectFiles } from "../collect/read-submission.ts"
@@ -25,7 +25,7 @@ import {
   type RunId,
 } from "./facts.ts"
 
-const checksumOf = (bytes: Uint8Array): string => hashFiles([["", bytes]]).slice(0, 8)
+const checksumOf = (bytes: Uint8Array): string => hashOf(bytes).slice(0, 8)
 
 /** Matches `NAME.CHECKSUM.json`, but not the temporary file of a run that was killed. */
 const factFile = /^(?<name>[\w-]+)\.(?<checksum>[0-9a-f]{8})\.(?:json|zip)$/

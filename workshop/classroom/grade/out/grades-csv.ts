@@ -1,6 +1,7 @@
 /** Formats the scores as tables: `grades.csv` for a spreadsheet, and the files that Canvas and Moodle import. */
 import { formatCsv, type CsvRow } from "../../csv.ts"
 import { hasMoodleId } from "../../people/person.ts"
+import type { Roster } from "../../people/roster.ts"
 import type { Collection } from "../facts/facts.ts"
 import { totalOf, type ExamScore, type Gradebook, type Row } from "../score/gradebook.ts"
 import type { GradedProject } from "../score/project-score.ts"
@@ -43,56 +44,68 @@ export function formatGrades({ projects, exams, rows, totalPoints }: Gradebook):
  * columns up to "Section" as it exported them, and takes every later one for an assignment:
  * https://github.com/instructure/canvas-lms/blob/master/lib/gradebook_importer.rb
  */
-export function formatForCanvas({ roster, projects, exams, rows }: Gradebook): ReadonlyMap<string, string> {
-  const identity = roster.heading.slice(0, roster.heading.indexOf("Section") + 1)
-  if (!identity.includes("ID") || !["Student", "LastName"].includes(identity[0] ?? "")) return new Map()
-
-  // Canvas exports an assignment as "Project 4 (77)", with its id. Without an id, the importer goes by the title.
-  function headingFor(title: string): string {
-    const exported = roster.heading.filter(
-      (each) => each.replace(/ \(\d+\)$/, "").toLowerCase() === title.toLowerCase(),
-    )
-    return exported.length === 1 ? (exported[0] ?? title) : title
-  }
-
-  /** An empty cell would erase the score in Canvas, so a student who lacks one of the scores is left out. */
-  function formatFile(
-    columns: readonly { name: string; points: number }[],
-    scoresOf: (row: Row) => readonly (number | undefined)[],
-  ): string {
-    const heading = [...identity, ...columns.map(({ name }) => headingFor(name))]
-    const points = [
-      ...identity.map((_, i) => (i === 0 ? "Points Possible" : "")),
-      ...columns.map((each) => each.points),
-    ]
-
-    const lines = rows.flatMap((row): readonly CsvRow[] => {
-      const scores = scoresOf(row).filter((score) => score !== undefined)
-      return scores.length < columns.length ? [] : [[...identity.map((_, i) => row.student.cells[i] ?? ""), ...scores]]
-    })
-    return formatCsv([heading, points, ...lines])
-  }
-
+export function formatForCanvas(gradebook: Gradebook): ReadonlyMap<string, string> {
   const files = new Map<string, string>()
-  const projectColumns = projects.map(({ stage, points }) => ({ name: `Project ${stage.n}`, points }))
-  if (projects.length > 0) {
-    files.set(
-      "canvas.csv",
-      formatFile(projectColumns, (row) => row.projects.map(({ outcome }) => outcome.score)),
-    )
-  }
+  if (!isFromCanvas(gradebook.roster)) return files
+
+  const projects = gradebook.projects.map(({ stage, points }, i) => {
+    return { title: `Project ${stage.n}`, points, scoreIn: (row: Row) => row.projects[i]?.outcome.score }
+  })
+  if (projects.length > 0) files.set("canvas.csv", formatCanvasFile(gradebook, projects))
 
   // Each exam has a file of its own, so that a student who has not sat it still gets their projects' scores.
-  for (const exam of exams) {
-    const scoresOf = (row: Row) =>
-      row.exams
-        .filter((score) => score.exam === exam)
-        .map(examCell)
-        .filter((cell) => typeof cell === "number")
-    files.set(`canvas-${exam.name}.csv`, formatFile([exam], scoresOf))
+  for (const [i, { name, points }] of gradebook.exams.entries()) {
+    const exam = { title: name, points, scoreIn: (row: Row) => examScoreIfSat(row.exams[i]) }
+    files.set(`canvas-${name}.csv`, formatCanvasFile(gradebook, [exam]))
   }
 
   return files
+}
+
+function examScoreIfSat(score: ExamScore | undefined): number | undefined {
+  return score?.outcome.kind === "missing" ? undefined : score?.outcome.score
+}
+
+const canvasIdentityColumns = ({ heading }: Roster): readonly string[] =>
+  heading.slice(0, heading.indexOf("Section") + 1)
+
+function isFromCanvas(roster: Roster): boolean {
+  const identity = canvasIdentityColumns(roster)
+  return identity.includes("ID") && ["Student", "LastName"].includes(identity[0] ?? "")
+}
+
+interface CanvasAssignment {
+  readonly title: string
+  readonly points: number
+  readonly scoreIn: (row: Row) => number | undefined
+}
+
+function formatCanvasFile({ roster, rows }: Gradebook, assignments: readonly CanvasAssignment[]): string {
+  const identity = canvasIdentityColumns(roster)
+  const heading = [...identity, ...assignments.map(({ title }) => canvasHeadingFor(title, roster))]
+
+  const pointsLabel = identity.map((_, i) => (i === 0 ? "Points Possible" : ""))
+  const lines: CsvRow[] = [heading, [...pointsLabel, ...assignments.map(({ points }) => points)]]
+
+  for (const row of rows) {
+    // An empty cell would erase the score in Canvas, so a student who lacks one of the scores is left out.
+    const scores = assignments.map(({ scoreIn }) => scoreIn(row))
+    if (!scores.every((score) => score !== undefined)) continue
+
+    const who = identity.map((_, i) => row.student.cells[i] ?? "")
+    lines.push([...who, ...scores])
+  }
+
+  return formatCsv(lines)
+}
+
+/** Canvas exports an assignment as "Project 4 (77)", with its id. Without an id, the importer goes by the title. */
+function canvasHeadingFor(title: string, { heading }: Roster): string {
+  const hasTitle = (exported: string): boolean =>
+    exported.replace(/ \(\d+\)$/, "").toLowerCase() === title.toLowerCase()
+
+  const [match = title, ...others] = heading.filter(hasTitle)
+  return others.length === 0 ? match : title
 }
 
 /**

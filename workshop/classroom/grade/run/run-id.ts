@@ -1,6 +1,6 @@
 /** Says which result a submission needs under the course's current settings. */
 import type { Stage } from "../../../course/stages.ts"
-import { hashFiles } from "../../../lib/files.ts"
+import { hashOf } from "../../../lib/files.ts"
 import type { RunId } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
 
@@ -21,5 +21,5 @@ export function runIdFor({ settings, suites, privateTests }: Course, stage: Stag
     isTrusted,
   ]
 
-  return { project: stage.n, submission, conditions: hashFiles([["", all.join("\n")]]).slice(0, 12) }
+  return { project: stage.n, submission, conditions: hashOf(all.join("\n")).slice(0, 12) }
 }

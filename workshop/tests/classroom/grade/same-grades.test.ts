@@ -76,7 +76,7 @@ const courseIn = memoize(openCourse)
 const gradebookIn = (folder: string) =>
   computeGradebook(courseIn(folder), readRoster(folder), new FactStore(folder).read())
 
-/** Does what the command does, but with the given stand-in for the suites. */
+/** Does what the command does, but calls `runSuite` in place of the real suites. */
 async function runSuites(folder: string, { shard, jobs }: Pick<Grading, "shard" | "jobs">, runSuite: Graders["run"]) {
   const store = new FactStore(folder)
   const runs = missingRuns(gradebookIn(folder)).filter((run) => !shard || isInShard(run, shard))
