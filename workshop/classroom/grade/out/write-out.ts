@@ -23,17 +23,20 @@ export interface OutOptions {
 export function writeOut(out: string, gradebook: Gradebook, options: OutOptions): readonly ScoreChange[] {
   const changes = recordChanges(out, gradebook)
 
-  // A spreadsheet then opens the file as read-only, before anybody has typed a correction into it.
+  // A spreadsheet then opens the file as read-only, before anybody has typed a correction into it. Windows, where
+  // `exam mark` also runs, would refuse to replace such a file.
   writeAtomically(join(out, "grades.csv"), formatGrades(gradebook))
-  chmodSync(join(out, "grades.csv"), 0o444)
+  if (process.platform !== "win32") chmodSync(join(out, "grades.csv"), 0o444)
 
+  // Removing comes first, since on macOS and Windows, a student's old folder `ada` is also their new folder `Ada`.
   const files = filesFor(gradebook, options)
+  removeOutdated(out, new Set(files.keys()))
+
   for (const [path, text] of files) {
     const file = join(out, path)
     if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeAtomically(file, text)
   }
 
-  removeOutdated(out, new Set(files.keys()))
   return changes
 }
 
