@@ -58,7 +58,7 @@ const plainCode = {
 
 /** The files that we write. All others are a student's. */
 export const ourFiles = [
-  "{.ci,docs,solutions,tests,workshop}/**/*.{ts,js,cjs,mjs}",
+  "{.ci,docs,solutions,tests,workshop}/**/*.{ts,tsx,js,cjs,mjs}",
   "projects/*/{contract.ts,given/**/*.ts}",
   "projects/not-implemented.ts",
   "{eslint,vitest}.*.{ts,js}",
@@ -68,7 +68,7 @@ export const ourFiles = [
 export const ourRules = defineConfig(
   js.configs.recommended,
   {
-    files: ["**/*.ts"],
+    files: ["**/*.{ts,tsx}"],
     extends: [tseslint.configs.strict, tseslint.configs.stylistic],
     rules: {
       "max-lines": ["error", { max: 300, skipBlankLines: true, skipComments: true }],
@@ -99,7 +99,7 @@ export const ourRules = defineConfig(
     },
   },
   {
-    files: ["workshop/tests/**/*.ts"],
+    files: ["workshop/tests/**/*.{ts,tsx}"],
     rules: {
       "max-lines-per-function": "off", // a `describe` is a list of tests
       "no-restricted-properties": [

@@ -1,0 +1,30 @@
+/** The book's header, for the pages that are served beside it. Its styles are in `site-header.css`. */
+import { courseTitle, navigation } from "../navigation.ts"
+import { isFramed, switchTheme } from "./common.ts"
+
+export function SiteNavigation({ current }: { readonly current: (typeof navigation)[number]["text"] }) {
+  if (isFramed) return null // the page around the frame has it
+
+  return (
+    <nav id="site" aria-label="The course">
+      <a class="home" href="../">
+        {courseTitle}
+      </a>
+      <button class="menu" popovertarget="site-links" aria-label="Menu">
+        <svg viewBox="0 0 16 14" aria-hidden="true">
+          <path d="M0 1h16M8 7h8M4 13h12" />
+        </svg>
+      </button>
+      <div id="site-links" popover="auto">
+        {navigation.map(({ text, path }) => (
+          <a key={text} href={`../${path}`} aria-current={text === current ? "page" : undefined}>
+            {text}
+          </a>
+        ))}
+        <button aria-label="Switch between light and dark" onClick={switchTheme}>
+          <span />
+        </button>
+      </div>
+    </nav>
+  )
+}
