@@ -4,7 +4,7 @@
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
-import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
+import { commonPrefixLength } from "../lib/common-prefix.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
 import type { MoveFailure, PlayedMove, Step } from "./play.ts"

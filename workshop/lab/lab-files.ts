@@ -1,6 +1,7 @@
 /** Builds the files of the lab's pages, for the local server and for the built site. */
 import { join } from "node:path"
 import { transform } from "esbuild"
+import { kit } from "../course/sealed/kit-info.ts"
 import { inFolder, type Files } from "../lib/files.ts"
 import { root } from "../lib/root.ts"
 import { changedRafts, raftText, type ChangedRaft } from "../raft/loader/changed-rafts.ts"
@@ -10,6 +11,7 @@ import { newScene, type Scene } from "../raft/scenes/scene.ts"
 import { referenceSource } from "../run/code-source.ts"
 import { pageFiles } from "../web/page-files.ts"
 import { loadCrossingGraph } from "./crossing-graph.ts"
+import { readRuleBook, type RuleBook } from "./rule-book.ts"
 
 /** The data embedded in the lab page. */
 export interface LabData {
@@ -19,6 +21,11 @@ export interface LabData {
   /** The changed Rafts that can be selected. */
   readonly changed: readonly ChangedRaft[]
   readonly scenes: Readonly<Record<string, Scene>>
+  readonly rules: RuleBook
+  /** Whether steps are compared with the rules. A kit without suites cannot do that. */
+  readonly checksRules: boolean
+  /** Whether the lab was started with a test, whose run it then shows in place of `scene`. */
+  readonly hasTest: boolean
   /**
    * Whether the page is on the static website. That has no backend, so Raft runs in the browser, and the student's code
    * is not available.
@@ -29,14 +36,23 @@ export interface LabData {
 /** The page options that the lab, the traffic light and the live cluster share. */
 export const labPage = {
   title: "The Raft lab",
-  description: "Run Raft by hand, one message at a time.",
+  description: "Watch a Raft cluster run, stop its servers, and see the reason for every step.",
   folder: join(root, "workshop/lab/page"),
   stylesheet: "lab.css",
 }
 
-export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promise<Files> {
-  const pageData: LabData = { ...data, changed: changedRafts(), scenes: courseScenes() }
-  return await pageFiles({ ...labPage, name: "lab" }, pageData)
+type LabSetup = Pick<LabData, "scene" | "raft" | "isStaticSite"> & Partial<Pick<LabData, "hasTest">>
+
+export async function labFiles(setup: LabSetup): Promise<Files> {
+  const pageData: LabData = {
+    hasTest: false,
+    ...setup,
+    changed: changedRafts(),
+    scenes: courseScenes(),
+    rules: readRuleBook(),
+    checksRules: kit?.suites !== false,
+  }
+  return await pageFiles({ ...labPage, name: "lab", hasFrame: false }, pageData)
 }
 
 /**
@@ -60,16 +76,18 @@ export async function staticCrossingFiles(): Promise<Files> {
 }
 
 /**
- * Returns an ES module for each reference Raft and each changed Raft. It exports the `raft`, and project 8's `tools`.
+ * Returns an ES module for each reference Raft and each changed Raft. It exports the `raft`, project 8's `tools`,
+ * and the `checker` of the rules.
  */
 async function raftModules(): Promise<Files> {
   const testing = toExpression(await bundleEntryText(referenceSource, "testing"))
+  const checker = toExpression(await bundleEntryText(referenceSource, "rules"))
   const changedIds = changedRafts().map(({ id }) => id)
 
   const files = new Map<string, string>()
   for (const id of ["reference", "reference-11", ...changedIds]) {
     const raft = toExpression(await raftText(id))
-    const source = `${requireStub}\nexport const [tools, raft] = [${testing}, ${raft}]`
+    const source = `${requireStub}\nexport const [tools, checker, raft] = [${testing}, ${checker}, ${raft}]`
     const { code } = await transform(source, { minify: true })
     files.set(`raft-${id}.js`, code)
   }

@@ -1,265 +1,307 @@
-/** The state of the lab's page, and the operations that change it. `lab-page.ts` draws it. */
+/** The operations that change the state of the lab's page. */
 import { createQueue } from "../../lib/concurrency.ts"
-import type { LabData } from "../lab-files.ts"
-import { isNotable } from "../../raft/scenes/replay.ts"
-import { firstDifference, notesBefore, type ReplayDifference } from "../replay-difference.ts"
+import { countSharedActions, parseActions } from "../../raft/scenes/notation.ts"
+import type { SceneAction } from "../../raft/scenes/scene-action.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
-import {
-  currentBranch,
-  countSharedActions,
-  addAction,
-  createTree,
-  type ActionTree,
-} from "../../raft/scenes/action-tree.ts"
-import type { Guess } from "./reasons.ts"
 import { messageOf } from "../../web/page/common.ts"
-import { fetchReplay, type FetchedReplay } from "./fetch-replay.ts"
-import { toMessageAction, type SceneAction } from "../../raft/scenes/scene-action.ts"
-
-/** The time between automatic steps, in milliseconds. */
-const pause = 250
-
-/** Whether an action delivers a request whose reply the reader can predict. */
-function deliversRequest(action: SceneAction): boolean {
-  if (action.type !== "deliver" && action.type !== "duplicate") return false
-  return action.messageType === "RequestVote" || action.messageType === "AppendEntries"
-}
-
-const emptyReplay: FetchedReplay = { label: "", actions: [], states: [], next: null }
+import { nextAction } from "../free-play/scheduler.ts"
+import type { LabData } from "../lab-files.ts"
+import { questionAt } from "../notes.ts"
+import { firstDifference } from "../replay-difference.ts"
+import { isError } from "../verdict/findings.ts"
+import { emptyReplay, fetchReplay, fetchSearch, fetchTestRun, type FetchedReplay } from "./fetch-replay.ts"
+import { firstWrongStep, modeOf, notesOf, quizOf, type LabState, type LabView } from "./lab-state.ts"
+import { isStop, maxStepsPerPlay, pauseAfterStep, prefersReducedMotion } from "./playback.ts"
 
 /** The part of a session that survives a reload. */
-export type SavedSession = Pick<LabSession, "scene" | "raft" | "tree">
+export interface SavedSession extends Pick<LabState, "scene" | "raft" | "original" | "at"> {
+  readonly actions: readonly SceneAction[]
+}
 
-/** The state of the page: the scene, the Raft it runs on, and the reader's actions and settings. */
+/** The fields of the state that belong to one run, and not to the reader's settings. */
+const beforeAnyRun = {
+  replay: emptyReplay,
+  original: null,
+  at: 0,
+  furthest: 0,
+  departure: null,
+  formerlyWrongAt: null,
+  problem: null,
+  playback: "paused",
+  guess: null,
+  search: null,
+} as const
+
 export class LabSession {
   readonly data: LabData
-  scene: Scene
-  tree: ActionTree = createTree([])
-  /** The Raft that is running. `scene.raft` is the Raft that the scene's notes describe. */
-  raft: string
-  /** The last successful replay. */
-  replay = emptyReplay
-  /** Why the latest replay failed, if it did. */
-  problem: string | null = null
-  /**
-   * How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the
-   * last save.
-   */
-  difference: ReplayDifference | null = null
-  showsFields = false
-  /** The server that the reader has chosen; `null` while they follow the suggested actions. */
-  chosen: string | null = null
-  /** The action that delivers the message which the reader has chosen at this step. */
-  chosenDelivery: SceneAction | null = null
-  /** Whether the reader is only watching. Applies as long as the scene has notes to show. */
-  isWatching = true
-  /** Whether to ask for a prediction before every reply. */
-  isPredicting = false
-  /** An action waiting for the reader's prediction. */
-  pendingAction: SceneAction | null = null
-  guess: Guess | null = null
-  /** Set while steps are taken automatically. */
-  running: { readonly isRandom: boolean } | null = null
-  /** The replay that the current one is compared with. */
-  #baseline = emptyReplay
-  /** The number of pending replays. The session is inconsistent until they have finished. */
-  #pendingReplays = 0
-  #seed = 1
+  #state: LabState
+  readonly #onChange: () => void
+  /** Where the run comes from: these actions, or the test that the lab was started with. */
+  #source: readonly SceneAction[] | "test" = []
+  /** The scene on the Raft that its notes describe. */
+  #annotated: FetchedReplay = emptyReplay
+  /** Counts the reader's interruptions, so that playback notices when it is no longer wanted. */
+  #interruptions = 0
+  /** Requests go one at a time, so that each begins with the result of the one before. */
   readonly #enqueue = createQueue()
-  readonly #draw: () => void
 
-  constructor(data: LabData, draw: () => void) {
+  constructor(data: LabData, onChange: () => void) {
     this.data = data
-    this.scene = data.scene
-    this.raft = data.scene.raft
-    this.#draw = draw
+    this.#onChange = onChange
+
+    const settings = { speed: 1, isNetworkBad: false, isPredicting: false, notice: null }
+    this.#state = { ...beforeAnyRun, ...settings, scene: data.scene, raft: data.raft }
   }
 
-  /** The index of the step that is shown. It is lower than `tree.at` if the replay stopped early. */
-  get at(): number {
-    return Math.min(this.tree.at, this.replay.states.length - 1)
+  get state(): LabState {
+    return this.#state
   }
 
-  /** Opens a scene: at its first note or, if it has none, at its end. */
-  async open(scene: Scene, raft = scene.raft): Promise<void> {
-    const at = Math.min(scene.actions.length, ...scene.notes.map((note) => note.at))
-    await this.restore({ scene, raft, tree: createTree(scene.actions, at) })
+  /** Changes some fields and redraws the page. */
+  set(fields: Partial<LabState>): void {
+    this.#update(fields)
+    this.#onChange()
   }
 
-  async restore({ scene, raft, tree }: SavedSession): Promise<void> {
-    this.scene = scene
-    this.raft = raft
-    this.tree = tree
-
-    this.running = null
-    this.chosen = null
-    this.chosenDelivery = null
-    this.isWatching = true
-    // Notes that mention nextIndex, matchIndex or commitIndex need those fields on the screen.
-    this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
-
-    this.replay = emptyReplay
-    this.#baseline = emptyReplay
-    await this.refresh()
-  }
-
-  /** Returns the current branch as a scene, without notes that describe another branch or another Raft. */
-  toScene(): Scene {
-    const { scene, tree, raft } = this
-    const savedRaft = raft === "mine" ? scene.raft : raft
-    const notes = savedRaft === scene.raft ? scene.notes : notesBefore(scene.notes, this.difference)
-
-    const actions = currentBranch(tree)
-    const shared = countSharedActions(actions, scene.actions)
-    return { ...scene, raft: savedRaft, actions, notes: notes.filter(({ at }) => at <= shared) }
+  #update(fields: Partial<LabState>): void {
+    const state = { ...this.#state, ...fields }
+    const at = Math.max(0, Math.min(state.at, state.replay.states.length - 1))
+    this.#state = { ...state, at, furthest: Math.max(at, state.furthest) }
   }
 
   /**
-   * Sets the note at the current step, or removes it if `text` is empty. From then on, all notes describe the current
-   * Raft.
+   * Opens a scene at its first note, or else at its mistake. Free play starts running.
+   * @param at  another step to open it at
    */
-  annotate(text: string): void {
-    const { at } = this
-    const { notes, ...rest } = this.toScene()
-    const others = notesBefore(notes, this.difference).filter((note) => note.at !== at)
-    this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
-
-    this.#baseline = this.replay
-    this.difference = null
+  async open(scene: Scene, raft = scene.raft, at?: number): Promise<void> {
+    await this.#begin({ scene, raft }, scene.actions, () => at ?? this.#openingStep())
+    if (scene.actions.length === 0 && this.#state.problem === null) await this.play()
   }
 
-  chooseServer(id: string): void {
-    this.chosen = id
-    this.chosenDelivery = null
-    this.draw()
+  async openTest(): Promise<void> {
+    await this.#begin({ scene: this.data.scene, raft: this.data.raft }, "test", () => this.#openingStep())
   }
 
-  /** Chooses a message and its receiver, by the message's index among those in flight. */
-  chooseMessage(index: number): void {
-    const state = this.replay.states[this.at]
-    const message = state?.inFlight[index]
-    if (!state || !message) return
-
-    this.isWatching = false
-    this.chosen = message.to
-    this.chosenDelivery = toMessageAction("deliver", message, state)
-    this.draw()
+  async restore({ actions, at, ...fields }: SavedSession): Promise<void> {
+    await this.#begin(fields, actions, () => at)
   }
 
-  /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
-  async act(action: SceneAction): Promise<void> {
-    if (this.isPredicting && deliversRequest(action)) {
-      this.pendingAction = action
-      this.draw()
-    } else {
-      await this.goTo(addAction(this.tree, action))
-    }
-  }
+  async #begin(
+    fields: Pick<LabState, "scene" | "raft"> & Partial<LabState>,
+    source: readonly SceneAction[] | "test",
+    chooseStep: () => number,
+  ): Promise<void> {
+    this.pause()
+    await this.#enqueue(async () => {
+      const { scene } = fields
+      const hasNotes = scene.notes.length > 0
+      this.#annotated = hasNotes ? await fetchReplay(scene.raft, scene, this.data).catch(() => emptyReplay) : emptyReplay
 
-  /** Records a prediction and performs the action that was waiting for it. */
-  async predict(yes: boolean): Promise<void> {
-    this.guess = { at: this.at, yes }
-    const action = this.pendingAction ?? currentBranch(this.tree)[this.tree.at]
-    if (action) await this.goTo(addAction(this.tree, action))
-  }
-
-  /** Moves to another step or branch, and shows the result. */
-  async goTo(to: Partial<ActionTree>): Promise<void> {
-    this.tree = { ...this.tree, ...to }
-    this.pendingAction = null
-    this.chosenDelivery = null
-
-    const isReplayed = currentBranch(this.tree) === this.replay.actions
-    if (isReplayed) this.draw()
-    else await this.refresh()
-  }
-
-  draw(): void {
-    if (this.#pendingReplays === 0) this.#draw()
-  }
-
-  /** Replays the current branch on the current Raft, and redraws the page. Calls are handled one at a time. */
-  async refresh(): Promise<void> {
-    this.#pendingReplays++
-    document.body.ariaBusy = "true"
-
-    await this.#enqueue(() => this.#update())
-
-    this.#pendingReplays--
-    document.body.ariaBusy = String(this.#pendingReplays > 0)
-    this.draw()
-  }
-
-  async #update(): Promise<void> {
-    const { scene, raft, replay: before } = this
-    const replayOn = (raft: string, actions: readonly SceneAction[]): Promise<FetchedReplay> =>
-      fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data)
-
-    try {
-      this.replay = await replayOn(raft, currentBranch(this.tree))
-      this.problem = null
-    } catch (error) {
-      this.problem = messageOf(error)
-    }
-
-    const hasNewActions = this.replay.actions !== before.actions
-    if (scene.notes.length === 0 && hasNewActions) {
-      this.#baseline = this.replay
-    } else if (this.#baseline === emptyReplay) {
-      this.#baseline = await replayOn(scene.raft, scene.actions).catch(() => emptyReplay)
-    }
-    this.difference = firstDifference(this.#baseline, this.replay, scene.notes)
-  }
-
-  /** Runs the same actions on another Raft and jumps to the first difference. */
-  async chooseRaft(raft: string): Promise<void> {
-    this.raft = raft
-    await this.refresh()
-    await this.goTo(this.difference ? { at: this.difference.at } : {})
-  }
-
-  /** Moves to step `to`, showing each step on the way. If it is called again before arriving, it jumps there. */
-  async walk(to: number): Promise<void> {
-    const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
-    this.running = null
-
-    if (skipsAnimation) {
-      await this.goTo({ at: to })
-    } else {
-      await this.#run({ isRandom: false }, async () => {
-        await this.goTo({ at: this.tree.at + 1 })
-        return this.tree.at < to
-      })
-    }
-  }
-
-  /** Performs random actions until something interesting happens. */
-  async playRandomly(): Promise<void> {
-    this.#seed++
-    await this.goTo({ at: currentBranch(this.tree).length })
-
-    await this.#run({ isRandom: true }, async () => {
-      const { next } = this.replay
-      if (next === null) return false
-
-      await this.goTo(addAction(this.tree, next))
-      return this.problem === null && !isNotable(this.replay.states)
+      this.#update({ ...beforeAnyRun, ...fields })
+      await this.#load(source)
+      this.set({ at: chooseStep() })
     })
   }
 
+  #openingStep(): number {
+    const { replay, departure } = this.#state
+    const [firstNote] = notesOf(this.#state)
+    return firstNote?.at ?? firstWrongStep(replay) ?? departure ?? Infinity
+  }
+
+  /** Fetches the run. If that fails, the page keeps the last one, and says why. */
+  async #load(source: readonly SceneAction[] | "test"): Promise<void> {
+    const { scene, raft } = this.#state
+    this.#source = source
+
+    try {
+      const replay =
+        source === "test" ? await fetchTestRun() : await fetchReplay(raft, { ...scene, actions: source }, this.data)
+      this.#update({ replay, departure: firstDifference(this.#annotated, replay, scene.notes), problem: null })
+    } catch (error) {
+      this.#update({ problem: messageOf(error) })
+    }
+  }
+
   /**
-   * Takes steps until there are no more, or until `running` is set to something other than `run`.
-   * @param step  performs one step and resolves to `true` if there are more
+   * Runs the same actions again, after a save or on another Raft. If the run now goes wrong or departs from the notes
+   * at another step, the page moves there.
    */
-  async #run(run: { readonly isRandom: boolean }, step: () => Promise<boolean>): Promise<void> {
-    this.running = run
-    while (this.running === run) {
-      const hasMore = await step()
-      if (!hasMore) break
-      await new Promise((resolve) => setTimeout(resolve, pause))
+  async rerun(raft = this.#state.raft): Promise<void> {
+    await this.#enqueue(async () => {
+      const before = this.#state
+      this.#update({ raft })
+      await this.#load(this.#source)
+
+      const { replay, departure, at } = this.#state
+      const wasWrongAt = firstWrongStep(before.replay)
+      const wrongAt = firstWrongStep(replay)
+      const formerlyWrongAt = wrongAt === null ? (wasWrongAt ?? before.formerlyWrongAt) : null
+
+      let target = at
+      if (before.replay === emptyReplay) target = this.#openingStep()
+      else if (wrongAt !== wasWrongAt) target = wrongAt ?? wasWrongAt ?? at
+      else if (departure !== before.departure) target = departure ?? at
+
+      if (target !== at) this.pause()
+      this.set({ at: target, formerlyWrongAt, search: before.search === "running" ? "running" : null })
+    })
+
+    const hasNotStarted = this.#source.length === 0 && this.#state.problem === null
+    if (hasNotStarted) await this.play()
+  }
+
+  goTo(at: number): void {
+    this.#interruptions++
+    this.set({ at, playback: "paused" })
+  }
+
+  pause(): void {
+    this.goTo(this.#state.at)
+  }
+
+  /** Moves on by one step. At the end of the run, the scheduler chooses that step. */
+  async stepForward(): Promise<void> {
+    const { replay, at } = this.#state
+    const action = at === replay.states.length - 1 && !replay.test ? this.#nextAction(at) : null
+    if (action) await this.act(action)
+    else this.goTo(at + 1)
+  }
+
+  #nextAction(since: number): SceneAction | null {
+    const { replay, isNetworkBad } = this.#state
+    return nextAction(replay.states, { since, random: isNetworkBad ? Math.random : undefined })
+  }
+
+  /** Takes an action after the current step. The cluster then waits for the reader's next one. */
+  async act(action: SceneAction): Promise<void> {
+    this.pause()
+    await this.#enqueue(async () => {
+      await this.#append(action)
+
+      const { at } = this.#state
+      const asksFirst = this.#state.isPredicting && questionAt(quizOf(this.#state), at) !== null
+      this.set({ at: asksFirst ? at : at + 1 })
+    })
+  }
+
+  /** Like `act`, for an outage or a write. Unless the reader has paused the cluster, it then goes on running. */
+  async disturb(action: SceneAction): Promise<void> {
+    const wasRunning = this.#state.playback !== "paused"
+    await this.act(action)
+    if (wasRunning) await this.play()
+  }
+
+  /** Makes an action the one after the current step. If the run had another one there, this makes a branch. */
+  async #append(action: SceneAction): Promise<void> {
+    const { replay, at, original, scene } = this.#state
+    const actions = [...replay.actions.slice(0, at), action]
+    if (countSharedActions(actions, replay.actions) === actions.length) return
+
+    const leavesOriginal = at < replay.actions.length || (modeOf(this.#state) === "run" && at === scene.actions.length)
+    this.#update({ original: original ?? (leavesOriginal ? replay.actions : null) })
+    await this.#load(actions)
+    this.#update({ furthest: at, formerlyWrongAt: null, search: null })
+  }
+
+  async backToOriginal(): Promise<void> {
+    this.pause()
+    await this.#enqueue(async () => {
+      const { original, replay } = this.#state
+      if (!original) return
+
+      await this.#load(original)
+      this.set({ original: null, at: countSharedActions(original, replay.actions) })
+    })
+  }
+
+  /** Records a prediction of the next reply, and shows that reply. */
+  predict(accepts: boolean): void {
+    const at = this.#state.at + 1
+    this.#update({ guess: { at, accepts } })
+    this.goTo(at)
+  }
+
+  /**
+   * Moves on step by step until the next stop, such as a note. At the end of the run, the scheduler adds steps until
+   * the cluster is idle. If the reader prefers reduced motion, only the last of all these steps is drawn.
+   */
+  async play(): Promise<void> {
+    const interruptions = ++this.#interruptions
+    const isWanted = (): boolean => this.#interruptions === interruptions
+
+    const { replay, at } = this.#state
+    const since = replay.test && at === replay.states.length - 1 ? 0 : at
+    this.set({ playback: "playing", at: since })
+
+    for (let taken = 0; taken < maxStepsPerPlay; taken++) {
+      if (!prefersReducedMotion()) await pauseAfterStep(this.#state, taken === 0)
+
+      const playback = await this.#enqueue(() => this.#takeStep(since, isWanted))
+      if (!isWanted()) return
+      if (playback !== "playing") return this.set({ playback })
+      if (!prefersReducedMotion()) this.#onChange()
+    }
+    this.set({ playback: "idle" })
+  }
+
+  async #takeStep(since: number, isWanted: () => boolean): Promise<LabState["playback"]> {
+    const { replay, at } = this.#state
+    if (!isWanted()) return "paused"
+
+    if (at === replay.states.length - 1) {
+      const endsScene = modeOf(this.#state) !== "free play" && since < at && at === this.#state.scene.actions.length
+      const violation = replay.states[at]?.stepRecord?.broken
+      if (replay.test || endsScene || (violation && isError(violation))) return "paused"
+
+      const action = this.#nextAction(since)
+      if (!action) return "idle"
+
+      await this.#append(action)
+      const asksFirst = this.#state.isPredicting && questionAt(quizOf(this.#state), at) !== null
+      if (asksFirst || this.#state.problem !== null) return "paused"
     }
 
-    if (this.running === run) this.running = null
-    this.draw()
+    if (isWanted()) this.#update({ at: at + 1 })
+    return isStop(this.#state) ? "paused" : "playing"
   }
+
+  /** Fuzzes the Raft with new schedules, and opens the counterexample if there is one. */
+  async searchAgain(): Promise<void> {
+    const { raft, scene } = this.#state
+    this.set({ search: "running" })
+
+    try {
+      const result = await fetchSearch(raft, scene.servers, 1)
+      if (result.kind === "nothing") return this.set({ search: result.schedules })
+
+      await this.open({ ...scene, raft, title: result.title, actions: parseActions(result.actions), notes: [] })
+      this.set({ notice: "The search has found another violation. This is its counterexample." })
+    } catch (error) {
+      this.set({ search: null, notice: messageOf(error) })
+    }
+  }
+
+  /** Returns the run as a scene, without the notes that describe another branch or another Raft. */
+  toScene(): Scene {
+    const { scene, raft, replay } = this.#state
+    return { ...scene, raft: raft === "mine" ? scene.raft : raft, actions: replay.actions, notes: notesOf(this.#state) }
+  }
+
+  /** Sets the note at the current step, or removes it if `text` is empty. All notes then describe the current Raft. */
+  annotate(text: string): void {
+    const { at, raft, replay } = this.#state
+    const { notes, ...rest } = this.toScene()
+    const others = notes.filter((note) => note.at !== at)
+    const all = text === "" ? others : [...others, { at, text }].toSorted((a, b) => a.at - b.at)
+
+    this.#annotated = replay
+    this.set({ scene: { ...rest, raft, notes: all }, departure: null })
+  }
+}
+
+/** The properties of most components: what to show, and where to send what the reader does. */
+export interface LabProps {
+  readonly view: LabView
+  readonly session: LabSession
 }

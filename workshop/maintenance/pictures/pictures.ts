@@ -28,7 +28,7 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8")
 /** Replays a scene on the reference, or on the reference with the scene's planted bug. */
 export async function replayOnReference({ raft, servers, actions }: Scene): Promise<ReplayedScene> {
   const loaded = await loadLabRaft(raft)
-  const { initial, stepRecords } = loaded.replay({ servers, actions, seed: 0 })
+  const { initial, stepRecords } = loaded.replay({ servers, actions })
 
   const impossible = stepRecords.findIndex(({ possible }) => !possible)
   const action = actions[impossible]

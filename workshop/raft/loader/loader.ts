@@ -31,6 +31,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { root, stateFolder } from "../../lib/root.ts"
 import { cachedBundle } from "../../lib/bundle-cache.js"
 import { isSandboxed, bundledByParent } from "../../run/messages.ts"
+import type { RuleChecker } from "./rule-checker.ts"
 import type { Ticket, TicketName } from "./ticket.ts"
 import { evaluate, studentFrameOf } from "./evaluate.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
@@ -62,6 +63,7 @@ export const allEntries = [
   "forgetful",
   "testing",
   "simulation",
+  "rules",
   "tickets",
   "ticketA",
   "crossing",
@@ -106,6 +108,7 @@ const entries: Readonly<Record<EntryName, EntryPoint>> = {
     text: `export * from "#09-simulation"`,
     external: [simulatedProject],
   },
+  rules: { stages: [], text: `export { allBrokenRules } from ${JSON.stringify("./tests/raft/broken-rules.ts")}` },
   tickets: { stages: [], text: `export * from ${JSON.stringify("./tests/09-simulation/tickets.ts")}` },
   ticketA: { stages: stagesOfWholeRaft, text: `export * from ${JSON.stringify("./tests/09-simulation/ticket-a.ts")}` },
   crossing: {
@@ -131,6 +134,7 @@ interface ExportsByEntry {
   readonly forgetful: Raft
   readonly testing: ReferenceTesting
   readonly simulation: Simulation & Hunting
+  readonly rules: RuleChecker
   readonly tickets: { readonly tickets: Readonly<Record<TicketName, Ticket>> }
   readonly ticketA: Raft
   readonly crossing: Omit<TrafficLight, "startController">
@@ -187,6 +191,11 @@ export const loadNemeses = async (source: CodeSource): Promise<Partial<Simulatio
  * them in sealed (packed and unreadable) form only.
  */
 export const loadTickets = () => loadEntry(referenceSource, "tickets")
+
+/** Loads the suites' comparison of a step with the rules of the specs. A kit without suites does not have it. */
+export async function loadRuleChecker(): Promise<RuleChecker | undefined> {
+  return kit?.suites === false ? undefined : await loadEntry(referenceSource, "rules")
+}
 
 /** Evaluates a bundled Raft. */
 export const raftFromBundle = (text: string): RaftUnderTest => evaluate(text, ourRequire) as RaftUnderTest

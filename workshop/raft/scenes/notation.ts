@@ -1,16 +1,18 @@
 /**
- * The short form in which a scene's actions are written in files, in links and in the attributes of a page.
+ * The short form in which a scene's actions are written in files and in links.
  * `scene-action.ts` says what each action does.
  * - `t1 h1 c1 p1 r1 m1 k1 g1`: an action at n1, with one of the letters in `serverLetters`
+ * - `x1 u1 i1 j1`: n1 stops, starts, is cut off by a network partition, or is reconnected
  * - `p1:INCR`: n1 receives this command
  * - `o1:%5B5%5D`: n1 receives exactly this command, which is JSON, escaped as in a URL
  * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it. `messageLetters`
  *   has the other types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
  */
 import type { Json, ServerId } from "../../../projects/03-planning/contract.ts"
-import type { MessageAction, SceneAction, ServerAction } from "./scene-action.ts"
+import { commonPrefixLength } from "../../lib/common-prefix.ts"
+import type { MessageAction, OutageAction, SceneAction, ServerAction } from "./scene-action.ts"
 
-const serverLetters = new Map<ServerAction["type"], string>([
+const serverLetters = new Map<(ServerAction | OutageAction)["type"], string>([
   ["timeout", "t"],
   ["heartbeat", "h"],
   ["crash", "c"],
@@ -19,6 +21,10 @@ const serverLetters = new Map<ServerAction["type"], string>([
   ["members", "m"],
   ["compact", "k"],
   ["read", "g"],
+  ["stop", "x"],
+  ["start", "u"],
+  ["partition", "i"],
+  ["reconnect", "j"],
 ])
 
 const messageLetters = new Map([
@@ -60,9 +66,9 @@ export function formatAction(action: SceneAction): string {
 
 export const formatActions = (actions: readonly SceneAction[]): string => actions.map(formatAction).join(" ")
 
-/** Every action has exactly one short form, so two actions are the same if their short forms are. */
-export const isSameAction = (a: SceneAction, b: SceneAction | null | undefined): boolean =>
-  b !== null && b !== undefined && (a === b || formatAction(a) === formatAction(b))
+/** Returns how many actions two runs have in common before they differ. Each action has exactly one short form. */
+export const countSharedActions = (a: readonly SceneAction[], b: readonly SceneAction[]): number =>
+  commonPrefixLength(a.map(formatAction), b.map(formatAction))
 
 /** @throws Error if the text is not an action */
 export function parseAction(text: string): SceneAction {

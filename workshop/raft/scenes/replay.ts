@@ -1,20 +1,17 @@
 /**
- * Replays a scene's actions on a Raft, and records what each action changed. One action is one "step", and `at` is
- * always an index into the actions or the states.
+ * A replay of a scene: what each action changed, and the cluster's state after it. One action is one "step", and `at`
+ * is always an index into the actions or the states. `replayer.ts` makes the replay.
  */
 import type { Entry, Log, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
-import { pick, random } from "../../../projects/08-testing/given/random.ts"
-import type { TestingWithInvariants } from "../loader/with-invariants.ts"
-import { moreActions } from "../program/more-actions.ts"
-import { isPossible, isProgramNode } from "../program/program-node.ts"
-import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"
-import { countSharedActions } from "./action-tree.ts"
-import { resolveAction, toSceneAction, isNewProposal, type SceneAction } from "./scene-action.ts"
+import type { Action, Violation } from "../../../projects/08-testing/contract.ts"
+import type { BrokenRule } from "../loader/rule-checker.ts"
+import { canArrive, noOutages, outagesAfter, type Outages } from "./outages.ts"
+import type { ReadResult } from "./reads.ts"
+import { resolveAction, type SceneAction } from "./scene-action.ts"
 
 /** What one action changed. */
 export interface StepRecord {
-  /** False if no such message is in flight, or if a Raft behind `--program` does not allow the action. */
+  /** False if no such message is in flight, the server is stopped, or a Raft behind `--program` rules it out. */
   readonly possible: boolean
   /** The new state of the server that acted. */
   readonly after: RaftNode | null
@@ -28,33 +25,36 @@ export interface StepRecord {
   readonly broken: Violation | null
   /** The invariant (see project 8's `invariants.ts`) that the action breaks. This often leads to a violation later. */
   readonly brokenInvariant: Violation | null
+  /** The rule of projects 4 to 7 that the step breaks. Always `null` if the replay has no `RuleChecker`. */
+  readonly brokenRule: BrokenRule | null
 }
 
 /** The cluster after an action. */
 export interface ClusterState {
   readonly nodes: readonly RaftNode[]
   readonly inFlight: readonly Message[]
+  readonly outages: Outages
   /**
-   * The last action, and the record of what it changed. Both are `null` at the start, and `action` is also `null` if
-   * the action was impossible.
+   * The last action, and the record of what it changed. Both are `null` at the start. `action` is also `null` if the
+   * action was impossible, or if no server took part in it.
    */
   readonly action: Action | null
   readonly stepRecord: StepRecord | null
+  /** The last action as the scene has it. */
+  readonly sceneAction?: SceneAction | undefined
+  /** In the run of a test: what the test did, if that is something which no scene can do. */
+  readonly testAction?: string | undefined
 }
 
 export interface ReplayRequest {
   readonly servers: number
   readonly actions: readonly SceneAction[]
-  /** The seed for `next`. */
-  readonly seed: number
 }
 
 /** A replay as it is sent to the page: only the changes, since hundreds of messages may be in flight. */
 export interface ReplayResponse {
   readonly initial: readonly RaftNode[]
   readonly stepRecords: readonly StepRecord[]
-  /** A random action that could follow. */
-  readonly next: SceneAction
 }
 
 export interface Replay {
@@ -72,142 +72,7 @@ export const emptyStepRecord: StepRecord = {
   reads: [],
   broken: null,
   brokenInvariant: null,
-}
-
-type Restart = (before: RaftNode) => RaftNode
-
-/**
- * The probabilities for a random suggestion: that it is one of project 11's requests, and that a proposal repeats the
- * last command.
- */
-const chances = { project11Request: 0.15, repeatedCommand: 0.5 }
-
-/** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not recomputed. */
-export class SceneReplayer {
-  readonly #tools: TestingWithInvariants
-  readonly #raft: Raft
-  #because: readonly string[] = []
-  #servers = 0
-  #worlds: World[] = []
-  #stepRecords: StepRecord[] = []
-  #actions: readonly SceneAction[] = []
-
-  constructor(tools: TestingWithInvariants, raft: Raft & { readonly restart?: Restart }) {
-    this.#tools = tools
-    this.#raft = {
-      initialNode: (id, voters) => raft.initialNode(id, voters),
-      ...(raft.restart && { restart: raft.restart }),
-      step: (node, event) => {
-        const stepped = raft.step(node, event)
-        this.#because = stepped.because
-        return stepped
-      },
-    }
-  }
-
-  /** The number of actions replayed so far. If `play` was interrupted, the next action's step never returned. */
-  get replayed(): number {
-    return this.#stepRecords.length
-  }
-
-  respond({ servers, actions, seed }: ReplayRequest): ReplayResponse {
-    const stepRecords = this.play(servers, actions)
-    return { initial: this.world(0).nodes, stepRecords, next: this.#suggest(seed) }
-  }
-
-  play(servers: number, actions: readonly SceneAction[]): readonly StepRecord[] {
-    // A Raft behind `--program` is judged by the history of its whole run, so undoing an action needs a new cluster.
-    const goesBack = countSharedActions(actions, this.#actions) < this.#actions.length
-    if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
-      this.#worlds = [this.#tools.begin(this.#raft, servers)]
-      this.#actions = []
-    }
-    this.#servers = servers
-
-    const reused = Math.min(countSharedActions(actions, this.#actions), this.#stepRecords.length)
-    this.#stepRecords.length = reused
-    this.#worlds.length = reused + 1
-
-    this.#actions = actions
-    for (let at = reused; at < actions.length; at++) this.#stepRecords.push(this.#playAction(at))
-    return [...this.#stepRecords]
-  }
-
-  world(at: number): World {
-    const world = this.#worlds[at]
-    if (!world) throw new RangeError(`the scene has no action ${at}`)
-    return world
-  }
-
-  #playAction(at: number): StepRecord {
-    const world = this.world(at)
-    const action = resolveAction(this.#actions, at, world)
-    this.#because = []
-    this.#worlds.push(world) // stays as the next world if the action is impossible or throws
-
-    try {
-      if (!action || !isPossible(action, world.nodes)) return { ...emptyStepRecord, possible: false }
-      const acted = this.#tools.act(this.#raft, world, action)
-      if (!acted) return { ...emptyStepRecord, possible: false }
-
-      this.#worlds[at + 1] = acted.world
-      const { transition } = acted
-      const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
-      if (!transition) return { ...emptyStepRecord, removed }
-
-      const { inspect, properties, invariants } = this.#tools
-      const stillInFlight = removed === -1 ? world.inFlight.length : world.inFlight.length - 1
-      const sent = acted.world.inFlight.slice(stillInFlight)
-      return {
-        possible: true,
-        after: transition.after,
-        removed,
-        sent,
-        because: this.#because,
-        reads: readResults(transition),
-        broken: inspect(properties, transition) ?? staleRead(transition, (read) => this.#committedBefore(read, at)),
-        brokenInvariant: inspect(invariants, transition),
-      }
-    } catch (error) {
-      const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-      return { ...emptyStepRecord, broken: { property: "step throws", what } }
-    }
-  }
-
-  /**
-   * The highest index committed before a read arrived.
-   * @param read  its number. Read N is sent by the scene's Nth `read` action
-   * @param now  the current action, which counts as the arrival if there is no such action
-   */
-  #committedBefore(read: number, now: number): number {
-    const actions = this.#actions.slice(0, now + 1)
-    const arrivals = [...actions.keys()].filter((at) => actions[at]?.type === "read")
-    return this.world(arrivals[read - 1] ?? now).history.committed.length
-  }
-
-  /** Returns a random action that is possible next. */
-  #suggest(seed: number): SceneAction {
-    const world = this.world(this.#actions.length)
-    const next = random(seed + this.#actions.length)
-
-    const leaders = world.nodes.filter((node) => node.role === "leader" && hasProject11(node))
-    if (leaders.length > 0 && next() < chances.project11Request) {
-      const type = pick(["members", "compact", "read"] as const, next)
-      return { type, server: pick(leaders, next).id }
-    }
-
-    const programAction = moreActions(seed + this.#actions.length)(world)
-    if (programAction && isPossible(programAction, world.nodes)) return toSceneAction(programAction, world)
-
-    let action = this.#tools.suggest(world, next)
-    while (!isPossible(action, world.nodes)) action = this.#tools.suggest(world, next)
-
-    const hasProposed = this.#actions.some(isNewProposal)
-    if (action.type === "propose" && hasProposed && next() < chances.repeatedCommand) {
-      return { type: "repeat", server: action.server }
-    }
-    return toSceneAction(action, world)
-  }
+  brokenRule: null,
 }
 
 /**
@@ -220,13 +85,18 @@ export function statesFromRecords(
   actions: readonly SceneAction[],
 ): readonly ClusterState[] {
   let inFlight: readonly Message[] = []
-  const states: ClusterState[] = [{ nodes, inFlight, action: null, stepRecord: null }]
+  let outages = noOutages
+  const states: ClusterState[] = [{ nodes, inFlight, outages, action: null, stepRecord: null }]
 
   for (const [at, stepRecord] of stepRecords.entries()) {
+    const sceneAction = actions[at]
     const action = stepRecord.possible ? resolveAction(actions, at, { nodes, inFlight }) : null
     nodes = nodes.map((node) => (node.id === stepRecord.after?.id ? stepRecord.after : node))
-    inFlight = [...inFlight.filter((_, i) => i !== stepRecord.removed), ...stepRecord.sent]
-    states.push({ nodes, inFlight, action, stepRecord })
+    if (sceneAction && stepRecord.possible) outages = outagesAfter(outages, sceneAction)
+
+    const remaining = inFlight.filter((_, i) => i !== stepRecord.removed)
+    inFlight = [...remaining, ...stepRecord.sent].filter((message) => canArrive(message, outages))
+    states.push({ nodes, inFlight, outages, action, stepRecord, sceneAction })
   }
   return states
 }
@@ -243,16 +113,12 @@ export function firstViolation(states: readonly ClusterState[]): number {
 export const violationOf = (state: ClusterState | undefined): Violation | null =>
   state?.stepRecord?.broken ?? state?.stepRecord?.brokenInvariant ?? null
 
-/** Whether the last action is interesting: a new leader, a commit, a truncated log, or a violation. */
-export function isNotable(states: readonly ClusterState[]): boolean {
-  const [before, now] = states.slice(-2)
-  if (now?.stepRecord?.broken) return true
-  return (now?.nodes ?? []).some(({ role, commitIndex, log }, i) => {
-    const was = before?.nodes[i]
-    if (!was || lastIndex(log) < lastIndex(was.log)) return true
-    return role === "leader" && (was.role !== role || commitIndex > was.commitIndex)
-  })
-}
+/** The message that an action delivers, if any. */
+export const deliveredMessage = (action: Action | null | undefined): Message | null =>
+  action?.type === "deliver" || action?.type === "duplicate" ? action.message : null
+
+/** The server at which an action happens. */
+export const serverOf = (action: Action): string => ("message" in action ? action.message.to : action.server)
 
 export const lastIndex = ({ base, entries }: Log): number => base.index + entries.length
 

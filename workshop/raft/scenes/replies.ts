@@ -16,13 +16,8 @@ export function entryName({ command }: Entry): string {
 
 export const entryNames = (entries: readonly Entry[]): string => formatList(entries.map(entryName))
 
-/** Each kind of reason to refuse a request, with the section of the paper. */
-const sections = { term: "5.1", "second vote": "5.2", log: "5.4.1", "other entry": "5.3", "missing entry": "5.3" }
-
-export const cite = (section: string): string => `(the paper's section ${section})`
-
 interface RefusalReason {
-  readonly kind: keyof typeof sections
+  readonly kind: "term" | "second vote" | "log" | "other entry" | "missing entry"
   /** A clause in which "it" is the server. */
   readonly why: string
 }
@@ -91,20 +86,23 @@ const refuse = (why: string): ExpectedReply => ({ accepts: false, why })
 /** Returns the reply that Figure 2 requires for a request, and the reason. */
 export function expectedReply(request: RaftRequest, node: RaftNode): ExpectedReply {
   const reason = refusalReasonOf(node, request)
-  if (reason && reason.kind !== "log") return refuse(`${reason.why} ${cite(sections[reason.kind])}`)
+  if (reason && reason.kind !== "log") return refuse(reason.why)
 
   const { log } = node
   if (request.type === "AppendEntries") {
     const { prevLogIndex, prevLogTerm } = request
-    if (prevLogIndex < log.base.index) return accept(`it has a snapshot up to entry ${log.base.index} ${cite("7")}`)
-    if (prevLogIndex === 0) return accept(`the message starts at the first entry ${cite("5.3")}`)
-    return accept(`it also has entry ${prevLogIndex} from term ${prevLogTerm} ${cite("5.3")}`)
+    if (prevLogIndex < log.base.index) return accept(`it has a snapshot up to entry ${log.base.index}`)
+    if (prevLogIndex === 0) return accept("the message starts at the beginning of the log")
+    return accept(`its entry ${prevLogIndex} is from term ${prevLogTerm}, as the message expects`)
   }
 
-  const compareLogs = (how: string): string => `${request.from}'s log is ${how} up to date ${cite(sections.log)}`
+  const compareLogs = (how: string): string => `${request.from}'s log is ${how} up to date`
   // Length counts only between logs that end in the same term.
   if (lastIndex(log) > 0 && request.lastLogTerm > lastTerm(log)) {
     return accept(`${describeLastTerms(node, request)}, so ${compareLogs("more")}`)
+  }
+  if (request.lastLogIndex > 0 && request.lastLogTerm < lastTerm(log)) {
+    return refuse(`${describeLastTerms(node, request)}, so ${compareLogs("less")}`)
   }
   if (reason) return refuse(`${reason.why}, so ${compareLogs("less")}`)
   if (request.lastLogIndex > lastIndex(log)) return accept(`its log is shorter, so ${compareLogs("more")}`)

@@ -8,7 +8,7 @@ import { isSame } from "../../lib/is-same.ts"
  * An action of a scene. Project 8's `Action` contains a whole message or command, and so fits only one run. This one
  * only says how to find it, so a scene can be replayed on code that sends slightly different messages.
  */
-export type SceneAction = ServerAction | NamedProposal | ExactProposal | MessageAction
+export type SceneAction = ServerAction | OutageAction | NamedProposal | ExactProposal | MessageAction
 
 /**
  * Something that happens at one server. A timer fires (`timeout`, `heartbeat`), the server crashes, or it receives:
@@ -21,6 +21,15 @@ export type SceneAction = ServerAction | NamedProposal | ExactProposal | Message
  */
 export interface ServerAction {
   readonly type: "timeout" | "heartbeat" | "crash" | "propose" | "repeat" | "members" | "compact" | "read"
+  readonly server: ServerId
+}
+
+/**
+ * An outage begins or ends. `stop` is a crash after which the server stays down until `start`. `partition` cuts the
+ * server off from all others until `reconnect`. See `outages.ts`.
+ */
+export interface OutageAction {
+  readonly type: "stop" | "start" | "partition" | "reconnect"
   readonly server: ServerId
 }
 
@@ -64,7 +73,7 @@ export const isNewProposal = ({ type }: SceneAction): boolean => type === "propo
 
 /**
  * Finds out what one of a scene's actions means in a cluster. This can depend on the actions before it.
- * @returns `null` if no such message is in flight
+ * @returns `null` if no such message is in flight, or if the action changes only the outages
  */
 export function resolveAction(
   actions: readonly SceneAction[],
@@ -88,6 +97,12 @@ export function resolveAction(
     case "heartbeat":
     case "crash":
       return { type: action.type, server }
+    case "stop":
+      return { type: "crash", server }
+    case "start":
+    case "partition":
+    case "reconnect":
+      return null
     case "propose":
     case "repeat":
       return propose(latestCommand(soFar))

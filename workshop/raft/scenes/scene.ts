@@ -81,8 +81,11 @@ export const describeChange = ({
 export const raftForStudent = ({ raft }: Pick<Scene, "raft">): string =>
   referenceAndStudentNames.find(([reference]) => reference === raft)?.[1] ?? raft
 
+/** The title of a scene that begins without actions, and that the lab runs by itself. */
+export const freePlayTitle = "Free play"
+
 export const newScene = (servers: number): Scene => ({
-  title: "The Raft lab",
+  title: freePlayTitle,
   servers,
   raft: "mine",
   actions: [],

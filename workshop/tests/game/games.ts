@@ -72,7 +72,7 @@ export const gameOf = async (level: Playable, moves: string) =>
 /** Replays a scene in the lab's own replayer. */
 export async function replayInLab({ servers, actions }: Scene, raft: string) {
   const { replay } = await loadInLab(raft)
-  const { initial, stepRecords } = replay({ servers, actions, seed: 0 })
+  const { initial, stepRecords } = replay({ servers, actions })
 
   return {
     impossible: actions.filter((_, at) => stepRecords[at]?.possible !== true),

@@ -108,7 +108,7 @@ test("all actions in the course's scenes are possible; only three scenes violate
 
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
     const { replay } = await loadLabRaft(scene.raft)
-    const { stepRecords } = replay({ servers, actions, seed: 0 })
+    const { stepRecords } = replay({ servers, actions })
 
     const impossible = stepRecords.filter(({ possible }) => !possible)
     expect(impossible, name).toEqual([])
@@ -154,7 +154,7 @@ test.each(changedRafts().filter(({ isFull }) => isFull))(
     /** For each action, the property that it violates, if any. */
     async function violationsOn(name: string) {
       const { replay } = await loadLabRaft(name)
-      const { stepRecords } = replay({ servers, actions: parseActions(actions), seed: 0 })
+      const { stepRecords } = replay({ servers, actions: parseActions(actions) })
       return stepRecords.map(({ broken }) => broken?.property)
     }
 

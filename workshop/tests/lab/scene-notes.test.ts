@@ -30,7 +30,7 @@ for (const [name, scene] of Object.entries(courseScenes())) {
   if (needsProject11) continue
 
   const { servers, actions } = scene
-  const { initial, stepRecords } = (await loadLabRaft(scene.raft)).replay({ servers, actions, seed: 0 })
+  const { initial, stepRecords } = (await loadLabRaft(scene.raft)).replay({ servers, actions })
   annotatedScenes.push({
     name,
     scene,

@@ -5,6 +5,7 @@
  * The functions return SVG text. Lengths are in pixels, and the middle of the row is at y = 0.
  */
 import type { Index } from "../../../projects/03-planning/contract.ts"
+import { drawFields } from "./draw-fields.ts"
 import { lastShownIndex, type Highlight, type Row, type ShownEntry, type ShownLog } from "./row.ts"
 import { box, boxHeight, group, translate, path, rect, termColour, text, type Span } from "./shapes.ts"
 
@@ -109,6 +110,7 @@ export function drawRow(row: Row, columns: Columns): string {
     translate(badgeX, 0, drawBadge(row)),
     drawLabels(labelX, labels),
     log ? drawLog(log, columns, highlight) : "",
+    (row.highlight?.label ?? row.tag) === undefined ? drawFields(row.fields ?? [], columns.width) : "",
     drawTag(row, columns),
   ].join("")
 }
@@ -117,8 +119,9 @@ const hasViolation = ({ highlight }: Row): boolean => highlight?.label !== undef
 
 function drawBackground(row: Row, { width }: Columns): string {
   let style = "row"
-  if (hasViolation(row)) style = "row violated"
-  else if (row.isUnreachable) style = "row away"
+  if (row.isUnreachable) style += " away"
+  if (hasViolation(row) || row.outline === "mistaken") style = "row violated"
+  else if (row.outline === "acted") style += " acted"
 
   const cornerRadius = 11
   return rect(0, -rowHeight / 2, width, rowHeight, style, cornerRadius)

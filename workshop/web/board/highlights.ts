@@ -71,15 +71,9 @@ export function highlightsAt(states: readonly ClusterState[], at: number): reado
   if (firstBrokenAt === -1 || at < firstBrokenAt || !state) return []
 
   const history = states.slice(0, at + 1)
-  const { action, stepRecord } = state
+  const { stepRecord } = state
   const violation = at === firstBrokenAt ? violationOf(state) : stepRecord?.broken
-  if (violation && action) {
-    const highlights = finders[violation.property]?.(history)
-    if (highlights) return highlights
-
-    const server = "message" in action ? action.message.to : action.server
-    return [{ target: server, label: stepRecord?.after ? "breaks an invariant here" : violation.property }]
-  }
+  if (violation) return finders[violation.property]?.(history) ?? []
 
   // This step violates nothing, but the effect of an earlier violation may still be visible.
   if (!states[firstBrokenAt]?.stepRecord?.broken) return []
@@ -196,6 +190,27 @@ const findStaleAnswer: HighlightFinder = (states) => {
   return missed && highlightMissingEntry(currentNodes(states), after.id, missed, "answered without")
 }
 
+/** The name of project 8's property that a leader's `matchIndex` is true. */
+export const countedCopies = "leaders count only what followers have"
+
+/** A follower that lacks the entry which its leader's `matchIndex` says it has. The leader is only evidence. */
+const findMissingCopy: HighlightFinder = (states) => {
+  const nodes = currentNodes(states)
+  for (const leader of nodes.filter(({ role }) => role === "leader")) {
+    for (const follower of nodes.filter((node) => node !== leader && node.currentTerm <= leader.currentTerm)) {
+      const index = leader.matchIndex[follower.id] ?? 0
+      const entry = entryAt(leader.log, index)
+      if (index <= follower.log.base.index || (entry && hasEntry(follower, { index, entry }))) continue
+
+      return [
+        { target: follower.id, index, label: `lacks entry ${index}`, missing: entry ? shownEntry(entry) : {} },
+        { target: leader.id, index, label: `counts ${follower.id}'s copy`, isEvidence: true },
+      ]
+    }
+  }
+  return undefined
+}
+
 const finders: Readonly<Record<string, HighlightFinder>> = {
   "Election Safety": findTwoLeaders,
   "Leader Append-Only": findDeletedEntry,
@@ -203,4 +218,5 @@ const finders: Readonly<Record<string, HighlightFinder>> = {
   "Leader Completeness": findLostEntry,
   "State Machine Safety": (states) => findWrongAppliedEntry(states) ?? findLostEntry(states),
   [freshReads.name]: findStaleAnswer,
+  [countedCopies]: findMissingCopy,
 }

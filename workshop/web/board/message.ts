@@ -17,10 +17,10 @@ export interface ShownMessage {
   readonly words: readonly string[]
   /** The entries of an AppendEntries. They are drawn instead of `words` if the board has columns for their indexes. */
   readonly carries?: CarriedEntries | undefined
-  /** For a page that lets the reader click on it: the value of its `data-message`. */
-  readonly id?: number
+  /** What has become of it, for a screen reader. Default: `detail`, or that it is on its way. */
+  readonly status?: string
   /** A class by which a page animates it. */
-  readonly motion?: "travels" | "arrives" | undefined
+  readonly motion?: "travels" | "arrives" | "lost" | undefined
 }
 
 export interface CarriedEntries {
@@ -72,6 +72,6 @@ function wordsOf(message: AnyMessage): readonly string[] {
 }
 
 /** A message in words, for a screen reader. */
-export function describeShownMessage({ from, to, detail = "on its way", words }: ShownMessage): string {
-  return `From ${from} to ${to}, ${detail}: “${words.join(" ")}”.`
+export function describeShownMessage({ from, to, status, detail, words }: ShownMessage): string {
+  return `From ${from} to ${to}, ${status ?? detail ?? "on its way"}: “${words.join(" ")}”.`
 }

@@ -22,6 +22,18 @@ export interface Row {
   /** A few words at the row's end. A highlight's label is shown instead, if there is one. */
   readonly tag?: string | undefined
   readonly highlight?: Highlight | undefined
+  /** Up to three fields, which are listed at the row's end unless it has a tag or a label there. */
+  readonly fields?: readonly ShownField[] | undefined
+  /** Outlines the server that has taken the current step. */
+  readonly outline?: "acted" | "mistaken" | undefined
+}
+
+export interface ShownField {
+  readonly name: string
+  readonly value: string
+  /** The value before the current step, if that has changed it. */
+  readonly was?: string | undefined
+  readonly isWrong?: boolean
 }
 
 export interface ShownLog {
@@ -112,8 +124,9 @@ export const lastShownIndex = (log: ShownLog | undefined): Index => (log ? log.b
  * A row in words, for a screen reader.
  * @param first  the first index that is drawn
  */
-export function describeRow({ id, role, term, detail, log, tag, highlight }: Row, first = 1): string {
-  const state = joinParts([id, role, describeTerm(term), detail, tag, highlight?.label])
+export function describeRow({ id, role, term, detail, log, tag, highlight, fields = [] }: Row, first = 1): string {
+  const values = fields.map(({ name, value }) => `${name} ${value}`)
+  const state = joinParts([id, role, describeTerm(term), detail, tag, highlight?.label, ...values])
   return log ? `${state}. Log: ${describeLog(log, first)}.` : `${state}.`
 }
 

@@ -1,6 +1,6 @@
 /**
  * A gutter is the strip below a server's row in which one message is drawn. This file decides where a page's board has
- * gutters, and which messages get one. The other messages are only counted.
+ * gutters, and which messages get one. The other messages are not drawn.
  */
 import { drawEmptyGutter, drawMessage, gutterHeight, gutterOf, rowGap } from "./draw-message.ts"
 import { isNarrow, rowHeight, type Columns } from "./draw-row.ts"
@@ -17,15 +17,18 @@ const sharesOneGutter = (servers: number): boolean => servers > 3
 
 export const countGutters = (servers: number): number => (sharesOneGutter(servers) ? 1 : servers - 1)
 
+/** The height of all rows and gutters together, in pixels. */
+export function trafficHeight(servers: number): number {
+  const gaps = sharesOneGutter(servers) ? (servers - 2) * rowGap : 0
+  return servers * rowHeight + countGutters(servers) * gutterHeight + gaps
+}
+
 /** The y of the client's line, which is above the first row. */
 const clientY = -21
 
 export interface Traffic {
-  /** The rows, each with a count of its messages that are not drawn. */
-  readonly rows: readonly Row[]
   /** The distance between two rows, in pixels. */
   readonly gap: number
-  /** The height of all rows and gutters together, in pixels. */
   readonly height: number
   readonly drawn: readonly ShownMessage[]
   /** SVG text, with the first row's upper edge at y = 0. */
@@ -51,8 +54,7 @@ export function layOutTraffic(rows: readonly Row[], messages: readonly ShownMess
 
   const parts = [...byGutter].map(([gutter, message]) => {
     const route = { from: middleOf(message.from), to: middleOf(message.to), gutter }
-    const drawing = drawMessage(inWordsIfUnclear(message, columns), columns, route)
-    return message.id === undefined ? drawing : `<g data-message="${message.id}">${drawing}</g>`
+    return drawMessage(inWordsIfUnclear(message, columns), columns, route)
   })
   if (!isShared) {
     const gutters = servers.slice(0, -1).map(gutterBelow)
@@ -61,12 +63,10 @@ export function layOutTraffic(rows: readonly Row[], messages: readonly ShownMess
     parts.push(text(columns.width / 2, gutterBelow(last) + 6, "mid xs grey", "Messages appear here"))
   }
 
-  const drawn = [...byGutter.values()]
   return {
-    rows: rows.map((row) => withCount(row, messages, drawn)),
     gap,
-    height: middleOf(last) + rowHeight / 2 + (isShared ? gutterHeight - rowGap : 0),
-    drawn,
+    height: trafficHeight(servers.length),
+    drawn: [...byGutter.values()],
     drawing: parts.join(""),
   }
 }
@@ -85,14 +85,4 @@ function inWordsIfUnclear(message: ShownMessage, columns: Columns): ShownMessage
   const words = [...message.words]
   if (prevIndex > 0 && prevTerm !== undefined) words.push(`prev: entry ${prevIndex}, term ${prevTerm}`)
   return { ...message, words, carries: undefined }
-}
-
-function withCount(row: Row, messages: readonly ShownMessage[], drawn: readonly ShownMessage[]): Row {
-  const incoming = messages.filter(({ to }) => to === row.id)
-  const notDrawn = incoming.filter((message) => !drawn.includes(message)).length
-  if (notDrawn === 0) return row
-
-  const noun = notDrawn === 1 ? "message" : "messages"
-  const count = `${notDrawn} ${notDrawn < incoming.length ? "more" : noun} for ${row.id}`
-  return { ...row, tag: row.tag === undefined ? count : `${row.tag} · ${count}` }
 }

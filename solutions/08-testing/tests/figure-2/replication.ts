@@ -176,7 +176,7 @@ function recordsMatchIndex({ during, after, reply }: Observed): Breach | null {
 function rulesForReply(reply: AppendEntriesResponse | null, peer: ServerId, match: Index): readonly number[] {
   if (!reply) return [20]
   if (!reply.success) return [11]
-  return reply.from === peer && reply.matchIndex <= match ? [12] : [10]
+  return reply.from === peer && reply.matchIndex < match ? [12] : [10]
 }
 
 /** What one step of a leader did about one follower. */

@@ -16,7 +16,7 @@ const { replay } = await loadLabRaft("reference")
 
 /** Replays a scene, and returns each request with its reply and the state in which its receiver was. */
 function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {
-  const { initial, stepRecords } = replay({ servers, actions, seed: 1 })
+  const { initial, stepRecords } = replay({ servers, actions })
   const states = statesFromRecords(initial, stepRecords, actions)
   const exchanges = []
 

@@ -1,0 +1,151 @@
+/** Decides what the lab's board shows at a step: each server's row, the messages, and how large all that is drawn. */
+import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
+import { isProgramNode } from "../../../raft/program/program-node.ts"
+import { waitingReads } from "../../../raft/scenes/reads.ts"
+import { lastIndex, type ClusterState } from "../../../raft/scenes/replay.ts"
+import { indexStrip } from "../../../web/board/board.tsx"
+import { fieldsWidth } from "../../../web/board/draw-fields.ts"
+import { columnsFor, type Columns } from "../../../web/board/draw-row.ts"
+import { highlightsAt } from "../../../web/board/highlights.ts"
+import { shownMessage, type ShownMessage } from "../../../web/board/message.ts"
+import { describeTally, rowOf, type Row, type ShownField } from "../../../web/board/row.ts"
+import { trafficHeight } from "../../../web/board/traffic.ts"
+import { serversIn } from "../../test-replay.ts"
+import { explainStep, fieldsOf } from "../../trace/explanation.ts"
+import { isProgramMessage } from "../../trace/step.ts"
+import type { LabView } from "../lab-state.ts"
+import type { Size } from "../use-size.ts"
+
+export function rowsOf(view: LabView, showsFields: boolean): readonly Row[] {
+  const { now, at, replay, findings, cutOff } = view
+  const highlights = findings.violation ? highlightsAt(replay.states, at) : []
+
+  return serversIn(replay.states).map((id): Row => {
+    const node = now.nodes.find((candidate) => candidate.id === id)
+    if (!node) return { id, detail: "played by the test", isUnreachable: true }
+
+    const row = rowOf(node, now.nodes, highlights)
+    const isStopped = now.outages.stopped.includes(id)
+    const hasActed = now.stepRecord?.after?.id === id
+    const outline = findings.mistake?.at === at ? "mistaken" : "acted"
+
+    return {
+      ...row,
+      role: isStopped ? "stopped" : row.role,
+      detail: cutOff.includes(id) ? "partitioned" : detailOf(node),
+      isUnreachable: isStopped || cutOff.includes(id),
+      outline: hasActed ? outline : undefined,
+      fields: showsFields ? shownFields(node, view) : undefined,
+    }
+  })
+}
+
+function detailOf(node: RaftNode): string | undefined {
+  if (isProgramNode(node) && node.isStale) return "when last seen"
+
+  const reads = waitingReads(node)
+  if (reads.length === 0) return describeTally(node)
+  return reads.length === 1 ? `read ${reads.join()} waits` : `${reads.length} reads wait`
+}
+
+/** A leader has no room for the indexes of all followers, so it shows those of the one that it last dealt with. */
+function shownFields(node: RaftNode, { replay, at, now, findings }: LabView): readonly ShownField[] {
+  const values = fieldsOf(node)
+  const hasActed = now.stepRecord?.after?.id === node.id
+  const changes = hasActed ? explainStep(replay.states, at).changes : []
+  const { mistake } = findings
+  const expected = hasActed && mistake?.at === at && mistake.kind === "rule" ? mistake.broken.expected : ""
+
+  const peer = /for (\w+)$/.exec(expected)?.[1] ?? lastPeerOf(node, replay.states.slice(0, at + 1))
+  const ofLeader = [`nextIndex ${peer}`, `matchIndex ${peer}`].filter((name) => values.has(name))
+  const names = [...(ofLeader.length > 0 ? ofLeader : ["votedFor"]), "commitIndex"]
+
+  return names.map((name) => {
+    const [field = ""] = name.split(" ")
+    const was = changes.find((change) => change.name === name)?.was
+    return { name, value: values.get(name) ?? "", was, isWrong: expected.startsWith(field) }
+  })
+}
+
+function lastPeerOf({ id, nextIndex }: RaftNode, history: readonly ClusterState[]): string {
+  const followers = Object.keys(nextIndex).filter((peer) => peer !== id)
+  for (const { action } of history.toReversed()) {
+    if (!action || !("message" in action)) continue
+
+    const { from, to } = action.message
+    const peer = followers.find((follower) => [from, to].includes(follower))
+    if (peer !== undefined && [from, to].includes(id)) return peer
+  }
+  return followers[0] ?? ""
+}
+
+/**
+ * The board shows the message that the current step has delivered or lost. Notes and questions speak of what is about
+ * to arrive, so at those it shows the messages in flight that the scene goes on to use.
+ */
+export function messagesOf({ now, at, replay, notes, question }: LabView): readonly ShownMessage[] {
+  const messageIn = ({ action }: ClusterState) => (action && "message" in action ? [action.message] : [])
+
+  const looksAhead = question !== null || notes.some((note) => note.at === at)
+  const upcoming = replay.states.slice(at + 1).flatMap(messageIn)
+  const onTheirWay = looksAhead ? upcoming.filter((message) => now.inFlight.includes(message)) : []
+  if (onTheirWay.length > 0) return onTheirWay.map((message) => ({ ...toShown(message), detail: "on its way" }))
+
+  return messageIn(now).map((message) =>
+    now.action?.type === "drop"
+      ? { ...toShown(message), detail: "lost", motion: "lost" }
+      : { ...toShown(message), status: "delivered" },
+  )
+}
+
+/** A message in plain words, with its name in the paper wherever there is room for that. */
+export function toShown(message: Message): ShownMessage {
+  const { from, to, term, type } = message
+  if (isProgramMessage(message)) return { from, to, term, words: [message.name, message.text] }
+
+  const shown = shownMessage(message)
+  if (message.type !== "AppendEntries") return { ...shown, words: [...shown.words, type].slice(0, 2) }
+  return { ...shown, detail: message.leaderCommit > 0 ? `leaderCommit ${message.leaderCommit}` : undefined }
+}
+
+/** Lengths in the drawing, in pixels at a scale of 1. */
+const drawing = { logX: 140, logXOnPhone: 132, minWidth: 440, widthOnPhone: 345, entry: 54, readableEntry: 36, narrowestEntry: 28 }
+const scales = { min: 0.62, max: 1.25 }
+
+/** What the board needs around the drawing, in pixels on the screen: the client's line, and the padding. */
+const margins = { height: 68, right: 6, leftShare: 0.046 }
+
+/** The room for a row's buttons on the screen, in pixels. On a phone, they are one above the other. */
+const buttonsWidth = { sideBySide: 172, stacked: 86 }
+
+export interface BoardLayout {
+  readonly columns: (rows: readonly Row[]) => Columns
+  readonly showsFields: boolean
+}
+
+/**
+ * Fits the drawing into the board's region. On a wide screen, the region's height decides the scale, and the rows get
+ * as long as its width allows.
+ */
+export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen: boolean): BoardLayout {
+  const innerWidth = width * (1 - margins.leftShare) - margins.right
+  const naturalHeight = trafficHeight(serversIn(view.replay.states).length) + indexStrip.height
+  const fitting = Math.min((height - margins.height) / naturalHeight, innerWidth / drawing.minWidth)
+  const scale = isWideScreen ? Math.min(scales.max, Math.max(scales.min, fitting)) : Math.min(scales.max, innerWidth / drawing.widthOnPhone)
+
+  const drawnWidth = Math.round(innerWidth / scale)
+  const left = isWideScreen ? drawing.logX : drawing.logXOnPhone
+  const longestLog = Math.max(...view.states.flatMap(({ nodes }) => nodes.map(({ log }) => lastIndex(log))))
+
+  // The logs matter more than the fields, which the current step lists too.
+  const hasButtons = view.mode === "free play"
+  const neededForLog = Math.min(longestLog, 4) * drawing.readableEntry
+  const showsFields = !hasButtons && drawnWidth - left - fieldsWidth >= neededForLog
+
+  let reserved = showsFields ? fieldsWidth : 4
+  if (hasButtons) reserved = (isWideScreen ? buttonsWidth.sideBySide : buttonsWidth.stacked) / scale
+
+  const logWidth = Math.max(drawing.entry, drawnWidth - left - reserved)
+  const options = { left, room: logWidth / drawing.entry, most: Math.floor(logWidth / drawing.narrowestEntry) }
+  return { showsFields, columns: (rows) => ({ ...columnsFor(rows, options), width: drawnWidth }) }
+}

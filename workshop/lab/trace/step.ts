@@ -1,0 +1,90 @@
+/** One step of a replay, seen from the server that took it: its state before and after, and what it has changed. */
+import type { Entry, Index, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { isSame } from "../../lib/is-same.ts"
+import { formatList } from "../../lib/text/list.ts"
+import { deliveredMessage, entryAt, lastIndex, type ClusterState } from "../../raft/scenes/replay.ts"
+import { isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
+import { entryName } from "../../raft/scenes/replies.ts"
+
+export interface ServerStep {
+  readonly before: RaftNode
+  readonly after: RaftNode
+  /** The message that the server has received, if any. */
+  readonly received: AnyMessage | null
+  readonly sent: readonly Message[]
+  /** Whether its reply to `received` says yes; `undefined` if it has not replied. */
+  readonly accepts: boolean | undefined
+  readonly hasWon: boolean
+  readonly hasStartedElection: boolean
+  /** Whether a leader or a candidate has become a follower, other than by crashing. */
+  readonly hasSteppedDown: boolean
+  /** The entries that have left its log (other than for a snapshot), come into it, and been committed. */
+  readonly removed: readonly Entry[]
+  readonly added: readonly Entry[]
+  readonly committed: readonly Entry[]
+}
+
+/** Every part of the page asks for every step, and comparing two long logs is slow. */
+const known = new WeakMap<ClusterState, ServerStep | undefined>()
+
+/** Returns `undefined` if no server has taken step `at`, as when a message is lost. */
+export function serverStepAt(states: readonly ClusterState[], at: number): ServerStep | undefined {
+  const previous = states[at - 1]
+  const state = states[at]
+  if (!previous || !state) return undefined
+
+  if (!known.has(state)) known.set(state, compareStates(previous, state))
+  return known.get(state)
+}
+
+function compareStates(previous: ClusterState, { action, stepRecord }: ClusterState): ServerStep | undefined {
+  const after = stepRecord?.after
+  const before = previous.nodes.find(({ id }) => id === after?.id)
+  if (!stepRecord || !after || !before) return undefined
+
+  const received = deliveredMessage(action)
+  const reply = stepRecord.sent.find(({ to, type }) => to === received?.from && type === `${received.type}Response`)
+  const isNewTerm = after.currentTerm !== before.currentTerm
+  const firstChanged = firstChangedIndex(before, after)
+
+  return {
+    before,
+    after,
+    received,
+    sent: stepRecord.sent,
+    accepts: reply && isYes(reply),
+    hasWon: after.role === "leader" && (before.role !== "leader" || action?.type === "timeout" && isNewTerm),
+    hasStartedElection: action?.type === "timeout" && after.role === "candidate" && stepRecord.sent.length > 0,
+    hasSteppedDown: before.role !== "follower" && after.role === "follower" && action?.type !== "crash",
+    removed: entriesBetween(before, firstChanged, lastIndex(before.log)),
+    added: entriesBetween(after, firstChanged, lastIndex(after.log)),
+    committed: entriesBetween(after, before.commitIndex + 1, after.commitIndex),
+  }
+}
+
+function firstChangedIndex({ log: old }: RaftNode, { log }: RaftNode): Index {
+  let index = Math.max(old.base.index, log.base.index) + 1
+  while (index <= lastIndex(old) && isSame(entryAt(old, index), entryAt(log, index))) index++
+  return index
+}
+
+/** Those of the entries from `first` to `last` that the server's log has. */
+export function entriesBetween({ log: { base, entries } }: RaftNode, first: Index, last: Index): readonly Entry[] {
+  return entries.slice(Math.max(0, first - base.index - 1), Math.max(0, last - base.index))
+}
+
+const maxNamedEntries = 3
+
+/** Names entries by their commands, as in "x=1 and x=2", or counts them if there are many. */
+export function formatEntries(entries: readonly Entry[]): string {
+  return entries.length > maxNamedEntries ? `${entries.length} entries` : formatList(entries.map(entryName))
+}
+
+/**
+ * Whether a message comes from a Raft behind `--program`. Such a message has a name and a description instead of the
+ * usual fields.
+ */
+export const isProgramMessage = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
+  "body" in message
+
+export const messageName = (message: AnyMessage): string => (isProgramMessage(message) ? message.name : message.type)

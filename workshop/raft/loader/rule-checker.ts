@@ -1,0 +1,27 @@
+/** The types of `tests/raft/broken-rules.ts`, which is loaded as a bundle because a kit has it only in sealed form. */
+import type { Effect, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
+
+/** One call of `step`, with its arguments and its result. */
+export interface ObservedStep {
+  readonly before: RaftNode
+  readonly event: RaftEvent
+  readonly after: RaftNode
+  readonly effects: readonly Effect[]
+}
+
+/** How a step differs from what the specs require. */
+export interface BrokenRule {
+  readonly project: number
+  /** The numbers of the rules in that project's spec. */
+  readonly rules: readonly number[]
+  /** Such as "commitIndex 0". */
+  readonly expected: string
+  readonly got: string
+  /** The exported function that is at fault, if it also gives a wrong result when it is called on its own. */
+  readonly functionName?: "appendEntries" | "lead"
+}
+
+export interface RuleChecker {
+  /** @param project  the project whose `step` was called: 5, 6 or 7 */
+  allBrokenRules(step: ObservedStep, project: number): readonly BrokenRule[]
+}

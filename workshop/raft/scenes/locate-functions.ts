@@ -1,0 +1,45 @@
+/** Finds the student's functions in their files, so that the lab can say where a step was decided. */
+import { logStage, replicationStage, electionStage, raftStages, fullStage, type Stage } from "../../course/stages.ts"
+import type { Location } from "../../lib/location.ts"
+import type { CodeSource } from "../../run/code-source.ts"
+import { StudentCode, type Line } from "../../run/diagnosis/student-code.ts"
+
+export interface LocatedFunction extends Location {
+  readonly project: number
+}
+
+/**
+ * The student's functions, by name. A guard, handler or trigger has its name in `because`, such as
+ * `election.becomeLeader`. `guards` stands for the table of project 7's guards.
+ */
+export type LocatedFunctions = Readonly<Record<string, LocatedFunction>>
+
+/** The exports that a step may call, although `because` does not list them. */
+const helpers: ReadonlyMap<string, Stage> = new Map([
+  ["appendEntries", logStage],
+  ["lead", replicationStage],
+  ["campaign", electionStage],
+])
+
+/** Returns a function that locates these guards, handlers and triggers, and the helpers. It reads the files once. */
+export function functionLocator(source: CodeSource): (parts: readonly string[]) => LocatedFunctions {
+  const ownStages = [...raftStages, fullStage].filter(({ n }) => !source.referenceProjects.includes(n))
+  const projects = ownStages.map((stage) => ({ stage, code: new StudentCode(stage, source.sourceRoot) }))
+
+  return (parts) => {
+    const located: Record<string, LocatedFunction> = {}
+    for (const name of new Set([...parts, ...helpers.keys(), "guards"])) {
+      for (const { stage, code } of projects) {
+        const line = findLine(name, stage, code)
+        if (line) located[name] ??= { ...line.location, project: stage.n }
+      }
+    }
+    return located
+  }
+}
+
+function findLine(name: string, stage: Stage, code: StudentCode): Line | undefined {
+  if (name === "guards") return stage === electionStage ? code.lines.find(({ table }) => table === name) : undefined
+  if (helpers.has(name)) return helpers.get(name) === stage ? code.findTopLevel(name, "") : undefined
+  return code.findPart(name)?.line
+}

@@ -1,0 +1,160 @@
+/** Replays a scene's actions on a Raft, checks each step, and records what it changed. */
+import type { RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Action, Raft, Transition, World } from "../../../projects/08-testing/contract.ts"
+import type { BrokenRule, RuleChecker } from "../loader/rule-checker.ts"
+import type { TestingWithInvariants } from "../loader/with-invariants.ts"
+import { isPossible, isProgramNode } from "../program/program-node.ts"
+import { checkStep, type Helpers } from "./check-step.ts"
+import { countSharedActions } from "./notation.ts"
+import { canArrive, noOutages, outagesAfter, type Outages } from "./outages.ts"
+import { hasProject11, readResults, staleRead } from "./reads.ts"
+import { emptyStepRecord, serverOf, type ReplayRequest, type ReplayResponse, type StepRecord } from "./replay.ts"
+import { resolveAction, type SceneAction } from "./scene-action.ts"
+
+type ReplayedRaft = Raft & Helpers & { readonly restart?: (before: RaftNode) => RaftNode }
+
+interface WorldWithOutages extends World {
+  readonly outages: Outages
+}
+
+interface Played {
+  readonly world: World
+  readonly stepRecord: StepRecord
+}
+
+/** The project whose `step` is a whole Raft. */
+const wholeRaft = 7
+
+/** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not recomputed. */
+export class SceneReplayer {
+  readonly #tools: TestingWithInvariants
+  readonly #raft: ReplayedRaft
+  readonly #checker: RuleChecker | undefined
+  /** The call of `step` in the current action, if there is one. Project 8's tools do not report these two values. */
+  #call: { readonly event: RaftEvent; readonly because: readonly string[] } | undefined
+  #servers = 0
+  #worlds: WorldWithOutages[] = []
+  #stepRecords: StepRecord[] = []
+  #actions: readonly SceneAction[] = []
+
+  /** @param checker  without it, steps are checked only against the safety properties and the invariants */
+  constructor(tools: TestingWithInvariants, raft: ReplayedRaft, checker?: RuleChecker) {
+    this.#tools = tools
+    this.#checker = checker
+    this.#raft = {
+      ...raft,
+      step: (node, event) => {
+        const stepped = raft.step(node, event)
+        this.#call = { event, because: stepped.because }
+        return stepped
+      },
+    }
+  }
+
+  /** The number of actions replayed so far. If `play` was interrupted, the next action's step never returned. */
+  get replayed(): number {
+    return this.#stepRecords.length
+  }
+
+  respond({ servers, actions }: ReplayRequest): ReplayResponse {
+    const stepRecords = this.play(servers, actions)
+    return { initial: this.world(0).nodes, stepRecords }
+  }
+
+  play(servers: number, actions: readonly SceneAction[]): readonly StepRecord[] {
+    // A Raft behind `--program` is judged by the history of its whole run, so undoing an action needs a new cluster.
+    const goesBack = countSharedActions(actions, this.#actions) < this.#actions.length
+    if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
+      this.#worlds = [{ ...this.#tools.begin(this.#raft, servers), outages: noOutages }]
+      this.#actions = []
+    }
+    this.#servers = servers
+
+    const reused = Math.min(countSharedActions(actions, this.#actions), this.#stepRecords.length)
+    this.#stepRecords.length = reused
+    this.#worlds.length = reused + 1
+
+    this.#actions = actions
+    for (const action of actions.slice(reused)) this.#append(action)
+    return [...this.#stepRecords]
+  }
+
+  world(at: number): WorldWithOutages {
+    const world = this.#worlds[at]
+    if (!world) throw new RangeError(`the scene has no action ${at}`)
+    return world
+  }
+
+  #append(sceneAction: SceneAction): void {
+    const before = this.world(this.replayed)
+    const { world, stepRecord } = this.#playSceneAction(sceneAction, before)
+
+    const outages = stepRecord.possible ? outagesAfter(before.outages, sceneAction) : before.outages
+    const inFlight = world.inFlight.filter((message) => canArrive(message, outages))
+    this.#worlds.push({ ...world, inFlight, outages })
+    this.#stepRecords.push(stepRecord)
+  }
+
+  #playSceneAction(sceneAction: SceneAction, world: WorldWithOutages): Played {
+    const involvesNoServer = ["start", "partition", "reconnect"].includes(sceneAction.type)
+    if (involvesNoServer) return { world, stepRecord: emptyStepRecord }
+
+    const impossible = { world, stepRecord: { ...emptyStepRecord, possible: false } }
+    const action = resolveAction(this.#actions, this.replayed, world)
+    if (!action || !isPossible(action, world.nodes)) return impossible
+    if (world.outages.stopped.includes(serverOf(action))) return impossible
+
+    try {
+      return this.#playAction(action, world) ?? impossible
+    } catch (error) {
+      const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+      return { world, stepRecord: { ...emptyStepRecord, broken: { property: "step throws", what } } }
+    }
+  }
+
+  #playAction(action: Action, world: World): Played | null {
+    this.#call = undefined
+    const acted = this.#tools.act(this.#raft, world, action)
+    if (!acted) return null
+
+    const { transition } = acted
+    const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
+    if (!transition) return { world: acted.world, stepRecord: { ...emptyStepRecord, removed } }
+
+    const stillInFlight = removed === -1 ? world.inFlight.length : world.inFlight.length - 1
+    const sent = acted.world.inFlight.slice(stillInFlight)
+    return { world: acted.world, stepRecord: { ...this.#recordOf(transition), removed, sent } }
+  }
+
+  #recordOf(transition: Transition): StepRecord {
+    const { inspect, properties, invariants } = this.#tools
+    return {
+      ...emptyStepRecord,
+      after: transition.after,
+      because: this.#call?.because ?? [],
+      reads: readResults(transition),
+      broken: inspect(properties, transition) ?? staleRead(transition, (read) => this.#committedBefore(read)),
+      brokenInvariant: inspect(invariants, transition),
+      brokenRule: this.#brokenRuleIn(transition),
+    }
+  }
+
+  #brokenRuleIn({ before, after, effects }: Transition): BrokenRule | null {
+    if (!this.#checker || !this.#call || !followsFigure2(before)) return null
+    return checkStep(this.#checker, { before, event: this.#call.event, after, effects }, wholeRaft, this.#raft)
+  }
+
+  /**
+   * The highest index committed before a read arrived.
+   * @param read  its number. Read N is sent by the scene's Nth `read` action, or else by the current action
+   */
+  #committedBefore(read: number): number {
+    const now = this.replayed
+    const actions = this.#actions.slice(0, now + 1)
+    const arrivals = [...actions.keys()].filter((at) => actions[at]?.type === "read")
+    return this.world(arrivals[read - 1] ?? now).history.committed.length
+  }
+}
+
+/** Whether the rules of projects 4 to 7 describe a server. Project 11 changes them, and a program has its own design. */
+export const followsFigure2 = (node: RaftNode): boolean => !hasProject11(node) && !isProgramNode(node)
