@@ -38,11 +38,11 @@ export function Header({ session }: HeaderProps) {
 }
 
 function titleOf(state: LabState): string {
-  const { scene, replay, formerlyWrongAt } = state
+  const { scene, replay, fixed } = state
   if (replay.test) return `Test ${replay.test.id}`
 
   const { mistake, violation } = findingsIn(replay.states)
-  const isCounterexample = modeOf(state) === "run" && (mistake ?? violation ?? formerlyWrongAt) !== null
+  const isCounterexample = modeOf(state) === "run" && (mistake ?? violation ?? fixed) !== null
   return isCounterexample ? "Counterexample" : scene.title
 }
 
@@ -86,6 +86,7 @@ function Scenes({ session: { data, state } }: HeaderProps) {
 }
 
 const raftNames: Readonly<Record<string, string>> = {
+  [programInScenes]: "Your program",
   mine: "Your Raft",
   reference: "Reference Raft",
   "mine-11": "Your Raft with project 11",
@@ -99,19 +100,21 @@ function groupOf({ isFull, isSafe }: ChangedRaft): string {
 
 function RaftPicker({ session }: HeaderProps) {
   const { changed, isStaticSite, raft: startedWith } = session.data
-  const { raft } = session.state
+  const { raft, replay } = session.state
 
   // The built site has no student's code, and runs the reference in its place.
   const [reference] = referenceAndStudentNames.find(([_reference, theirs]) => theirs === raft) ?? []
   const chosen = isStaticSite ? (reference ?? raft) : raft
-  const usual = Object.keys(raftNames).filter((name) => !isStaticSite || !name.startsWith("mine"))
-  const others = [startedWith, chosen].filter((name) => !(name in raftNames) && !changed.some(({ id }) => id === name))
+  const usual = referenceAndStudentNames.flatMap(([ours, theirs]) => (isStaticSite ? [ours] : [theirs, ours]))
+  const listed = [...referenceAndStudentNames.flat(), ...changed.map(({ id }) => id)]
+  const others = [startedWith, chosen].filter((name) => !listed.includes(name))
+  const isReplaced = chosen.startsWith("mine") && replay.label.startsWith("the reference")
 
   return (
     <select id="raft" aria-label="Raft" value={chosen} onChange={({ currentTarget }) => void session.rerun(currentTarget.value)}>
       {[...new Set([...others, ...usual])].map((name) => (
         <option key={name} value={name}>
-          {raftNames[name] ?? (name === programInScenes ? "Your program" : name)}
+          {name === chosen && isReplaced ? "Reference Raft (yours isn't ready)" : (raftNames[name] ?? name)}
         </option>
       ))}
       {[...new Set(changed.map(groupOf))].map((group) => (

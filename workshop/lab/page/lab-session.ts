@@ -25,7 +25,7 @@ const beforeAnyRun = {
   at: 0,
   furthest: 0,
   departure: null,
-  formerlyWrongAt: null,
+  fixed: null,
   problem: null,
   playback: "paused",
   guess: null,
@@ -106,7 +106,7 @@ export class LabSession {
   #openingStep(): number {
     const { replay, departure } = this.#state
     const [firstNote] = notesOf(this.#state)
-    return firstNote?.at ?? firstWrongStep(replay) ?? departure ?? Infinity
+    return firstNote?.at ?? firstWrongStep(replay)?.at ?? departure ?? Infinity
   }
 
   /** Fetches the run. If that fails, the page keeps the last one, and says why. */
@@ -134,17 +134,17 @@ export class LabSession {
       await this.#load(this.#source)
 
       const { replay, departure, at } = this.#state
-      const wasWrongAt = firstWrongStep(before.replay)
-      const wrongAt = firstWrongStep(replay)
-      const formerlyWrongAt = wrongAt === null ? (wasWrongAt ?? before.formerlyWrongAt) : null
+      const wasWrong = firstWrongStep(before.replay)
+      const wrong = firstWrongStep(replay)
+      const fixed = wrong ? null : (wasWrong ?? before.fixed)
 
       let target = at
       if (before.replay === emptyReplay) target = this.#openingStep()
-      else if (wrongAt !== wasWrongAt) target = wrongAt ?? wasWrongAt ?? at
+      else if (wrong?.at !== wasWrong?.at) target = (wrong ?? wasWrong)?.at ?? at
       else if (departure !== before.departure) target = departure ?? at
 
       if (target !== at) this.pause()
-      this.set({ at: target, formerlyWrongAt, search: before.search === "running" ? "running" : null })
+      this.set({ at: target, fixed, search: null })
     })
 
     const hasNotStarted = this.#source.length === 0 && this.#state.problem === null
@@ -201,7 +201,7 @@ export class LabSession {
     const leavesOriginal = at < replay.actions.length || (modeOf(this.#state) === "run" && at === scene.actions.length)
     this.#update({ original: original ?? (leavesOriginal ? replay.actions : null) })
     await this.#load(actions)
-    this.#update({ furthest: at, formerlyWrongAt: null, search: null })
+    this.#update({ furthest: at, fixed: null, search: null })
   }
 
   async backToOriginal(): Promise<void> {
@@ -268,12 +268,17 @@ export class LabSession {
 
   /** Fuzzes the Raft with new schedules, and opens the counterexample if there is one. */
   async searchAgain(): Promise<void> {
-    const { raft, scene } = this.#state
+    const { raft, scene, search } = this.#state
+    if (search === "running") return
+
     this.set({ search: "running" })
 
     try {
-      const result = await fetchSearch(raft, scene.servers, 1)
-      if (result.kind === "nothing") return this.set({ search: result.schedules })
+      // A second search of the same code goes on where the first has ended.
+      const tried = search ?? 0
+      const result = await fetchSearch(raft, scene.servers, 1 + tried)
+      if (this.#state.search !== "running") return // the code or the run has changed in the meantime
+      if (result.kind === "nothing") return this.set({ search: tried + result.schedules })
 
       await this.open({ ...scene, raft, title: result.title, actions: parseActions(result.actions), notes: [] })
       this.set({ notice: "The search has found another violation. This is its counterexample." })

@@ -5,8 +5,15 @@ import type { SceneAction } from "../../raft/scenes/scene-action.ts"
 import { freePlayTitle, type Note, type Scene } from "../../raft/scenes/scene.ts"
 import { cutOffByNotes, lastUnspoiledStep, questionAt, type Question, type Quiz } from "../notes.ts"
 import { notesBefore } from "../replay-difference.ts"
+import type { Citation } from "../trace/reasons.ts"
 import { findingsIn, noFindings, type Findings } from "../verdict/findings.ts"
 import type { FetchedReplay } from "./fetch-replay.ts"
+
+export interface WrongStep {
+  readonly at: number
+  /** The rule that the step breaks, if that is known. */
+  readonly rule?: Citation | undefined
+}
 
 export interface LabState {
   readonly scene: Scene
@@ -21,8 +28,8 @@ export interface LabState {
   readonly furthest: number
   /** The step from which the scene's notes no longer describe the run, because the Raft takes another course. */
   readonly departure: number | null
-  /** If the run went wrong before the last save or change of Raft, the step at which it did. */
-  readonly formerlyWrongAt: number | null
+  /** Where the run went wrong before a save or a change of Raft, if it no longer does. */
+  readonly fixed: WrongStep | null
   /** Why the latest replay has failed, if it has. */
   readonly problem: string | null
   /** `idle`: the cluster has nothing to do, and goes on as soon as the reader disturbs it. */
@@ -100,7 +107,9 @@ export function revealedFindings(state: LabState): Findings {
 }
 
 /** The step at which a run that has gone wrong is opened. */
-export function firstWrongStep({ states, test }: FetchedReplay): number | null {
+export function firstWrongStep({ states, test }: FetchedReplay): WrongStep | null {
   const { mistake, violation } = findingsIn(states)
-  return mistake?.at ?? violation?.at ?? (test?.failure ? states.length - 1 : null)
+  if (mistake) return { at: mistake.at, rule: mistake.kind === "rule" ? mistake.broken : undefined }
+  if (violation) return { at: violation.at }
+  return test?.failure ? { at: states.length - 1 } : null
 }

@@ -10,6 +10,7 @@ import { describeStep } from "../trace/headline.ts"
 import { isError, type Mistake } from "../verdict/findings.ts"
 import { describeMistake, describeViolation, formatCitation } from "../verdict/wording.ts"
 import type { LabProps, LabSession } from "./lab-session.ts"
+import type { WrongStep } from "./lab-state.ts"
 
 export function Verdict(props: LabProps) {
   return (
@@ -20,11 +21,11 @@ export function Verdict(props: LabProps) {
 }
 
 function Cards(props: LabProps) {
-  const { mode, replay, question, findings, formerlyWrongAt } = props.view
+  const { mode, replay, question, findings, fixed } = props.view
   if (question) return <QuestionCard {...props} question={question} />
   if (replay.test) return <TestCards {...props} test={replay.test} />
   if (findings.mistake ?? findings.violation) return <FindingCards {...props} />
-  if (mode === "run" || (formerlyWrongAt !== null && mode !== "scene")) return <SafeCards {...props} />
+  if (mode === "run" || (fixed && mode !== "scene")) return <SafeCards {...props} />
   return mode === "scene" ? <SceneCards {...props} /> : <TaskCards {...props} />
 }
 
@@ -44,7 +45,7 @@ function Card({ view, session, tone, title, detail, step, children }: CardProps)
       <small>
         <b>{title}</b>
         {step !== undefined && ` · step ${step}`}
-        {detail !== undefined && <span class={step === undefined ? undefined : "detail"}> · {detail}</span>}
+        {detail !== undefined && <span class={tone === "task" ? undefined : "detail"}> · {detail}</span>}
       </small>
       <strong>{children}</strong>
     </>
@@ -107,11 +108,12 @@ function FindingCards(props: LabProps) {
 }
 
 function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
-  const { findings, states, formerlyWrongAt } = props.view
+  const { findings, states, fixed } = props.view
+  const title = test.title.replace(/^[a-z]+\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replaceAll("`", "")
   if (!test.failure) {
     return (
-      <Card {...props} tone="good" title={`Test ${test.id} passes${formerlyWrongAt === null ? "" : " now"}`}>
-        {test.title}
+      <Card {...props} tone="good" title={`Test ${test.id} passes${fixed ? " now" : ""}`}>
+        {title}
       </Card>
     )
   }
@@ -121,7 +123,7 @@ function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
       {findings.mistake && <MistakeCard {...props} mistake={findings.mistake} />}
       {findings.mistake && <Arrow />}
       <Card {...props} tone="bad" title={`Test ${test.id} fails`} step={states.length - 1}>
-        {test.title}
+        {title}
       </Card>
     </>
   )
@@ -129,39 +131,51 @@ function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
 
 function SafeCards(props: LabProps) {
   const { view, session } = props
-  const { replay, formerlyWrongAt, search, now } = view
-  const count = replay.actions.length
+  const { replay, fixed, search, now } = view
   const canSearch = !session.data.isStaticSite && !now.nodes.some(hasProject11)
-
-  let outlook = "other schedules may still fail"
-  if (search === "running") outlook = "searching …"
-  else if (search !== null) outlook = `nor in ${search.toLocaleString("en")} random schedules`
+  const safeSteps = `These ${replay.actions.length} steps are safe${fixed ? " now" : ""}`
 
   return (
     <>
-      {formerlyWrongAt !== null && (
-        <>
-          <Card {...props} tone="good" title="What has changed" step={formerlyWrongAt}>
-            {describeStep(replay.states, formerlyWrongAt)}
-          </Card>
-          <Arrow />
-        </>
+      {fixed && <FixCard {...props} fixed={fixed} />}
+      {fixed && <Arrow />}
+      {typeof search === "number" ? (
+        <Card {...props} tone="good" title={safeSteps}>
+          No violation in {search.toLocaleString("en")} random schedules.
+        </Card>
+      ) : (
+        <Card {...props} tone="good" title="No violation" detail="other schedules may still fail">
+          {safeSteps}.
+        </Card>
       )}
-      <Card {...props} tone="good" title="No violation" detail={outlook}>
-        These {count} steps are safe{formerlyWrongAt === null ? "" : " now"}.
-      </Card>
       {canSearch && (
-        <button class="next" aria-disabled={search === "running"} onClick={() => search !== "running" && void session.searchAgain()}>
-          Search again
+        <button class="next" aria-disabled={search === "running"} onClick={() => void session.searchAgain()}>
+          {search === "running" ? "Searching …" : "Search again"}
         </button>
       )}
     </>
   )
 }
 
+function FixCard({ fixed: { at, rule }, ...props }: LabProps & { readonly fixed: WrongStep }) {
+  const { states } = props.view.replay
+  const server = states[at]?.stepRecord?.after?.id
+
+  return (
+    <Card {...props} tone="good" title="The fix" step={at}>
+      {rule && server !== undefined ? `${server} now obeys ${formatCitation(rule)}.` : describeStep(states, at)}
+    </Card>
+  )
+}
+
 function QuestionCard({ question, ...props }: LabProps & { readonly question: Question }) {
   const { session } = props
-  const answer = (isYes: boolean) => () => (question.kind === "reply" ? session.predict(isYes) : void session.play())
+
+  const answer = (isYes: boolean) => () => {
+    document.getElementById("play")?.focus() // the reader goes on from there, and these two buttons go away
+    if (question.kind === "reply") session.predict(isYes)
+    else void session.play()
+  }
 
   return (
     <>
@@ -184,7 +198,7 @@ function SceneCards(props: LabProps) {
     return (
       <>
         <Card {...props} tone="doubtful" title="Another course" step={departure} detail="so the scene's notes stop">
-          This Raft acts differently here, and breaks no rule.
+          This Raft acts differently, which need not be a mistake.
         </Card>
         <Safety {...props}>These {replay.actions.length} steps are safe.</Safety>
       </>
@@ -195,7 +209,7 @@ function SceneCards(props: LabProps) {
   const isOver = read === notes.length && departure === null
   return (
     <>
-      <Card {...props} tone="task" title={scene.title} detail={`note ${read} of ${scene.notes.length}`}>
+      <Card {...props} tone="task" title="Scene" detail={`note ${read} of ${scene.notes.length}`}>
         {isOver ? "The scene ends here. Play lets the cluster run on." : "Press Play to go on to the next note."}
       </Card>
       <Safety {...props} />

@@ -5,8 +5,8 @@ import { choiceIn } from "../../raft/program/program-node.ts"
 import { describeRead } from "../../raft/scenes/reads.ts"
 import { serverOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { requestOf, type SceneAction } from "../../raft/scenes/scene-action.ts"
-import { commandName, isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
-import { formatEntries, messageName, serverStepAt, type ServerStep } from "./step.ts"
+import { isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
+import { formatEntries, messageName, nameCommand, serverStepAt, type ServerStep } from "./step.ts"
 
 export function describeStep(states: readonly ClusterState[], at: number): string {
   const { action, stepRecord, sceneAction, testAction } = states[at] ?? {}
@@ -30,8 +30,11 @@ export function describeStep(states: readonly ClusterState[], at: number): strin
 }
 
 function describeStart(state: ClusterState | undefined): string {
+  const [only, ...others] = state?.nodes ?? []
+  if (only && others.length === 0) return `The test begins with ${only.id} as a ${only.role} in term ${only.currentTerm}.`
+
   const isNew = state?.nodes.every(({ currentTerm }) => currentTerm === 0)
-  return isNew ? "The servers start as followers, with empty logs." : "The test begins in this state."
+  return isNew ? "The servers start as followers, with empty logs." : "The servers begin in the states that are shown."
 }
 
 export function describeOutage(action: SceneAction): string | undefined {
@@ -88,7 +91,7 @@ function describeUneventful(action: Action, step: ServerStep): string {
     case "choose":
       return `is given the choice “${choiceIn(action.command) ?? ""}”`
     case null:
-      return `${step.after.role === "leader" ? "receives" : "refuses"} ${commandName(action.command)}`
+      return `${step.after.role === "leader" ? "receives" : "refuses"} ${nameCommand(action.command)}`
   }
 }
 

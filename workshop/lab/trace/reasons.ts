@@ -5,6 +5,7 @@
 import type {
   AppendEntries,
   AppendEntriesResponse,
+  Json,
   RaftNode,
   RequestVote,
   RequestVoteResponse,
@@ -13,9 +14,10 @@ import type { Action } from "../../../projects/08-testing/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { ruleForMerging } from "../../raft/scenes/check-step.ts"
 import { entryAt, lastIndex, lastTerm } from "../../raft/scenes/replay.ts"
-import { entryName, expectedReply, refusalReasonOf } from "../../raft/scenes/replies.ts"
+import { expectedReply, refusalReasonOf } from "../../raft/scenes/replies.ts"
 import { requestOf } from "../../raft/scenes/scene-action.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
+import { nameCommand } from "./step.ts"
 
 /** Some rules of one project's spec. */
 export interface Citation {
@@ -29,6 +31,16 @@ export interface Reason extends Citation {
 }
 
 const reason = (project: number, rules: readonly number[], text: string): Reason => ({ project, rules, text })
+
+/** Whether a reason helps to understand why a step breaks these rules. */
+export function isAbout({ project, rules }: Reason, broken: Citation): boolean {
+  const breaks = (inProject: number, rule: number) => broken.project === inProject && broken.rules.includes(rule)
+
+  // These rules of later projects depend on whether a message matches the log.
+  if (project === 4) return broken.project === 4 || breaks(5, 16) || breaks(6, 4)
+  if (project === 6) return broken.project === 6 && !breaks(6, 6)
+  return rules.some((rule) => breaks(project, rule))
+}
 
 /** @param node  the server at which the action happens, before it does */
 export function reasonsFor(action: Action, node: RaftNode): readonly Reason[] {
@@ -68,14 +80,14 @@ function reasonsForProposal(action: Extract<Action, { type: "propose" }>, node: 
       return []
     case null:
       if (node.role !== "leader") return [reason(5, [9], `Only a leader accepts commands, and ${node.id} isn't one.`)]
-      return [
-        reason(
-          5,
-          [8],
-          `A leader appends a client's command as an entry of its own term, ${node.currentTerm}. The client has to wait until a majority has it.`,
-        ),
-      ]
+      return reasonsForAppending(action.command, node)
   }
+}
+
+function reasonsForAppending(command: Json, leader: RaftNode): readonly Reason[] {
+  const { log, currentTerm: term } = leader
+  const appending = reason(5, [8], `A leader appends a client's command to its log, as an entry of its own term ${term}.`)
+  return [appending, ...reasonsForCommit({ ...leader, log: { ...log, entries: [...log.entries, { term, command }] } })]
 }
 
 function reasonsForMessage(message: AnyMessage, node: RaftNode): readonly Reason[] {
@@ -223,10 +235,10 @@ function reasonsForCommit(leader: RaftNode): readonly Reason[] {
   const entry = entryAt(log, index)
   if (!entry) return []
 
-  const copies = `${entryName(entry)} is known to be on ${holdersOf(index).length} of ${voters.length} servers`
+  const copies = `${nameCommand(entry.command)} is known to be on ${holdersOf(index).length} of ${voters.length} servers`
   if (onMajority <= commitIndex) return [reason(6, [1], `So far, ${copies}, and a majority is ${majorityOf(leader)}.`)]
   if (entry.term === currentTerm) return [reason(6, [1], `Now ${copies}, a majority, and it is from ${id}'s own term.`)]
 
-  const text = `A majority has ${entryName(entry)}, but that entry is from term ${entry.term}, and ${id} leads term ${currentTerm}. A leader counts only the copies of entries from its own term.`
+  const text = `A majority has ${nameCommand(entry.command)}, but that entry is from term ${entry.term}, and ${id} leads term ${currentTerm}. A leader counts only the copies of entries from its own term.`
   return [reason(6, [9], text)]
 }

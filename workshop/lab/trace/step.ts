@@ -1,10 +1,10 @@
 /** One step of a replay, seen from the server that took it: its state before and after, and what it has changed. */
-import type { Entry, Index, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Entry, Index, Json, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { isSame } from "../../lib/is-same.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { deliveredMessage, entryAt, lastIndex, type ClusterState } from "../../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
-import { entryName } from "../../raft/scenes/replies.ts"
+import { truncate } from "../../web/board/draw-row.ts"
 
 export interface ServerStep {
   readonly before: RaftNode
@@ -74,10 +74,20 @@ export function entriesBetween({ log: { base, entries } }: RaftNode, first: Inde
 }
 
 const maxNamedEntries = 3
+const maxCommandLength = 24
+
+/** Names a command in a sentence. The lab's own commands, such as x=1, need no quotes, but a test's may. */
+export function nameCommand(command: Json): string {
+  if (command === null) return "a no-op entry"
+  if (typeof command === "object" && "oldVoters" in command) return "a configuration entry"
+
+  const isPlain = typeof command === "string" && /^[a-z][\w=.]*$/i.test(command)
+  return isPlain ? command : truncate(JSON.stringify(command), maxCommandLength)
+}
 
 /** Names entries by their commands, as in "x=1 and x=2", or counts them if there are many. */
 export function formatEntries(entries: readonly Entry[]): string {
-  return entries.length > maxNamedEntries ? `${entries.length} entries` : formatList(entries.map(entryName))
+  return entries.length > maxNamedEntries ? `${entries.length} entries` : formatList(entries.map(({ command }) => nameCommand(command)))
 }
 
 /**

@@ -1,6 +1,8 @@
 /** Chooses the functions to show for a step: all that acted or, for a mistake, those that implement the broken rule. */
+import type { Action } from "../../../projects/08-testing/contract.ts"
 import type { BrokenRule } from "../../raft/loader/rule-checker.ts"
 import type { LocatedFunctions } from "../../raft/scenes/locate-functions.ts"
+import type { ClusterState } from "../../raft/scenes/replay.ts"
 
 /** The projects of the reference solution's features. A student's are found in their files. */
 const projectsOfFeatures: Readonly<Record<string, number>> = { replication: 5, commitment: 6, election: 7 }
@@ -16,21 +18,18 @@ const rulesOfEverybody: Readonly<Record<number, readonly number[]>> = { 5: [20],
 const rulesAboutApplying = [6, 7]
 
 /**
- * @param because  the guards, handlers and triggers that have acted in the step, in order
- * @param eventType  the type of the step's event, which is also the name of its handlers
+ * @param state  the cluster after the wrong step
+ * @param hasWon  whether the server has become the leader in that step, and so has called `lead`
  */
-export function suspectsFor(
-  broken: BrokenRule,
-  because: readonly string[],
-  eventType: string,
-  located: LocatedFunctions,
-): readonly string[] {
+export function suspectsFor(broken: BrokenRule, state: ClusterState, hasWon: boolean, located: LocatedFunctions): readonly string[] {
+  const eventType = eventTypeOf(state.action)
   const { project, rules, functionName } = broken
   if (functionName) return [functionName]
 
   const isAmong = (table: typeof rulesOfGuards): boolean => rules.some((rule) => table[project]?.includes(rule))
-  const acted = [...new Set(because)]
-  if (isAmong(rulesOfEverybody)) return acted
+  const acted = [...new Set(state.stepRecord?.because)]
+  if (isAmong(rulesOfEverybody)) return hasWon ? [...acted, "lead"] : acted
+  if (project === 5 && hasWon) return ["lead"]
 
   const projectOf = (part: string) => located[part]?.project ?? projectsOfFeatures[part.split(".")[0] ?? ""]
   const inProject = acted.filter((part) => projectOf(part) === project)
@@ -51,4 +50,11 @@ export function suspectsFor(
   const handlers = inProject.filter((part) => !others.includes(part))
   if (handlers.length > 0 && !isAboutWinning) return handlers
   return inProject.length > 0 ? inProject : acted
+}
+
+/** The type of the event that an action passes to `step`. It is also the name of that event's handlers. */
+function eventTypeOf(action: Action | null): string {
+  if (!action) return ""
+  if ("message" in action) return action.message.type
+  return { timeout: "electionTimeout", heartbeat: "heartbeatTimeout", propose: "propose", crash: "" }[action.type]
 }

@@ -3,6 +3,7 @@ import { formatNumbered } from "../../lib/text/list.ts"
 import type { BrokenRule } from "../../raft/loader/rule-checker.ts"
 import { freshReads } from "../../raft/scenes/reads.ts"
 import { serverOf, type ClusterState } from "../../raft/scenes/replay.ts"
+import { expectedReply } from "../../raft/scenes/replies.ts"
 import { countedCopies, highlightsAt } from "../../web/board/highlights.ts"
 import type { Citation } from "../trace/reasons.ts"
 import { entriesBetween, formatEntries, serverStepAt, type ServerStep } from "../trace/step.ts"
@@ -37,13 +38,16 @@ function describeAnyMistake({ received }: ServerStep): string {
  */
 type Clause = (step: ServerStep, broken: BrokenRule) => string | false
 
-const wrongAnswer: Clause = ({ received, accepts }) =>
-  accepts ? `accepts ${received?.from ?? ""}'s message, which doesn't match its log` : "refuses a message that matches its log"
+const wrongAnswer: Clause = ({ before, received, accepts }) => {
+  if (received?.type !== "AppendEntries" || accepts === undefined) return false
+  if (accepts === expectedReply(received, before).accepts) return false
+  return accepts ? `accepts ${received.from}'s message, which doesn't match its log` : "refuses a message that matches its log"
+}
 
 const needlessRemoval: Clause = ({ removed }) =>
   removed.length > 0 && `removes ${formatEntries(removed)}, although nothing conflicts`
 
-const wrongLog: Clause = (_step, { got }) => got.includes("log") && "ends up with the wrong log"
+const wrongLog: Clause = (_step, { got }) => /^(a log|an empty log|entry)/.test(got) && "ends up with the wrong log"
 
 const wrongMatchIndex: Clause = (_step, { got, expected }) =>
   got.startsWith("matchIndex") && `records the wrong matchIndex for ${expected.split(" ").at(-1) ?? "a follower"}`
@@ -61,7 +65,7 @@ const wrongCommit =
   }
 
 const staleMessage: Clause = ({ received }) => {
-  const what = received?.type === "RequestVoteResponse" ? "counts a vote" : "acts on a message"
+  const what = received?.type === "RequestVoteResponse" && received.voteGranted ? "counts a vote" : "acts on a message"
   return `${what} from the stale term ${received?.term ?? 0}`
 }
 
@@ -72,11 +76,11 @@ const wrongWinner: Clause = ({ hasWon, after }, { expected }) => {
 
 const wrongVote: Clause = ({ before, after, received, accepts }, { got }) => {
   if (got.startsWith("votedFor")) return accepts === true && "votes, but doesn't record its vote"
-  if (!got.startsWith("voteGranted")) return false
-  if (!accepts) return `refuses a vote that ${received?.from ?? ""} is due`
+  if (received?.type !== "RequestVote" || !got.startsWith("voteGranted")) return false
+  if (!accepts) return `refuses a vote that ${received.from} is due`
 
-  const hasVoted = before.currentTerm === after.currentTerm && ![null, received?.from].includes(before.votedFor)
-  return hasVoted ? `votes a second time in term ${after.currentTerm}` : `votes for ${received?.from ?? ""}, whose log is behind its own`
+  const hasVoted = before.currentTerm === after.currentTerm && ![null, received.from].includes(before.votedFor)
+  return hasVoted ? `votes a second time in term ${after.currentTerm}` : `votes for ${received.from}, whose log is behind its own`
 }
 
 /** The keys are a project and the number of a rule in its spec. */
@@ -97,18 +101,25 @@ const clausesByRule: Readonly<Record<string, Clause>> = {
   "5.10": wrongMatchIndex,
   "5.11": wrongMatchIndex,
   "5.12": wrongMatchIndex,
-  "5.16": (step, broken) => (broken.got.includes("success") ? wrongAnswer : wrongLog)(step, broken),
-  "5.19": () => "acknowledges something other than the message proves",
+  "5.16": (step, broken) => wrongAnswer(step, broken) || wrongLog(step, broken),
+  "5.19": ({ received, sent }) => {
+    const proven = received?.type === "AppendEntries" ? received.prevLogIndex + received.entries.length : 0
+    const isTooMuch = sent.some((reply) => reply.type === "AppendEntriesResponse" && reply.matchIndex > proven)
+    return isTooMuch ? "acknowledges more than the message proves" : "replies with the wrong matchIndex"
+  },
 
-  "6.1": wrongCommit("without a majority"),
+  "6.1": (step, broken) => wrongCommit(step.after.role === "leader" ? "without a majority" : "on its own")(step, broken),
   "6.3": wrongCommit("beyond what the message allows"),
   "6.4": wrongCommit("on a message that doesn't match"),
   "6.5": () => "takes back a commit",
   "6.6": ({ after }) => (after.lastApplied > after.commitIndex ? "applies an uncommitted entry" : "leaves a committed entry unapplied"),
   "6.9": wrongCommit("too early"),
 
-  "7.1": ({ after, received }) =>
-    after.role === "follower" ? `doesn't adopt term ${received?.term ?? 0} properly` : `stays a ${after.role} after hearing of term ${received?.term ?? 0}`,
+  "7.1": ({ before, after, received }) => {
+    if (!received || received.term <= before.currentTerm) return false
+    if (after.currentTerm === before.currentTerm) return `doesn't adopt the newer term ${received.term}`
+    return after.role === "follower" ? `doesn't enter term ${received.term} properly` : `stays a ${after.role} in the newer term ${received.term}`
+  },
   "7.3": staleMessage,
   "7.4": staleMessage,
   "7.5": () => "doesn't start its election properly",

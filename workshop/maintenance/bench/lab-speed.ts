@@ -1,14 +1,15 @@
 /** The benchmark of the lab's page, which runs in a real browser. */
 import { chromium } from "playwright-core"
+import { random } from "../../../projects/08-testing/given/random.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import { browserPath } from "../../web/browser-path.ts"
-import { SceneReplayer } from "../../raft/scenes/replay.ts"
+import { SceneReplayer } from "../../raft/scenes/replayer.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { serveCourse } from "../../book/server.ts"
 import { loadRaft, loadTesting } from "../../raft/loader/loader.ts"
 import { printMeasurements } from "./statistics.ts"
-import type { SceneAction } from "../../raft/scenes/scene-action.ts"
+import { toSceneAction, type SceneAction } from "../../raft/scenes/scene-action.ts"
 
 const length = 1_000
 
@@ -29,12 +30,17 @@ export async function measureLab(): Promise<void> {
 }
 
 async function randomScene(): Promise<Scene> {
-  const replayer = new SceneReplayer(await loadTesting(referenceSource), await loadRaft(referenceSource))
+  const testing = await loadTesting(referenceSource)
+  const replayer = new SceneReplayer(testing, await loadRaft(referenceSource))
   const servers = 5
-  const seed = 1
+  const next = random(1)
 
   const actions: SceneAction[] = []
-  while (actions.length < length) actions.push(replayer.respond({ servers, actions, seed }).next)
+  while (actions.length < length) {
+    replayer.play(servers, [...actions])
+    const world = replayer.world(actions.length)
+    actions.push(toSceneAction(testing.suggest(world, next), world))
+  }
 
   return { title: "A long scene", servers, raft: "reference", actions, notes: [] }
 }

@@ -68,12 +68,12 @@ async function browse(address: string): Promise<void> {
     await page.locator("#picture-2 .forward").click()
     await page.getByRole("img", { name: "n3 has no entry 2" }).waitFor()
     await page.locator("#picture-2 a").click()
-    await page.getByRole("img", { name: "From n3 to n1, on its way: “No”" }).waitFor()
+    await page.getByRole("heading", { name: "n3 refuses n1's message." }).waitFor()
 
     await page.goto(`${address}lab/`)
     await page.getByText(/04-the-log.index.ts:1/).waitFor()
     await page.getByRole("button", { name: "Use the reference Raft" }).click()
-    await page.locator("#do-t1").waitFor()
+    await page.getByText("x=1 is committed").first().waitFor()
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Tests the lab without a browser: replaying scenes, advice, branches and links. Actions such as `t1` (n1 times out)
+ * Tests the lab without a browser: replaying scenes, outages and links. Actions such as `t1` (n1 times out)
  * and `V12` (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/notation.ts`.
  */
 import { expect, test } from "vitest"
@@ -8,15 +8,14 @@ import { findBug, changedRafts, findChangedRaft } from "../../raft/loader/change
 import { referenceSource } from "../../run/code-source.ts"
 import { loadFullRaft, loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
 import { withFrozenInput } from "../../raft/loader/wrap-raft.ts"
-import { advise } from "../../lab/advice.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
-import { statesFromRecords, SceneReplayer, isNotable, type ClusterState } from "../../raft/scenes/replay.ts"
+import { statesFromRecords, type ClusterState } from "../../raft/scenes/replay.ts"
+import { SceneReplayer } from "../../raft/scenes/replayer.ts"
 import { fromLink, parseScene, toLink, formatScene, type Scene } from "../../raft/scenes/scene.ts"
-import { firstDifference } from "../../lab/replay-difference.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
-import { currentBranch, addAction, createTree } from "../../raft/scenes/action-tree.ts"
 import { toSceneAction, toSceneActions, type SceneAction } from "../../raft/scenes/scene-action.ts"
-import { formatAction, formatActions, parseAction, parseActions } from "../../raft/scenes/notation.ts"
+import { formatAction, parseActions } from "../../raft/scenes/notation.ts"
+import { randomActions } from "./runs.ts"
 
 const testing = await loadTesting(referenceSource)
 const raft = await loadRaft(referenceSource)
@@ -35,19 +34,6 @@ function findCounterexample(): readonly SceneAction[] {
 
 const figure8 = findCounterexample()
 
-/** Lets the replayer choose random actions. */
-function randomActions(
-  replayer: SceneReplayer,
-  { servers, seed, length }: { servers: number; seed: number; length: number },
-): readonly SceneAction[] {
-  let actions: readonly SceneAction[] = []
-  while (actions.length < length) {
-    const { next } = replayer.respond({ servers, actions, seed })
-    actions = [...actions, next]
-  }
-  return actions
-}
-
 const play = (replayer: SceneReplayer, actions: readonly SceneAction[], servers = 3): readonly ClusterState[] =>
   statesFromRecords(testing.begin(raft, servers).nodes, replayer.play(servers, actions), actions)
 
@@ -65,44 +51,6 @@ test("a counterexample saved as a scene violates the same property; pages recons
   }
 })
 
-test("when a scene is replayed against different code, the first difference is found", () => {
-  const replayOn = (code: typeof raft) => ({
-    actions: figure8,
-    states: play(new SceneReplayer(testing, code), figure8),
-  })
-
-  const difference = firstDifference(replayOn(buggyRaft), replayOn(raft))
-  const committedWithBug = difference?.old.stepRecord?.after?.commitIndex
-  const committedWithoutBug = difference?.now.stepRecord?.after?.commitIndex
-  expect(committedWithBug).toBeGreaterThan(committedWithoutBug ?? Infinity)
-
-  expect(firstDifference(replayOn(buggyRaft), replayOn(buggyRaft))).toBeNull()
-})
-
-test("following the advice leads to a committed command: in six steps from the start, and also from any other state", () => {
-  const replayer = new SceneReplayer(testing, raft)
-
-  const followAdvice = (actions: readonly SceneAction[], servers: number): readonly SceneAction[] => {
-    while (actions.length < 150) {
-      const state = play(replayer, actions, servers).at(-1) ?? expect.fail()
-      const { action } = advise(state)
-      if (action === null) return actions
-      actions = [...actions, action]
-    }
-    throw new Error(`following the advice did not lead to a commit: ${formatActions(actions)}`)
-  }
-
-  expect(followAdvice([], 3)).toEqual(parseActions("t1 V12 v21 p1 A12 a21"))
-
-  for (let seed = 0; seed < 60; seed++) {
-    const servers = 3 + (seed % 3)
-    const opening = randomActions(replayer, { servers, seed, length: seed })
-
-    const stepRecords = replayer.play(servers, followAdvice(opening, servers))
-    expect(stepRecords.every(({ possible }) => possible)).toBe(true)
-  }
-})
-
 test("all actions in the course's scenes are possible; only three scenes violate a property, each at the expected step", async () => {
   const violatingSteps: Readonly<Record<string, number>> = { "figure-8": 46, "forgotten-vote": 7, "stale-read": 24 }
 
@@ -116,7 +64,7 @@ test("all actions in the course's scenes are possible; only three scenes violate
     const violatingStep = stepRecords.findIndex(({ broken }) => broken) + 1
     expect(violatingStep, name).toBe(violatingSteps[name] ?? 0)
 
-    // “Next” leads from note to note, so a later step would be left over.
+    // Play leads from note to note, so a later step would be left over.
     expect(Math.max(...notes.map(({ at }) => at)), name).toBe(actions.length)
   }
 })
@@ -172,19 +120,13 @@ test("the lab also runs bugs that it does not list, unless they are in a part of
   expect(() => findChangedRaft("read-anyway")).toThrow("--cluster")
 })
 
-test("a read may miss what is committed while it waits; the advice leads to its answer", async () => {
+test("a read may miss what is committed while it waits", async () => {
   const replayer = new SceneReplayer(testing, await loadFullRaft(referenceSource))
   const stateAfter = (actions: string) => play(replayer, parseActions(actions)).at(-1) ?? expect.fail()
   const answered = { type: "answered", read: 1, upTo: 2, command: "x=1" }
 
   expect(stateAfter(`${elected} g1 Q12 ${newWrite} q21`).stepRecord).toMatchObject({ broken: null, reads: [answered] })
   expect(stateAfter(`${elected} g1 g2`).stepRecord?.reads).toEqual([{ type: "refused", read: 2, leader: "n1" }])
-
-  const adviceAfter = (actions: string) => advise(stateAfter(`${elected} ${actions}`)).action
-  expect(adviceAfter("g1")).toEqual(parseAction("Q13"))
-  expect(adviceAfter("g1 Q13")).toEqual(parseAction("q31"))
-  expect(adviceAfter("g1 Q13 q31")).toBeNull()
-  expect(adviceAfter("g1 Q12- Q13-")).toEqual(parseAction("h1"))
 
   for (const text of ["g1", "m1", "k1", "p1"]) {
     const action = stateAfter(`${elected} ${text}`).action ?? expect.fail()
@@ -235,22 +177,23 @@ test("only new actions are computed; impossible actions and invalid results are 
   expect(taken).toEqual(["electionTimeout", "RequestVote", "RequestVote", "RequestVoteResponse"])
   expect(stepRecords.map(({ possible }) => possible)).toEqual([true, true, false, true])
 
-  const states = play(replayer, parseActions("t1 V13 v31"))
-  expect(states.map((_, i) => isNotable(states.slice(0, i + 1)))).toEqual([false, false, false, true])
-
   const malformed = { ...raft, step: (node: RaftNode) => ({ state: node }) } as unknown as typeof raft
   const [stepRecord] = new SceneReplayer(testing, withFrozenInput(malformed)).play(3, parseActions("t1"))
   expect(stepRecord?.broken?.what).toContain("must return { state, effects, because }")
 })
 
-test("continuing from the middle of a branch creates a new branch and keeps the old one", () => {
-  const first = parseActions("t1 V12 v21").reduce(addAction, createTree([]))
-  const second = addAction({ ...first, at: 1 }, parseAction("V13"))
+test("while a server is stopped or cut off, its messages are lost, and a stopped server takes no step", () => {
+  const replayer = new SceneReplayer(testing, raft)
+  const actions = parseActions("t1 i2 V12 V13 v31 x1 h1 u1 j2 t2 V21")
+  const states = play(replayer, actions)
 
-  expect(second.branches).toEqual([currentBranch(first), parseActions("t1 V13")])
-  expect(currentBranch(second)).toEqual(parseActions("t1 V13"))
-  expect(second.at).toBe(2)
-  expect(addAction({ ...second, at: 1 }, parseAction("V12"))).toMatchObject({ current: 0, at: 2 })
+  const impossible = actions.filter((_, i) => states[i + 1]?.stepRecord?.possible === false)
+  expect(impossible.map(formatAction)).toEqual(["V12", "h1"])
+  expect(states[5]?.inFlight.map(({ to }) => to)).toEqual(["n3"])
+  expect(states[6]).toMatchObject({ inFlight: [], outages: { stopped: ["n1"], partitioned: ["n2"] } })
+  expect(states.at(-1)?.nodes[0]).toMatchObject({ role: "follower", currentTerm: 1, votedFor: "n1" })
+
+  for (const [at, { inFlight }] of states.entries()) expect(inFlight).toEqual(replayer.world(at).inFlight)
 })
 
 test("scenes can be saved to files and short links; damaged files and links are reported", async () => {

@@ -3,6 +3,8 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
+import { raftStages } from "../../course/stages.ts"
+import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
@@ -18,10 +20,11 @@ import {
 } from "../helpers/browser.ts"
 import { Clone, hangTimeoutMs, Terminal } from "../helpers/clone.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
-import { onVoteRequest, withVoteCondition } from "../helpers/election-edits.ts"
+import { onVoteRequest } from "../helpers/election-edits.ts"
 
 const clone = new Clone()
 const election = "projects/07-leader-election/index.ts"
+const commitment = "projects/06-consensus/commitment.ts"
 let browser: Browser
 
 beforeAll(async () => {
@@ -32,21 +35,33 @@ afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
 
-/** Opens a page until the test ends. */
+/** Opens a page until the test ends. By default the reader prefers reduced motion, so that playing takes no time. */
 async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
-  const opened = await browser.newPage(options)
+  const opened = await browser.newPage({ viewport: laptop, reducedMotion: "reduce", ...options })
   onTestFinished(() => opened.close())
   opened.setDefaultTimeout(hangTimeoutMs)
+  opened.on("pageerror", (error) => expect.soft(error).toBeUndefined())
   await opened.goto(address)
   return opened
 }
 
+/** Gives the student correct projects 4 to 7, with the edits of a planted bug if one is named. */
+function writeRaft(bugId?: string): void {
+  for (const { name } of raftStages) clone.solve(name)
+  if (bugId === undefined) return
+
+  const { stage, bug } = findBug(bugId)
+  for (const { file = "index.ts", find, replace } of bug.edits) {
+    const path = `projects/${stage.name}/${file}`
+    clone.write(path, clone.read(path).replace(find, () => replace))
+  }
+}
+
 /**
- * Runs `workshop lab` until the test ends, for a student who has written project 7.
+ * Runs `workshop lab` until the test ends.
  * @returns the page's URL
  */
 function startLab(...options: readonly string[]): Promise<string> {
-  clone.solve("07-leader-election")
   const terminal = new Terminal(clone.start("lab", "--no-open", ...options))
   return terminal.waitFor(/(http:\S+)\s/)
 }
@@ -54,177 +69,182 @@ function startLab(...options: readonly string[]): Promise<string> {
 const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
   page.getByText(text).filter({ visible: true }).first().waitFor()
 
-/** Presses the highlighted button using the keyboard. */
-async function pressNext(page: Page): Promise<void> {
-  await page.locator(".next").first().press("Enter")
+const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true })
+const press = (page: Page, name: string | RegExp): Promise<void> => button(page, name).press("Enter")
+
+const currentStep = (page: Page, text: string | RegExp): Promise<void> =>
+  page.locator(".current", { hasText: text }).waitFor()
+
+const verdict = (page: Page, text: string | RegExp): Promise<void> => page.locator("#verdict", { hasText: text }).waitFor()
+
+/** Waits until the cluster has run as far as it will. */
+const idle = (page: Page): Promise<void> => page.locator("[data-playback=idle]").waitFor()
+
+/** Opens the counterexample for the bug of the paper's Figure 8, as `search` saves it. */
+async function openCounterexample(options?: BrowserContextOptions): Promise<Page> {
+  const actions = "t1 t3 V32 v23 t1 V12 v21 p3 A13 p1 t3 V32 V31 v23 A32 a23 A32 a23 t1 V12 v21"
+  clone.write("scene.json", JSON.stringify({ version: 2, title: "Leader Completeness", servers: 3, raft: "mine", actions }))
+  writeRaft("commit-old-term")
+  return await open(await startLab("scene.json"), options)
 }
 
-async function chooseRaft(page: Page, raft: string): Promise<void> {
-  await page.getByRole("button", { name: "More", exact: true }).press("Enter")
-  await page.selectOption("#raft", raft)
-}
+browserTest("a counterexample opens at the mistake; after a save it says whether the fix has worked", async () => {
+  const page = await openCounterexample()
+  await verdict(page, /step 18.*project 6, rule 9.*n3 commits x=1 too early.*step 21.*n1 leads without x=1/)
+  await currentStep(page, /advanceCommitIndex projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*Count copies only/)
+  await page.getByRole("img", { name: "From n2 to n3, delivered: “I have it, up to entry 1" }).waitFor()
+  expect(await accessibilityProblems(page)).toEqual([])
 
-/** Opens the lab, and follows its six suggestions, which elect a leader and commit a command. */
-async function openAndCommit(): Promise<Page> {
-  const page = await open(await startLab())
-  await waitForText(page, "your Raft, completed by the reference")
+  const buggy = clone.read(commitment)
+  clone.write(commitment, `${buggy}\nconst const`)
+  await waitForText(page, /06-consensus.commitment.ts:\d+: .*syntax error/)
 
-  const electionTexts = ["asks the others", "n2 has replied", "it is the leader"]
-  for (const text of [...electionTexts, "One copy is not safe", "n2 has replied", "it is committed"]) {
-    await pressNext(page)
-    await waitForText(page, text)
-  }
+  // This fixes the bug, and makes another one, which these steps do not show.
+  writeRaft("vote-any-log")
+  await verdict(page, /n3 now obeys project 6, rule 9.*These 21 steps are safe now/)
 
-  return page
-}
+  await press(page, "Search again")
+  await verdict(page, /project 7, rule 1[67].*whose log is behind its own/)
 
-browserTest("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
-  const page = await openAndCommit()
+  clone.write(election, onVoteRequest(clone.read(election), "for (;;)"))
+  await verdict(page, "step never returns")
+})
 
-  await page.keyboard.press("ArrowLeft")
-  await waitForText(page, "step 5 of 6")
+browserTest("the timeline can be dragged, the trace unfolded, and acting in the past makes a branch", async () => {
+  const page = await openCounterexample()
+  const timeline = page.getByRole("slider")
+  const { x, y, width } = (await timeline.boundingBox()) ?? expect.fail()
 
-  await chooseRaft(page, "reference")
-  await page.locator("#raft").press("ArrowLeft") // steps back without changing the dropdown
-  await waitForText(page, "step 4 of 6")
-  expect(await page.locator("#raft").inputValue()).toBe("reference")
+  await page.mouse.move(x + width / 2, y + 40)
+  await page.mouse.down()
+  await page.mouse.move(x + width - 5, y + 40)
+  await page.mouse.up()
+  await currentStep(page, /✘ Leader Completeness.*the mistake is in step 18/)
 
+  await press(page, /^5–7 n1 wins term 2/)
+  await press(page, /^6 n2 votes for n1/)
+  await currentStep(page, "n1's log is just as up to date")
+
+  await press(page, "Lose the message instead")
+  await currentStep(page, "n1's RequestVote to n2 is lost")
   await page.reload()
-  await waitForText(page, "step 4 of 6")
-
-  await page.keyboard.press("End")
   await waitForText(page, "step 6 of 6")
+
+  await press(page, "Back to the original run")
+  await waitForText(page, "step 5 of 21")
+  await page.keyboard.press("End")
+  await page.keyboard.press("ArrowLeft")
+  expect(await timeline.getAttribute("aria-valuenow")).toBe("20")
 })
 
-browserTest("if the button with the focus goes away, the highlighted action gets it, and no other", async () => {
-  const address = await startLab()
-  const page = await open(`${address}#servers=3`)
-  let step = 0
+browserTest("it commits without a click and fails over after one, and the pressed button keeps the focus", async () => {
+  writeRaft()
+  const page = await open(await startLab(), { reducedMotion: "no-preference" })
+  await press(page, /^Speed/)
+  await verdict(page, "Stop the leader, n1")
+  await waitForText(page, "x=1 is committed")
 
-  /** Takes an action by keyboard, and returns the id of the element that then has the focus. */
-  async function focusAfter(action: string): Promise<string | null> {
-    const serverKey = /(\d)-?$/.exec(action)?.[1] ?? "" // a digit selects that server
-    await page.locator("#server-n1").press(serverKey)
-    await page.locator(`[data-act="${action}"]`).press("Enter")
+  await press(page, "Stop n1")
+  await verdict(page, "n2 took over")
+  expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Start n1")
+})
 
-    step++
-    await waitForText(page, `step ${step} of ${step}`)
-    return await page.locator(":focus").getAttribute("id")
+browserTest.for([
+  { viewport: phone, colorScheme: "dark" },
+  { viewport: laptop, colorScheme: "light" },
+] as const)("at $viewport.width pixels, five servers go through the four tasks by keyboard, and no control moves", async (options) => {
+  writeRaft()
+  const page = await open(await startLab("--servers", "5"), options)
+  await idle(page)
+
+  const places = () => Promise.all(["#play", "#server-n5"].map((id) => page.locator(id).boundingBox()))
+  const before = await places()
+
+  const moves = ["Stop n1", "Stop n4", "Stop n5", "Write x=2", "Start n1", "Start n4", "Start n5", "Partition n2"]
+  for (const name of [...moves, "Write to n2", "Reconnect n2", "Write x=4"]) {
+    const position = await page.locator(".position span").innerText()
+    await press(page, name)
+    await page.locator(".position span", { hasNotText: position }).waitFor()
+    await idle(page)
+    expect(await places(), name).toEqual(before)
   }
 
-  expect(await focusAfter("t1")).toBe("do-V12")
-  expect(await focusAfter("t1")).toBe("do-t1")
-  expect(await focusAfter("V13-")).toBe("server-n2")
-  expect(await focusAfter("V12")).toBe("do-v21")
-  expect(await focusAfter("v21")).toBe("do-p1")
-  expect(await focusAfter("c3")).toBe("do-c3")
+  await verdict(page, /All done.*x=3 was overwritten/)
+  expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
+  expect(await page.evaluate(smallControlsScript)).toEqual([])
+  expect(await accessibilityProblems(page)).toEqual([])
 })
 
-browserTest("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
-  const address = await startLab()
-  const page = await open(`${address}#scene=tour-gap&step=30`)
-  await waitForText(page, /^n3 never received x=2/)
-  const headings = await page.locator("#scenes h2").allTextContents()
+browserTest("a failing test opens by the command that `test` prints, and is run again after a save", async () => {
+  writeRaft("commit-old-term")
+  const [, id = ""] = /npx workshop lab (6d\.\d+)/.exec(await clone.expectFailure("test 6d", "lab")) ?? []
 
-  expect(headings.slice(0, 3)).toEqual(["Introduction", "1 · Key-value server", "4 · The log"])
+  const page = await open(await startLab(id))
+  await verdict(page, new RegExp(`project 6, rule 9.*Test ${id} fails`))
+  await currentStep(page, /commitment.ts:\d+/)
+
+  writeRaft()
+  await verdict(page, `Test ${id} passes now`)
 })
 
-browserTest(
-  "Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation",
-  async () => {
-    const address = await startLab()
-    const page = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
+browserTest("Figure 8 asks its questions before it shows the mistake, and a correct Raft takes another course", async () => {
+  writeRaft()
+  const page = await open(`${await startLab()}#scene=figure-8`)
 
-    const notes = [
-      /^n1 leads term 1/,
-      /^\(a\)/,
-      /^\(b\)/,
-      /^\(c\)/,
-      /still be lost\?/,
-      /^It can.*Look at/,
-      /You were right/,
-      /^\(d\)/,
-    ]
-    for (const text of notes) {
-      await pressNext(page)
-      await waitForText(page, text)
-    }
+  for (const text of ["n1 leads term 1", "(a)", "(b)", "(c)", "still be lost?"]) {
+    await press(page, "Play")
+    await currentStep(page, text)
+  }
+  expect(await page.locator("main").innerText()).not.toMatch(/mistake|violation|term 5/)
 
-    await waitForText(page, "✘ Leader Completeness")
-    await pressNext(page)
-    await waitForText(page, /The mistake was made when n1 committed x=2/)
+  await press(page, "Yes")
+  await verdict(page, "Does n2 vote for n5?")
+  await press(page, "No")
+  await currentStep(page, /Not so.*n2 votes for n5/)
 
-    await page.getByRole("button", { name: /^Try it on your Raft/ }).click()
-    await waitForText(page, "The result differs at step 39")
-    await waitForText(page, /n1 does not commit it: the entry is from term 2/)
+  await press(page, "Play")
+  await verdict(page, /The mistake · step 39.*The violation · step 46/)
 
-    await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-    await waitForText(page, /n1 considers it committed/)
-  },
-)
-
-browserTest(
-  "if a correct Raft takes another course than the scene's own, the lab says so and drops the notes",
-  async () => {
-    const file = "projects/05-log-replication/index.ts"
-    const variant = "tests/05-log-replication/alternatives/on-heartbeats-only"
-    const code = readFileSync(join(root, variant, "index.ts"), "utf8")
-    clone.write(file, code.replaceAll("../../../../projects/", "../"))
-
-    const address = await startLab()
-    const page = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
-    await waitForText(page, "The result differs at step 9")
-    await waitForText(page, "At step 9, this Raft takes another course")
-
-    expect(await page.locator("body").innerText()).not.toContain("to both followers")
-
-    await pressNext(page)
-    await waitForText(page, "The scene ends here")
-    expect(await page.locator("body").innerText()).not.toContain("overwritten")
-
-    await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-    await waitForText(page, /^n2 has the entry, and the leader knows it/)
-  },
-)
-
-browserTest("in a new scene, readers can predict each reply", async () => {
-  const address = await startLab()
-  const page = await open(`${address}#servers=5`)
-  await page.getByRole("button", { name: "More", exact: true }).click()
-  await page.getByRole("button", { name: /^Ask me first/ }).click()
-
-  await page.getByRole("button", { name: "time out n1" }).click()
-  await page.locator("#server-n5").click()
-
-  // Delivers one message, not two.
-  await page.getByRole("button", { name: /^Deliver .* RequestVote from n1.* to n5$/ }).dblclick()
-
-  await page.getByText("Does n5 vote for n1?").waitFor()
-  await page.getByRole("button", { name: "No", exact: true }).click()
-  await page.getByText("You were wrong.").waitFor()
-  await page.getByText("step 2 of 2").waitFor()
+  await page.selectOption("#raft", "mine")
+  await verdict(page, /step 39.*need not be a mistake/)
+  await currentStep(page, "A leader counts only the copies of entries from its own term")
 })
 
-browserTest(
-  "after a save, the scene is replayed and differences are marked; the session survives an infinite loop or a syntax error",
-  async () => {
-    const page = await openAndCommit()
-    const correct = clone.read(election)
+browserTest("if a correct Raft takes another course than the scene's own, the lab drops the notes", async () => {
+  const variant = "tests/05-log-replication/alternatives/on-heartbeats-only"
+  const code = readFileSync(join(root, variant, "index.ts"), "utf8")
+  writeRaft()
+  clone.write("projects/05-log-replication/index.ts", code.replaceAll("../../../../projects/", "../"))
 
-    clone.write(election, withVoteCondition(correct, "false"))
-    await waitForText(page, "The result differs at step 2.")
+  const page = await open(`${await startLab()}#scene=lost-entry`)
+  await verdict(page, /Another course · step 9/)
+  expect(await page.locator("main").innerText()).not.toMatch(/to both followers|The mistake/)
 
-    clone.write(election, onVoteRequest(correct, "for (;;)"))
-    await waitForText(page, "✘ step never returns")
+  await page.selectOption("#raft", "reference")
+  await press(page, "Play")
+  await verdict(page, /note \d of/)
+})
 
-    clone.write(election, onVoteRequest(correct, "const const"))
-    await waitForText(page, /07-leader-election\/index.ts:\d+: .*syntax error/)
+browserTest("readers can act by hand, and predict each reply", async () => {
+  writeRaft()
+  const page = await open(await startLab())
+  await idle(page)
+  await press(page, "More")
+  await page.getByLabel("Ask me first").check()
+  await page.keyboard.press("Escape")
 
-    clone.write(election, correct)
-    await waitForText(page, "step 6 of 6")
-    await page.getByText("The result differs").waitFor({ state: "detached" })
-  },
-)
+  await page.keyboard.press("Home")
+  await page.keyboard.press("3")
+  expect(await accessibilityProblems(page)).toEqual([])
+  await press(page, "Time out")
+  await press(page, "2 in flight")
+  await press(page, "Deliver: RequestVote from n3 to n2")
+
+  await verdict(page, "Does n2 vote for n3?")
+  await press(page, "Yes")
+  await currentStep(page, /You were right.*n2 votes for n3/)
+  await waitForText(page, "step 2 of 2")
+})
 
 /** Serves the built lab at http://site.example, to a visitor who has chosen the dark theme on a light system. */
 async function visitBuiltSite() {
@@ -240,138 +260,51 @@ async function visitBuiltSite() {
   return context
 }
 
-browserTest(
-  "on the built site, the lab opens shared links, runs planted bugs, follows the dark mode setting, and includes the traffic light",
-  async () => {
-    const page = await openAndCommit()
-    await page.getByRole("button", { name: "More", exact: true }).click()
-    await page.locator("#share").click()
-    await page.waitForURL(/#s=/)
-    await waitForText(page, "step 6 of 6") // the page keeps its position
+browserTest("the built site opens shared links, runs planted bugs, and follows the dark mode setting", async () => {
+  writeRaft()
+  const page = await open(await startLab())
+  await idle(page)
+  await press(page, "Stop n1")
+  await verdict(page, "n2 took over")
+  await press(page, "More")
+  await press(page, /^Share a link/)
+  await page.waitForURL(/#s=/)
 
-    const context = await visitBuiltSite()
-    const sitePage = await context.newPage()
-    sitePage.setDefaultTimeout(hangTimeoutMs)
-    await sitePage.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
-    await sitePage.getByRole("img", { name: "n1, leader, term 1" }).waitFor()
-    expect(await sitePage.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
+  const context = await visitBuiltSite()
+  onTestFinished(() => context.close())
+  const sitePage = await context.newPage()
+  sitePage.setDefaultTimeout(hangTimeoutMs)
 
-    await chooseRaft(sitePage, "candidate-no-own-vote")
-    await sitePage.getByText(/The result differs at step \d/).waitFor()
+  await sitePage.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
+  await sitePage.getByRole("img", { name: "n1, stopped" }).waitFor()
+  expect(await sitePage.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
 
-    const linkTo = (name: string) => sitePage.getByRole("link", { name, includeHidden: true }).getAttribute("href")
-    expect(await linkTo("Raft, in eleven projects")).toBe("../")
-    expect(await linkTo("Game")).toBe("../lab/play.html")
+  await sitePage.selectOption("#raft", "candidate-no-own-vote")
+  await verdict(sitePage, /The mistake · step 1 .*project 7, rule 5/)
 
-    await sitePage.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
-    await waitForText(sitePage, /a leader serves reads/)
-    await waitForText(sitePage, "✘ Fresh Reads")
-    await waitForText(sitePage, "answered without x=2")
+  await sitePage.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
+  await verdict(sitePage, /can't tell which step was wrong.*n1 answers a read without x=2/)
 
-    await sitePage.getByRole("button", { name: "Try it on a correct Raft" }).click()
-    await waitForText(sitePage, "read 1 waits")
-    await sitePage.getByText("What must hold").click()
-    await waitForText(sitePage, "✔ Fresh Reads")
-
-    await sitePage.getByRole("button", { name: "Scenes", exact: true }).click()
-    await sitePage.getByRole("link", { name: "From three servers to five" }).click()
-    await sitePage.getByRole("heading", { name: "From three servers to five" }).waitFor()
-    await sitePage.getByRole("button", { name: "Next", exact: true }).click()
-    await sitePage.getByText("Nothing changes yet").waitFor()
-
-    await sitePage.goto("http://site.example/lab/traffic-light.html")
-    await sitePage.getByText("All 160 states were visited").waitFor()
-    await sitePage.selectOption("#whose", { index: 1 })
-    await sitePage.getByRole("button", { name: "go there" }).click()
-    await sitePage.getByText("now neither is red").waitFor()
-    expect(await accessibilityProblems(sitePage)).toEqual([])
-
-    await context.close()
-  },
-)
-
-browserTest("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
-  const page = await open(await startLab("--cluster", "--bug", "journal-not-used"))
-  await page.getByText(/\d\d answers/).waitFor()
-  await page.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
-
-  await page.getByRole("button", { name: "stop the clients" }).click()
-  await page.getByText("All operations are linearizable").waitFor()
-  expect(await page.locator("#board .text-row").innerText()).toContain("all are checked")
-  await page.getByRole("button", { name: "Start the clients again" }).click()
-  await page.getByText(/\d are checked so far/).waitFor()
-
-  await page.getByLabel("A command").fill("INCR x")
-  await page.getByRole("button", { name: "Send", exact: true }).click()
-  await page.getByText(/^INCR x 1 after/).waitFor()
-
-  for (const id of ["n1", "n2", "n3"]) {
-    await page.locator(`#server-${id}`).click()
-    await page.getByRole("button", { name: `Kill ${id}` }).click()
-    await page.getByRole("img", { name: `${id}, killed` }).waitFor()
-  }
-
-  expect(await page.locator("#history").innerText()).toMatch(/\d+ s ago\s+now\s+leader/)
-  expect(await accessibilityProblems(page)).toEqual([])
-
-  await page.getByRole("button", { name: "heal all" }).click()
-  await page.getByRole("button", { name: "stop the clients" }).click()
-  await page.getByText("This must never happen").waitFor()
-  await page.locator("#board .text-row.bad").waitFor()
+  await sitePage.locator("#open-scenes").click()
+  await sitePage.getByRole("link", { name: "From three servers to five" }).click()
+  await sitePage.getByRole("heading", { name: "From three servers to five" }).waitFor()
 })
 
-browserTest(
-  "a Raft of another design is shown with its own messages, and only what its network can do",
-  async ({ skip }) => {
-    skip(!isInstalled("python3", "--version"), "needs Python")
+browserTest("a Raft of another design runs with its own messages, and only what its network can do", async ({ skip }) => {
+  skip(!isInstalled("python3", "--version"), "needs Python")
 
-    const address = await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates")
-    const page = await open(address)
+  const page = await open(await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates"))
+  await idle(page)
+  await waitForText(page, /the program python3/)
+  await waitForText(page, "x=1 is committed")
 
-    for (const action of ["t1", "V12", "v21", "p1"]) {
-      await page.locator(`#server-n${action.slice(-1)}`).click()
-      await page.locator(`#do-${action}`).click()
-    }
+  await page.keyboard.press("Home")
+  await page.keyboard.press("ArrowRight")
+  await press(page, "2 in flight")
+  expect(await page.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
+})
 
-    await page.locator("#server-n2").click()
-    await waitForText(page, "Deliver “Sync”")
-    await waitForText(page, /the program python3/)
-    await page.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
-
-    expect(await page.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice/)
-  },
-)
-
-browserTest.for([phone, laptop])(
-  "at $width pixels, the lab begins with one sentence, and keeps five servers and their moves in sight",
-  async (viewport) => {
-    const address = await startLab()
-    const page = await open(address, { viewport, reducedMotion: "reduce" })
-    await page.locator("#do-t1.next").waitFor()
-
-    const texts = await page.locator("#narration, #rest").allInnerTexts()
-    const oneSentence = /^[^.]+\.$/
-    expect(texts.join("").trim()).toMatch(oneSentence)
-
-    await page.goto(`${address}#scene=figure-8&step=46`)
-    await page.getByRole("img", { name: /^n5.*leads without x=2/ }).waitFor()
-    await page.getByRole("button", { name: "Continue by hand" }).press("Enter")
-    await page.locator("#server-n1").click()
-    await page.locator("#do-c1").waitFor()
-
-    expect(await page.evaluate(outOfSightScript(".server, #controls button"))).toEqual([])
-
-    for (const id of ["open-more", "fields", "more-messages", "open-scenes"]) {
-      await page.locator(`#${id}`).click()
-      expect(await page.evaluate(smallControlsScript)).toEqual([])
-    }
-  },
-)
-
-browserTest("the page is accessible, and requests from other sites are rejected", async () => {
-  const page = await openAndCommit()
-  expect(await accessibilityProblems(page)).toEqual([])
-
-  const response = await fetch(page.url(), { headers: { origin: "http://elsewhere.example" } })
+browserTest("requests from other sites are rejected", async () => {
+  const response = await fetch(await startLab(), { headers: { origin: "http://elsewhere.example" } })
   expect(response.status).toBe(403)
 })

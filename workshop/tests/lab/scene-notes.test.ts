@@ -11,13 +11,13 @@ import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import {
   statesFromRecords,
   firstViolation,
-  SceneReplayer,
   type ClusterState,
   type Replay,
 } from "../../raft/scenes/replay.ts"
+import { SceneReplayer } from "../../raft/scenes/replayer.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
-import { describeEnding, firstDifference, notesBefore } from "../../lab/replay-difference.ts"
+import { firstDifference, notesBefore } from "../../lab/replay-difference.ts"
 
 const testing = await loadTesting(referenceSource)
 
@@ -123,18 +123,4 @@ test("the reference Raft keeps every note of the scenes that were written for it
 
   const texts = annotatedScenes.flatMap(({ scene }) => scene.notes.map(({ text }) => text)).join("\n")
   for (const { phrase } of claims) expect(texts).toMatch(phrase)
-})
-
-test("the ending speaks of an overwritten entry only if there is one", async () => {
-  const { stage, variant } = variants.find(({ variant }) => variant.id === "on-heartbeats-only") ?? expect.fail()
-  const endingOf = (name: string, raft: Raft) =>
-    describeEnding(play(raft, courseScenes()[name] ?? expect.fail()).states)
-
-  const reference = await loadRaft(referenceSource)
-  const slow = await loadMutantRaft(stage, variant)
-
-  expect(endingOf("figure-8", reference)).toContain("overwritten")
-  expect(endingOf("lost-entry", slow)).not.toContain("overwritten")
-  expect(endingOf("late-answer", slow)).not.toContain("overwritten")
-  expect(endingOf("forgotten-vote", reference)).not.toContain("overwritten")
 })

@@ -149,30 +149,20 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
     await page.locator("#answer-2").getByText("3 of 4").waitFor()
   })
 
-  browserTest(
-    "in the introduction's scene, Back undoes Next, and a click on a message offers to deliver it",
-    async () => {
-      const page = await visit("lab/index.html#scene=tour&step=32", { viewport })
-      await page.getByText("step 32 of").waitFor()
-      await page.locator("#next").click()
-      await page.getByText("step 36 of").waitFor()
-      await page.locator("#back").click()
-      await page.getByText("step 32 of").waitFor()
+  browserTest("in the introduction's scene, Play leads to the next note, and a message can be delivered by hand", async () => {
+    const page = await visit("lab/index.html#scene=tour&step=32", { viewport })
+    await page.getByText("step 32 of").waitFor()
+    await page.getByRole("button", { name: "Play", exact: true }).click()
+    await page.getByText("step 36 of").waitFor()
 
-      // The message that n3 never got ends between n2's line, at 50%, and n3's.
-      await page.goto(addressOf("lab/index.html#scene=tour&step=30"))
-      await page.getByText("step 30 of").waitFor()
-      expect(await page.locator("#time .drop").first().getAttribute("y2")).toMatch(/^66\./)
+    await page.goto(addressOf("lab/index.html#scene=tour&step=39"))
+    await page.getByText("step 39 of").waitFor()
+    expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5term 1")
 
-      await page.goto(addressOf("lab/index.html#scene=tour&step=39"))
-      await page.getByText("step 39 of").waitFor()
-      expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5term 1")
-
-      await page.locator(".in-flight", { hasText: "n2 to n3" }).getByText("I am the leader").click()
-      await page.locator("#do-A23.next").click()
-      await page.getByRole("img", { name: "From n3 to n2, on its way: “No”" }).waitFor()
-    },
-  )
+    await page.getByRole("button", { name: "in flight" }).click()
+    await page.getByRole("button", { name: "Deliver: AppendEntries from n2 to n3" }).click()
+    await page.getByRole("heading", { name: "n3 refuses n2's message." }).waitFor()
+  })
 
   browserTest("an answer plays by itself", async () => {
     const page = await visit("projects/07-leader-election/", { viewport, reducedMotion: "no-preference" })

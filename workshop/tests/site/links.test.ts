@@ -241,12 +241,10 @@ browserTest("a page's outline, and a search result", async () => {
 
 browserTest("the lab's links to a scene and to a spec", async () => {
   const page = await visit("lab/index.html#scene=late-vote&step=2")
-  await page.getByRole("button", { name: "continue by hand" }).click()
-  await page.getByText("This step", { exact: true }).click()
   await follow(page.getByRole("link", { name: "project 7" }))
 
-  await page.getByRole("button", { name: "Scenes", exact: true }).click()
-  await follow(page.locator("#scenes a").first())
+  await page.locator("#open-scenes").click()
+  await follow(page.locator("#scenes a.item").first())
 })
 
 browserTest("the links in the slides' notes lead to files", async () => {

@@ -21,18 +21,16 @@ const messages = [
   message("n3", "n1"),
 ]
 
-test("each gutter shows its first message, and the others are counted at their receivers", () => {
-  const { drawn, rows } = layOut(3, ...messages)
+test("each gutter shows its first message", () => {
+  const { drawn } = layOut(3, ...messages)
 
   expect(drawn).toEqual([message("n1", "n2"), message("n1", "n3")])
-  expect(rows.map(({ tag }) => tag)).toEqual(["2 messages for n1", "1 more for n2", undefined])
 })
 
 test("five servers share one gutter", () => {
-  const { drawn, rows } = layOut(5, ...messages)
+  const { drawn } = layOut(5, ...messages)
 
   expect(drawn).toEqual([message("n1", "n2")])
-  expect(rows[2]?.tag).toBe("1 message for n3")
 })
 
 test.each([3, 5])("no message moves any of %i servers", (servers) => {

@@ -3,9 +3,6 @@ import { escape } from "../markup.ts"
 import type { ShownField } from "./row.ts"
 import { group, rect, text } from "./shapes.ts"
 
-/** The room that the fields need at the end of a row. */
-export const fieldsWidth = 138
-
 const marginRight = 9
 const lineHeight = 16
 const middleBaseline = 4
@@ -13,6 +10,9 @@ const middleBaseline = 4
 /** An estimate, since text cannot be measured without a browser. */
 const characterWidth = 7.2
 const pill = { height: 15, padding: 4, above: 11.5 }
+
+/** The room that the fields need at the end of a row, if their values have this many digits. */
+export const fieldsWidth = (digits: number): number => 124 + 2 * digits * characterWidth
 
 export function drawFields(fields: readonly ShownField[], rowWidth: number): string {
   const firstBaseline = middleBaseline - (lineHeight * (fields.length - 1)) / 2

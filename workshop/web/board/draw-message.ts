@@ -46,12 +46,15 @@ type Direction = number
 const touchesGutter = (row: number, gutter: number): boolean =>
   Math.abs(row - gutter) === (rowHeight + gutterHeight) / 2
 
+/** In bold, a longer detail would run into the bubble. */
+const maxBoldDetail = 11
+
 export function drawMessage(message: ShownMessage, columns: Columns, route: Route): string {
   const { from, to, label = `${from} to ${to}`, term, detail, carries, motion = "" } = message
   const labels = drawLabels(labelX - 8, [
     { words: label, style: "xs grey" },
     { words: term === undefined ? undefined : `term ${term}`, style: `xs ${termColour(term ?? 0)}` },
-    { words: detail, style: "xs b" },
+    { words: detail, style: (detail?.length ?? 0) > maxBoldDetail ? "xs" : "xs b" },
   ])
 
   const pointing = touchesGutter(route.to, route.gutter) ? Math.sign(route.to - route.gutter) : 0

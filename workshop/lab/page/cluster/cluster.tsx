@@ -11,13 +11,15 @@ import { InFlight } from "./in-flight.tsx"
 import { layOutBoard, messagesOf, rowsOf } from "./rows.ts"
 import { outageActionsFor, ServerMenu } from "./server-menu.tsx"
 
+const isWideScreen = (): boolean => matchMedia("(width >= 56rem)").matches
+
 export function Cluster(props: LabProps) {
   const { view, session } = props
   const [ref, size] = useSize()
   const [chosen, setChosen] = useState<string | null>(null)
   if (size.width === 0) return <div id="cluster" ref={ref} />
 
-  const layout = layOutBoard(view, size, matchMedia("(width >= 56rem)").matches)
+  const layout = layOutBoard(view, size, isWideScreen())
   const rows = rowsOf(view, layout.showsFields)
   const columns = layout.columns(rows)
   const timers = view.mode === "free play" ? timersIn(view.states.slice(0, view.at + 1)) : undefined
@@ -57,11 +59,12 @@ const statusWords = { refused: "was refused", waiting: "is waiting", committed: 
 function Client({ view, session }: LabProps) {
   const { replay, at, now, mode } = view
   const writes = writesIn(replay.states.slice(0, at + 1))
-  const statuses = writes.slice(-2).map(({ command, status }) => `${command} ${statusWords[status]}`)
   if (mode === "test") return <div class="client soft">The test sends every message and command.</div>
 
   const command = `x=${replay.actions.slice(0, at).filter(isNewProposal).length + 1}`
   const targets = writeTargets(now)
+  const latest = writes.slice(targets.length > 1 && !isWideScreen() ? -1 : -2)
+  const statuses = latest.map((write) => `${write.command} ${statusWords[write.status]}`)
 
   // The buttons are keyed by position, so that the last one keeps the focus when the leader changes.
   return (

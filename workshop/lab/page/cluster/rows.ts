@@ -109,7 +109,7 @@ export function toShown(message: Message): ShownMessage {
 }
 
 /** Lengths in the drawing, in pixels at a scale of 1. */
-const drawing = { logX: 140, logXOnPhone: 132, minWidth: 440, widthOnPhone: 345, entry: 54, readableEntry: 36, narrowestEntry: 28 }
+const drawing = { logX: 140, logXOnPhone: 135, minWidth: 440, widthOnPhone: 345, entry: 54, readableEntry: 36, narrowestEntry: 28, digit: 12 }
 const scales = { min: 0.62, max: 1.25 }
 
 /** What the board needs around the drawing, in pixels on the screen: the client's line, and the padding. */
@@ -135,17 +135,21 @@ export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen
 
   const drawnWidth = Math.round(innerWidth / scale)
   const left = isWideScreen ? drawing.logX : drawing.logXOnPhone
-  const longestLog = Math.max(...view.states.flatMap(({ nodes }) => nodes.map(({ log }) => lastIndex(log))))
+  const everyNode = view.states.flatMap(({ nodes }) => nodes)
+  const longestLog = Math.max(...everyNode.map(({ log }) => lastIndex(log)))
+  const highestTerm = Math.max(...everyNode.map(({ currentTerm }) => currentTerm))
+  const forFields = fieldsWidth(String(longestLog + 1).length)
 
   // The logs matter more than the fields, which the current step lists too.
   const hasButtons = view.mode === "free play"
   const neededForLog = Math.min(longestLog, 4) * drawing.readableEntry
-  const showsFields = !hasButtons && drawnWidth - left - fieldsWidth >= neededForLog
+  const showsFields = !hasButtons && drawnWidth - left - forFields >= neededForLog
 
-  let reserved = showsFields ? fieldsWidth : 4
+  let reserved = showsFields ? forFields : 4
   if (hasButtons) reserved = (isWideScreen ? buttonsWidth.sideBySide : buttonsWidth.stacked) / scale
 
   const logWidth = Math.max(drawing.entry, drawnWidth - left - reserved)
-  const options = { left, room: logWidth / drawing.entry, most: Math.floor(logWidth / drawing.narrowestEntry) }
+  const narrowestEntry = Math.max(drawing.narrowestEntry, String(highestTerm).length * drawing.digit)
+  const options = { left, room: logWidth / drawing.entry, most: Math.max(1, Math.floor(logWidth / narrowestEntry)) }
   return { showsFields, columns: (rows) => ({ ...columnsFor(rows, options), width: drawnWidth }) }
 }

@@ -54,7 +54,7 @@ export function ServerMenu({ view, session, id, onClose }: ServerMenuProps) {
         </p>
         <dl>
           {[...(node ? fieldsOf(node) : [])].map(([name, value]) => (
-            <div key={name}>
+            <div key={name} class={name.startsWith("nextIndex") ? "first-of-pair" : undefined}>
               <dt>{name}</dt>
               <dd>{value}</dd>
             </div>

@@ -7,7 +7,7 @@ import { followsFigure2 } from "../../../raft/scenes/replayer.ts"
 import { toMessageAction } from "../../../raft/scenes/scene-action.ts"
 import type { TestRunFailure } from "../../test-run.ts"
 import { explainStep, type Explanation } from "../../trace/explanation.ts"
-import type { Citation, Reason } from "../../trace/reasons.ts"
+import { isAbout } from "../../trace/reasons.ts"
 import { serverStepAt } from "../../trace/step.ts"
 import { isError, type Mistake, type ViolationAt } from "../../verdict/findings.ts"
 import { suspectsFor } from "../../verdict/suspects.ts"
@@ -103,17 +103,9 @@ function Effects({ view: { now }, explanation: { changes } }: Omit<ExplainedProp
   return <p class="effects soft">{[...changed, ...sent].join(" · ")}</p>
 }
 
-/** Project 5's rule 16 is to follow the rules of project 4. */
-function isAbout({ project, rules }: Reason, broken: Citation): boolean {
-  const isAboutLog = ({ project, rules }: Citation) => project === 4 || (project === 5 && rules.includes(16))
-  if (isAboutLog(broken)) return project === 4
-  return project === broken.project && (project !== 7 || rules.some((rule) => broken.rules.includes(rule)))
-}
-
 function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readonly mistake: Mistake }) {
   const { view, session } = props
   const { now, replay } = view
-  const because = now.stepRecord?.because ?? []
   const heading = <h2>{describeMistake(replay.states, mistake)}</h2>
 
   if (mistake.kind === "invariant") {
@@ -124,7 +116,7 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
           {explanation.headline} That breaks the invariant “{mistake.broken.property}”: {mistake.broken.what}.
         </p>
         <p class="references">
-          <Functions view={view} names={because} />
+          <Functions view={view} names={now.stepRecord?.because ?? []} />
         </p>
       </>
     )
@@ -132,7 +124,9 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
 
   const { broken } = mistake
   const reasons = explanation.reasons.filter((reason) => isAbout(reason, broken))
-  const suspects = suspectsFor(broken, because, eventTypeOf(view), replay.functions)
+  const suspects = suspectsFor(broken, now, serverStepAt(replay.states, mistake.at)?.hasWon ?? false, replay.functions)
+  const isAboutReply = broken.expected.startsWith("a reply with") && /^(matchIndex|voteGranted)/.test(broken.got)
+  const got = isAboutReply ? `a reply with ${broken.got}` : broken.got
   const isYours = Object.keys(replay.functions).length > 0
 
   return (
@@ -143,17 +137,11 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
         {!replay.test && <Functions view={view} names={suspects} />}
       </p>
       <p>{reasons.length > 0 ? reasons.map(({ text }) => text).join(" ") : explanation.headline}</p>
-      <Comparison got={broken.got} expected={broken.expected} labels={[isYours ? "Your Raft" : "This Raft", "The rules"]} />
+      <Comparison got={got} expected={broken.expected} labels={[isYours || replay.test ? "Your Raft" : "This Raft", "The rules"]} />
       <QuotedRules session={session} citation={broken} />
       {isYours && <p class="effects soft">Save your fix, and these {replay.actions.length} steps run again.</p>}
     </>
   )
-}
-
-function eventTypeOf({ now: { action } }: LabView): string {
-  if (!action) return ""
-  if ("message" in action) return action.message.type
-  return { timeout: "electionTimeout", heartbeat: "heartbeatTimeout", propose: "propose", crash: "" }[action.type]
 }
 
 interface ComparisonProps {
@@ -213,7 +201,7 @@ function FailureDetails({ view, session, failure }: LabProps & { readonly failur
       {!isExplained && (
         <>
           <p>
-            <b class="bad">✘ The test fails here</b>: {(isComparison ? compared : undefined) ?? summary}
+            <b class="bad">✘ The test fails here</b>: {((isComparison ? compared : undefined) ?? summary).replaceAll("`", "")}
           </p>
           {isComparison && <Comparison got={got} expected={expected} labels={["Got", "Expected"]} />}
           <QuotedRules session={session} citation={citation} />

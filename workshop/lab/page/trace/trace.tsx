@@ -40,10 +40,17 @@ export function Trace(props: LabProps) {
     )
   })
 
+  // A scene always begins with new servers, but a test begins in a state that is worth a look.
+  const start = replay.test && (
+    <li key="start">
+      <StepLine {...props} step={0} />
+    </li>
+  )
+
   return (
     <section id="trace" aria-label="Trace" ref={region} tabindex={0}>
       <About view={view} />
-      <ol>{at === 0 ? [<CurrentStep {...props} key="current" />, ...items] : items}</ol>
+      <ol>{[at === 0 ? <CurrentStep {...props} key="current" /> : start, ...items]}</ol>
       {view.original && (
         <button class="link" onClick={() => void session.backToOriginal()}>
           Back to the original run
@@ -130,8 +137,13 @@ function StepLine({ view, session, step }: LabProps & { readonly step: number })
   const { mistake, violation } = view.findings
   const isWrong = step === mistake?.at || step === violation?.at
 
+  function open(): void {
+    document.getElementById("trace")?.focus({ preventScroll: true }) // this line is about to become the current step
+    session.goTo(step)
+  }
+
   return (
-    <button class={isWrong ? "line bad" : "line"} onClick={() => session.goTo(step)}>
+    <button class={isWrong ? "line bad" : "line"} onClick={open}>
       <span class="steps">{step}</span>
       <span>{describeLine(view, step)}</span>
     </button>

@@ -105,7 +105,7 @@ export async function expectSameInLab(choice: ProgramChoice, out: string): Promi
   onTestFinished(() => opened?.close())
 
   const { replay } = await loadProgram(opened)
-  const last = replay({ ...scene, seed: 1 }).stepRecords.at(-1)
+  const last = replay(scene).stepRecords.at(-1)
   const violation = last?.broken ?? last?.brokenInvariant
 
   expect(violation?.property).toBe(scene.title)

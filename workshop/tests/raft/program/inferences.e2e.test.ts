@@ -13,7 +13,7 @@ import { referenceSource } from "../../../run/code-source.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { pythonAdapter } from "./adapters.ts"
 import { toExactProposal } from "../../../raft/scenes/scene-action.ts"
-import { parseAction, parseActions } from "../../../raft/scenes/notation.ts"
+import { parseActions } from "../../../raft/scenes/notation.ts"
 
 type Step = readonly [server: string, reply: Partial<Reply>]
 
@@ -129,7 +129,7 @@ test("the lab forgets a commit that was taken back", async () => {
   const { replay } = await loadProgram(scriptedAdapter(branches.flat()))
 
   for (const steps of branches) {
-    const { stepRecords } = replay({ servers: 3, actions: steps.map(actionOf).map(toExactProposal), seed: 1 })
+    const { stepRecords } = replay({ servers: 3, actions: steps.map(actionOf).map(toExactProposal) })
     expect(stepRecords.map(({ broken }) => broken)).toEqual(steps.map(() => null))
   }
 })
@@ -139,15 +139,12 @@ test.for([
   { restriction: { duplicates: false }, before: "t1", action: "V12+" }, // delivers a copy of n1's RequestVote
   { restriction: { ordered: true }, before: "t1 t1 V12", action: "V12" }, // the older RequestVote after the newer
   { restriction: { restarts: false }, before: "t1", action: "c1" }, // n1 crashes and restarts
-])("with $restriction, the lab offers only what can happen", async ({ restriction, before, action }, context) => {
+])("with $restriction, the lab replays only what can happen", async ({ restriction, before, action }, context) => {
   const program = pythonAdapter(context)
   const usual = await loadProgram(open({ program }))
   const restricted = await loadProgram(open({ program, ...restriction }))
-  const request = { servers: 3, actions: parseActions(`${before} ${action}`), seed: 1 }
+  const request = { servers: 3, actions: parseActions(`${before} ${action}`) }
 
   expect(usual.replay(request).stepRecords.at(-1)?.possible).toBe(true)
   expect(restricted.replay(request).stepRecords.at(-1)?.possible).toBe(false)
-
-  const suggestions = Array.from({ length: 200 }, (_, seed) => restricted.replay({ ...request, seed }).next)
-  expect(suggestions).not.toContainEqual(parseAction(action))
 })

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest"
 import { describeRefusal } from "../../../game/reasons.ts"
-import { paraphrase } from "../../../lab/page/descriptions.ts"
+import { shownMessage } from "../../../web/board/message.ts"
 import { loadLabRaft } from "../../../raft/scenes/load-raft.ts"
 import { statesFromRecords } from "../../../raft/scenes/replay.ts"
 import { expectedReply } from "../../../raft/scenes/replies.ts"
@@ -38,8 +38,8 @@ test("the lab and the game give the same reason for a refusal, and the reply its
   const { request, node, reply } = exchanges.at(-1) ?? expect.fail("no request was answered")
   const why = "it is in term 2, and the message is from term 1"
 
-  expect(paraphrase(reply).text).toBe("No")
-  expect(expectedReply(request, node).why).toBe(`${why} (the paper's section 5.1)`)
+  expect(shownMessage(reply).words).toEqual(["No"])
+  expect(expectedReply(request, node).why).toBe(why)
   expect(describeRefusal(node, request)).toBe(`n2 refuses: ${why}`)
 })
 

@@ -173,7 +173,7 @@ describe("workshop hunt", () => {
 
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
     const { replay } = await loadLabRaft(scene.raft)
-    const { stepRecords } = replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
+    const { stepRecords } = replay({ servers: scene.servers, actions: scene.actions })
     expect(stepRecords.at(-1)?.broken?.property).toBe("Election Safety")
 
     await clone.expectSuccess("hunt C --subject reference", "This Raft survives your nemesis, in all 20 runs")
