@@ -6,6 +6,7 @@ import { returns, subject } from "#suite"
 import type { Project } from "../../projects/06-consensus/contract.ts"
 import { feature, service, stepResult } from "../raft/shapes.ts"
 import { rowCheckerFor, rowTestsFor } from "../raft/rows.ts"
+import { recorded } from "../raft/recording.ts"
 
 export const answer = z.discriminatedUnion("type", [
   z.object({ type: z.literal("applied"), proposal: z.unknown(), result: z.unknown() }),
@@ -20,10 +21,10 @@ const shapes = {
   serve: returns(z.object({ service, answers: z.array(answer) })),
 }
 
-export const project = subject<Project>(shapes)
+export const project = recorded(subject<Project>(shapes))
 
 export const rows = rowTestsFor(project)
 export const row = rowCheckerFor(project)
 
 /** Like `project`, but faster, for random schedules: only some results are compared with their shapes. */
-export const sampledProject = subject<Project>(shapes, "sampled")
+export const sampledProject = recorded(subject<Project>(shapes, "sampled"))

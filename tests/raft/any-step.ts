@@ -10,6 +10,7 @@ import { formatEventAt, formatNode } from "./format.ts"
 import { describeStep } from "./trace.ts"
 import { findSpecViolation } from "./spec-violations.ts"
 import { withOffsets, boundaryOffsets } from "./offsets.ts"
+import { beginRun } from "./recording.ts"
 import { hasWorkLeft, someSituation, twoLeaders, whyImpossible } from "./reference.ts"
 
 /**
@@ -77,11 +78,15 @@ export function tryAnyStep(project: Stepper, { firstSeed, seedCount, only }: Any
     const offsets = boundaryOffsets[seed % boundaryOffsets.length] ?? boundaryOffsets[0]
     const node = withOffsets(server, offsets)
     const possible = selectEvents(server, events, only).map((event) => withOffsets(event, offsets))
-    for (const event of possible) checkStep(project, node, event)
+    for (const event of possible) {
+      beginRun()
+      checkStep(project, node, event)
+    }
 
     // Test sequences only on followers that have peers. On other servers, two events could commit different entries at
     // the same index.
     if (server.role === "follower" && server.voters.length > 1) {
+      beginRun()
       let state = node
       for (let i = 0; i < sequenceLength; i++) state = checkStep(project, state, pick(possible, next))
     }

@@ -1,6 +1,8 @@
 /** The base class of the simulated clusters in which a test delivers every message by hand. */
 import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { StepOfTest } from "../../workshop/lab/test-run.ts"
+import { recordChange } from "./recording.ts"
 import { SafetyMonitor } from "./safety-monitor.ts"
 import { formatTogether, Trace } from "./trace.ts"
 
@@ -42,9 +44,15 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.#nodes.set(node.id, node)
   }
 
+  /** Tells the trace and the lab about something that the test itself does. */
+  protected note(change: Omit<StepOfTest, "kind">): void {
+    this.history.note(() => change.text)
+    recordChange(change)
+  }
+
   /** Replaces a server with its state after a restart. Messages in flight stay in flight. */
   protected restartAs(node: Node): void {
-    this.history.note(() => `${node.id} crashes and restarts`)
+    this.note({ text: `${node.id} crashes and restarts`, after: node })
     this.set(node)
     this.monitor.begin(node)
   }
@@ -140,9 +148,8 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
    * Partitions the network so that the given servers can reach only each other. With no arguments, heals the network.
    */
   partition(...servers: readonly ServerId[]): void {
-    this.history.note(() =>
-      servers.length === 0 ? "the partition heals" : `a network partition cuts off ${servers.join(", ")}`,
-    )
+    const text = servers.length === 0 ? "the partition heals" : `a network partition cuts off ${servers.join(", ")}`
+    this.note({ text, cutOff: servers })
     this.#cutOff = servers
   }
 

@@ -1,11 +1,20 @@
 /** A simulated cluster whose servers run the project's `step`. A test drives it one event at a time. */
-import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { TestFailure, fail, inFull, lastCall, rethrow, rethrowInStep, show } from "#suite"
+import type {
+  Change,
+  Effect,
+  Json,
+  Message,
+  RaftEvent,
+  RaftNode,
+  ServerId,
+} from "../../projects/03-planning/contract.ts"
+import { TestFailure, aside, fail, inFull, lastCall, rethrow, rethrowInStep, show } from "#suite"
 import type { Stepper } from "./any-step.ts"
 import { successReply, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
 import { differing, formatEventAt, formatNode } from "./format.ts"
+import { addServer, beginRun } from "./recording.ts"
 import { describeStep } from "./trace.ts"
 import { findSpecViolation } from "./spec-violations.ts"
 
@@ -27,7 +36,12 @@ export class Cluster extends Network<RaftNode, Message> {
     super()
     this.#project = project
     this.#termsHandledBy = termsHandledBy
-    for (const node of nodes) this.begin(node)
+
+    beginRun()
+    for (const node of nodes) {
+      this.begin(node)
+      addServer(node)
+    }
   }
 
   protected override describe(node: RaftNode): string {
@@ -65,8 +79,21 @@ export class Cluster extends Network<RaftNode, Message> {
   }
 
   /** Sets a server's state directly, bypassing the project's code. */
-  replaceState(id: ServerId, description: string, node: RaftNode, effects: readonly Effect[] = []): void {
-    this.history.note(() => `${id} ${description}`)
+  replaceState(id: ServerId, description: string, node: RaftNode): void {
+    this.note({ text: `${id} ${description}`, after: node })
+    this.#adopt(id, node, [])
+  }
+
+  /** Makes a server the leader with the project's own `lead`. */
+  lead(id: ServerId, lead: (node: RaftNode) => Change<RaftNode, Effect>): void {
+    const node = this.node(id)
+    const { set = {}, effects = [] } = lead(node)
+
+    this.history.note(() => `${id} is made leader`)
+    this.#adopt(id, { ...node, ...set }, effects)
+  }
+
+  #adopt(id: ServerId, node: RaftNode, effects: readonly Effect[]): void {
     const before = this.node(id)
     this.set(node)
 
@@ -112,18 +139,20 @@ export class Cluster extends Network<RaftNode, Message> {
    * a message that it must ignore. Triggers run after every event, so any change or effect comes from them.
    */
   requireTriggersSettled(): void {
-    for (const node of this.nodes) {
-      const ignorable = successReply("elsewhere", node.id, node.currentTerm, 0)
-      const { state, effects } = this.#project.step(node, ignorable)
-      const { got } = differing(state, node)
-      if (effects.length === 0 && Object.keys(got).length === 0) continue
+    for (const node of this.nodes) aside(() => this.#requireNoWorkLeft(node))
+  }
 
-      fail("wrong-result", "after a step, the triggers still had work to do", {
-        scenario: `${this.trace()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
-        expected: "no change and no effects: the previous step should have left no work",
-        got: show({ changed: got, effects }),
-      })
-    }
+  #requireNoWorkLeft(node: RaftNode): void {
+    const ignorable = successReply("elsewhere", node.id, node.currentTerm, 0)
+    const { state, effects } = this.#project.step(node, ignorable)
+    const { got } = differing(state, node)
+    if (effects.length === 0 && Object.keys(got).length === 0) return
+
+    fail("wrong-result", "after a step, the triggers still had work to do", {
+      scenario: `${this.trace()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
+      expected: "no change and no effects: the previous step should have left no work",
+      got: show({ changed: got, effects }),
+    })
   }
 
   /** Crashes and restarts a server, which keeps only its persistent state. */

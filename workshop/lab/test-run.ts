@@ -3,19 +3,25 @@
  * any state, invents messages and appoints leaders. So a test's run is recorded while the test runs, and not replayed.
  */
 import type { Effect, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { RunKey } from "../suite/protocol.ts"
 
-export interface TestRun {
+export interface TestRun extends RecordedRun {
   /** Such as `6a.8`. */
   readonly id: string
   readonly title: string
   readonly project: number
   /** `null` if the test passes. */
   readonly failure: TestRunFailure | null
+  /** Which of the test's runs has failed last, if any has. Only `recordTest` reads this, to find that run again. */
+  readonly failedRun?: RunKey | undefined
+}
+
+export interface RecordedRun {
   /** The states of the servers before the first of `steps`. A test of a single server has only that one. */
   readonly initial: readonly RaftNode[]
   /** How many steps of a long run come before `steps`. */
   readonly omittedSteps: number
-  /** If the test fails, it does so right after the last of these. */
+  /** If the test fails, it does so right after the last of these. If it passes, a long run may go on after them. */
   readonly steps: readonly TestStep[]
 }
 

@@ -3,7 +3,13 @@ import { randomUUID } from "node:crypto"
 import { writeSync } from "node:fs"
 import { createInterface, type Interface } from "node:readline"
 import { hasCode } from "../lib/files.ts"
-import { defaultTestOptions, type TestInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
+import {
+  defaultTestOptions,
+  type TestInfo,
+  type Failure,
+  type RunSettings,
+  type SerializedRun,
+} from "../suite/protocol.ts"
 import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "./code-source.ts"
 
@@ -40,6 +46,7 @@ export type SuiteReport =
       readonly acted: readonly string[]
       /** The probes that ran in the test: see `coverage/`. */
       readonly probes: readonly number[]
+      readonly recorded: SerializedRun | undefined
       readonly ms: number
       /** How many calls of `console.log` and the like were not forwarded. */
       readonly leftOut: number

@@ -3,7 +3,7 @@ import { groupOf, pointsOf, splitRequired, type RequiredAndOptional } from "../c
 import { inPageOrder, lessonStepOf, waitsFor, type OrderedTest } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
-import { type TestInfo, type Failure, isUndecided, situationOf } from "../suite/protocol.ts"
+import { type TestInfo, type Failure, type SerializedRun, isUndecided, situationOf } from "../suite/protocol.ts"
 import type { StudentFunction } from "./coverage/instrumented-project.ts"
 import { prefer } from "../lib/prefer.ts"
 import { exerciseTestedBy } from "../course/exercises.ts"
@@ -16,6 +16,8 @@ export interface TestOutcome extends TestInfo {
   readonly acted?: readonly string[]
   /** If the run measures coverage: all of the student's functions, and the probes that ran in this test. */
   readonly coverage?: { readonly functions: readonly StudentFunction[]; readonly probes: readonly number[] } | undefined
+  /** One of the test's runs, if the lab has asked for it. */
+  readonly recorded?: SerializedRun
   /** Whether it is known to fail only after other tests: see `alone.ts`. */
   readonly passesAlone?: boolean
 }

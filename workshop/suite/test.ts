@@ -7,6 +7,7 @@ import { TestFailure, toTestFailure, withCallAsScenario, withDefaults, withSourc
 import { withBuildFor } from "./load-project.ts"
 import { defaultTestOptions, type TestInfo } from "./protocol.ts"
 import { currentCallTrace, startCallTrace } from "./call-trace.ts"
+import { currentRun, forgetRuns } from "./runs.ts"
 import { settings } from "./settings.ts"
 import { cancelPendingWaits, neverAborted, turn, withDeadline } from "./waiting.ts"
 import { keepAlive } from "./watchdog.ts"
@@ -93,6 +94,7 @@ export function test(
 async function runTest({ id, rules, timeFactor }: TestInfo, body: Body): Promise<void> {
   keepAlive()
   startCallTrace()
+  forgetRuns()
   running.test = { id, rules }
   running.unvalidated = undefined
   running.isMuted = false // a timeout in an earlier test may have skipped the `finally` in `muted`
@@ -113,8 +115,14 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
   const uncaught = catchUncaughtErrors()
   running.awaited = new Set()
 
+  // After a timeout, the body may be started again.
+  const start = () => {
+    forgetRuns()
+    return body({ after: (cleanup) => cleanups.push(cleanup) })
+  }
+
   try {
-    const work = withTimeLimit(() => body({ after: (cleanup) => cleanups.push(cleanup) }), timeFactor)
+    const work = withTimeLimit(start, timeFactor)
     await withDeadline(Promise.resolve(work), uncaught.error, timeFactor)
     // An unhandled rejection is reported only on the next turn of the event loop.
     await Promise.race([turn(), uncaught.error])
@@ -124,10 +132,12 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
     const isTimeout = ["cpu-timeout", "deadlock", "wait-timeout"].includes(error.failure.kind)
     const scenario = isTimeout && error.failure.event === undefined ? describePendingCall() : undefined
     const traffic = running.test.formatTraffic?.()
+    const hasRun = currentRun() !== undefined && !["not-written", "missing", "load"].includes(error.failure.kind)
     throw withDefaults(error, {
       callTrace: currentCallTrace(),
       ...(scenario !== undefined && { scenario }),
       ...(traffic !== undefined && { traffic }),
+      ...(hasRun && { hasRun }),
     })
   } finally {
     await withDeadline(runCleanups(cleanups), neverAborted()).catch(() => undefined)

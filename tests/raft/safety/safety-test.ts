@@ -6,11 +6,12 @@
  * The tests of a project share their runs (sequences of steps), and each test checks its invariant after every step.
  * Most runs are random. The others follow a script, with large logs, commands, clusters or numbers: see `scales.ts`.
  */
-import type * as z from "zod"
+import * as z from "zod"
 import { test, TestFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
 import { safetyTests, type SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
 import type { CallTrace } from "../../../workshop/suite/protocol.ts"
+import { beginExample, currentRun, exampleToRepeat, setCurrentRun, type Run } from "../../../workshop/suite/runs.ts"
 import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
@@ -99,12 +100,16 @@ export function defineSafetyTests<T extends Observation>(
       const unsafeRun = sharedRuns().simplestFailingRun(id)
       const violation = unsafeRun?.violations.get(id)
       if (unsafeRun && violation !== undefined) {
-        const { trace, callTrace } = unsafeRun
+        const { trace, callTrace, forLab } = unsafeRun
+        setCurrentRun(forLab)
         return fail("wrong-result", violation, { scenario: formatTrace(trace), got: violation, rules, callTrace })
       }
 
-      if (exercised.has(id)) return
-      if (firstError) throw firstError
+      if (exercised.has(id)) return sharedRuns().repeatForLab()
+      if (firstError) {
+        setCurrentRun(firstError.forLab)
+        throw firstError.failure
+      }
       fail("not-written", `your code never ${progress.description}, so its safety cannot be judged yet`)
     })
   }
@@ -122,13 +127,14 @@ function formatTrace(trace: Trace): string {
 
 /** A run whose last step violates at least one invariant. */
 interface UnsafeRun<T> {
-  readonly run: RunGenerator<T>
+  readonly generator: NumberedGenerator<T>
   readonly choices: Choices
   readonly trace: Trace
   readonly steps: readonly T[]
   readonly violations: ReadonlyMap<SafetyId, string>
   /** The code that ran in the last step. */
   readonly callTrace: CallTrace
+  readonly forLab: Run | undefined
 }
 
 /** Whether all results in a run have the types that the contract demands. Only such a run counts as a violation. */
@@ -171,24 +177,37 @@ function shrinkTriesFor({ steps, choices }: UnsafeRun<Observation>): number {
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
-interface PendingRun<T> {
+/** A generator, and its position among those that the tests share. */
+interface NumberedGenerator<T> {
+  readonly number: number
   readonly run: RunGenerator<T>
+}
+
+function generatorOf<T>(runs: Runs<T>, number: number): NumberedGenerator<T> {
+  return { number, run: "script" in runs ? (_, trace) => runs.script(trace) : runs.run }
+}
+
+interface PendingRun<T> {
+  readonly generator: NumberedGenerator<T>
   readonly seed: number
 }
 
-function pendingRunsOf<T>(runs: Runs<T>): readonly PendingRun<T>[] {
-  if ("script" in runs) return [{ run: (_, trace) => runs.script(trace), seed: 0 }]
-
-  const { run, seeds } = runs
-  return Array.from({ length: seeds * settings().thoroughness }, (_, seed) => ({ run, seed }))
+function pendingRunsOf<T>(runs: Runs<T>, number: number): readonly PendingRun<T>[] {
+  const generator = generatorOf(runs, number)
+  const length = "script" in runs ? 1 : runs.seeds * settings().thoroughness
+  return Array.from({ length }, (_, seed) => ({ generator, seed }))
 }
+
+/** All that is needed to make a run again: the number of its generator, and its seed or its choices. */
+const runExample = z.object({ number: z.number(), source: z.union([z.number(), z.array(z.array(z.number()))]) })
 
 /** Makes all runs on one project, and keeps what they find for the tests that share them. */
 class SharedRuns<T extends Observation> {
   /** The tests whose `MinimumProgress` the project has made. */
   readonly exercised = new Set<SafetyId>()
   /** The first call that threw or did not return. */
-  firstError: TestFailure | undefined
+  firstError: { readonly failure: TestFailure; readonly forLab: Run | undefined } | undefined
+  readonly #generators: readonly NumberedGenerator<T>[]
   readonly #invariants: readonly Invariant<T>[]
   /** The runs that are still to be made. */
   readonly #pending: PendingRun<T>[]
@@ -197,6 +216,7 @@ class SharedRuns<T extends Observation> {
 
   constructor(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]) {
     this.#invariants = invariants
+    this.#generators = runs.map(generatorOf)
     this.#pending = runs.flatMap(pendingRunsOf)
   }
 
@@ -211,10 +231,8 @@ class SharedRuns<T extends Observation> {
         continue
       }
 
-      this.firstError ??= new TestFailure({
-        kind: "cpu-timeout",
-        summary: "your code did not return: an infinite loop?",
-      })
+      const failure = new TestFailure({ kind: "cpu-timeout", summary: "your code did not return: an infinite loop?" })
+      this.firstError ??= { failure, forLab: currentRun() }
       this.#pending.shift()
       this.#endlessLoops++
     }
@@ -230,7 +248,7 @@ class SharedRuns<T extends Observation> {
       const [next] = this.#pending
       if (!next) return
 
-      const unsafeRun = this.#tryRun(next.run, new Choices(next.seed))
+      const unsafeRun = this.#tryRun(next.generator, next.seed)
       if (unsafeRun) this.#unsafeRuns.push(unsafeRun)
 
       const isDecided = unsafeRun !== undefined && settings().isVerdictOnly && isWellFormed(unsafeRun)
@@ -249,7 +267,7 @@ class SharedRuns<T extends Observation> {
     const stillFails = (simpler: Recording): boolean => {
       if (this.#endlessLoops >= maxEndlessLoops) return false
 
-      const simplerRun = this.#tryRun(first.run, new Choices(simpler))
+      const simplerRun = this.#tryRun(first.generator, simpler)
       if (!simplerRun?.violations.has(id)) return false
       if (simplerRun.trace.length > first.trace.length) return false
 
@@ -263,26 +281,38 @@ class SharedRuns<T extends Observation> {
     return reductions.findLast(isWellFormed)
   }
 
+  /** If the lab has asked for a run that failed earlier, makes it again. That has no say in the test's result. */
+  repeatForLab(): void {
+    const example = runExample.safeParse(exampleToRepeat()).data
+    const generator = example && this.#generators[example.number]
+    if (generator) endsInTime(() => this.#tryRun(generator, example.source))
+  }
+
   /** Makes one run, and checks every invariant after each step. Returns the run if it ends with a violation. */
-  #tryRun(run: RunGenerator<T>, choose: Choices): UnsafeRun<T> | undefined {
+  #tryRun(generator: NumberedGenerator<T>, source: number | Recording): UnsafeRun<T> | undefined {
+    beginExample({ number: generator.number, source })
+
+    const choose = new Choices(source)
     const trace: Trace = []
     const steps: T[] = []
     const violations = new Map<SafetyId, string>()
 
     try {
-      for (const observation of run(choose, trace)) {
+      for (const observation of generator.run(choose, trace)) {
         steps.push(observation)
         for (const { id, findViolation, progress } of this.#invariants) {
           const violation = findViolation(observation)
           if (violation !== null) violations.set(id, violation)
           if (!this.exercised.has(id) && progress.isDone(observation)) this.exercised.add(id)
         }
-        if (violations.size > 0) return { run, choices: choose, trace, steps, violations, callTrace: lastCall() }
+        if (violations.size > 0) {
+          return { generator, choices: choose, trace, steps, violations, callTrace: lastCall(), forLab: currentRun() }
+        }
       }
     } catch (error) {
       // Any other error means that the suite has tripped over a result of the wrong type. Other tests report that.
       if (!(error instanceof TestFailure)) return undefined
-      this.firstError ??= error
+      this.firstError ??= { failure: error, forLab: currentRun() }
       if (isEndlessLoop(error)) this.#endlessLoops++
     }
     return undefined

@@ -19,6 +19,7 @@ import { trimToBase } from "../../../projects/11-the-rest-of-raft/given/trim-to-
 import { loadedExports } from "../../../workshop/suite/load-project.ts"
 import type { Stepper } from "../any-step.ts"
 import { leader, restarted } from "../build.ts"
+import { addServer, recordChange, recorded } from "../recording.ts"
 import { lastIndex } from "../reference.ts"
 import { formatEventAt, formatLog, formatNode } from "../format.ts"
 import { changeResult, stepResult } from "../shapes.ts"
@@ -67,7 +68,9 @@ export const compareLogs = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log
  */
 export const hasElections = (): boolean => settings().stage >= 7
 
-const project = lenientSubject<Stepper & Pick<Project, "lead">>({ step: returnsAnything, lead: returnsAnything })
+const project = recorded(
+  lenientSubject<Stepper & Pick<Project, "lead">>({ step: returnsAnything, lead: returnsAnything }),
+)
 
 export class WatchedServer {
   node: RaftNode
@@ -94,6 +97,7 @@ export class WatchedServer {
 
     if (node.votedFor !== null) this.receivedIn(node.currentTerm).eligible.add(node.votedFor)
     trace.push(() => formatNode(node))
+    addServer(node)
   }
 
   receivedIn(term: Term): ReceivedInTerm {
@@ -152,6 +156,7 @@ export class WatchedServer {
       // `restarted` returns exactly the contract's fields. If the state has more fields, the student has added them.
       this.mayHaveStaleFields = Object.keys(before).length > Object.keys(restarted(before)).length
       this.node = leader(id, { ...before, nextIndex: {}, matchIndex: {} })
+      recordChange({ text: `${id} is made leader`, after: this.node })
       this.history.record(term, before.log)
       return
     }
@@ -184,6 +189,7 @@ export class WatchedServer {
   /** Replaces the server's state, as the code of a later project would. `description` says why, in the trace. */
   replaceState(description: string, node: RaftNode): void {
     this.#trace.push(() => `${this.id} ${description}`)
+    recordChange({ text: `${this.id} ${description}`, after: node })
     this.node = node
   }
 

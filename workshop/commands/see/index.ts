@@ -19,10 +19,11 @@ export function addSeeCommands(program: Command): void {
   withPageOptions(programOptions(program.command("lab"), "cluster"))
     .summary("step through a Raft cluster in the browser")
     .description("step through your own Raft cluster in the browser, and see the reason for each server's actions")
-    .argument("[scene]", "a scene file or name; use traffic-light for project 2")
+    .argument("[scene]", "a scene file or name, a test of projects 5 to 7 (6a.8), or traffic-light for project 2")
     .addOption(subjectOption())
     .addOption(onOption("which version of the earlier projects to use with your project 7"))
     .option("--bug <id>", "use the reference Raft with this planted bug instead, such as vote-twice or read-no-quorum")
+    .option("--seed <seed>", "with a test: run its random schedules with only this seed", integer(0))
     .option("--servers <n>", "the number of servers, 2 to 7", integer(2, 7), 3)
     .option(
       "--cluster",

@@ -1,6 +1,6 @@
 /**
- * The command `workshop lab`, which chooses what the lab shows (a scene, the traffic light or a live cluster) and
- * serves its page.
+ * The command `workshop lab`, which chooses what the lab shows (a scene, a test, the traffic light or a live cluster)
+ * and serves its page.
  */
 import type { After } from "../../lib/clean-up.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
@@ -13,8 +13,9 @@ import type { CodeOwner } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
 import { findBug, findChangedRaft } from "../../raft/loader/changed-rafts.ts"
 import { newScene, programInScenes, raftForStudent } from "../../raft/scenes/scene.ts"
-import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
+import { choosesProgram, openProgram, type ProgramChoice } from "../../raft/program/index.ts"
 import { serveCrossing, type Lab } from "../../lab/lab-server.ts"
+import { isTestId, recordTest } from "../../lab/record-test.ts"
 import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
 import { serveCluster, type ServerProgram } from "../../lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../raft/loader/find-code.ts"
@@ -28,6 +29,7 @@ export interface LabOptions extends PageCommandOptions, ProgramChoice {
   readonly subject: string | undefined
   readonly bug: string | undefined
   readonly on: CodeOwner | undefined
+  readonly seed: number | undefined
   readonly servers: number
   readonly cluster: boolean
   readonly project: string
@@ -48,6 +50,9 @@ interface ServedPage {
 
 async function serve(after: After, name: string | undefined, options: LabOptions): Promise<ServedPage> {
   const { bug, subject, servers: count } = options
+  if (name !== undefined && isTestId(name)) return await serveTest(after, name, options)
+  if (options.seed !== undefined) throw new UsageError("--seed needs a test, as in: npx workshop lab 6e.13 --seed 3000")
+
   refuseOtherSubject(options)
 
   const program = openProgram(options)
@@ -77,6 +82,23 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   }
 
   return await serveScene(after, options, chooseSceneAndRaft(name, options))
+}
+
+async function serveTest(after: After, id: string, options: LabOptions): Promise<ServedPage> {
+  if (options.bug !== undefined || options.cluster || choosesProgram(options)) {
+    throw new UsageError(
+      `${id}: a test cannot be used with --bug, --cluster or --program; choose its code with --subject`,
+    )
+  }
+
+  // Reports a test that cannot be shown before the page opens.
+  const { title } = await recordTest(id, options)
+
+  // The lab watches the files of its `raft` for changes.
+  const raft = raftInScenes(options.subject ?? "mine")
+  const test: Lab["test"] = (previous) => recordTest(id, options, previous)
+  const { address } = await serveScene(after, options, { scene: newScene(3), raft, on: options.on, test })
+  return { address, title: `${id} ${title}` }
 }
 
 async function serveScene(after: After, options: LabOptions, lab: Lab): Promise<ServedPage> {
