@@ -78,21 +78,29 @@ class RaftRun implements Run {
     return new RaftRun({ ...nextRunKey(), steps: this.key.steps }, this.#initial, this.#steps)
   }
 
-  serialize(): string {
-    const steps: CheckedStep[] = []
+  serialize(focus: number): string {
     let characters = 0
-    for (const { check } of this.#steps.toReversed()) {
-      if (characters > maxCharacters) break
+    const takeWhatFits = (steps: readonly UncheckedStep[]): readonly CheckedStep[] => {
+      const taken: CheckedStep[] = []
+      for (const { check } of steps) {
+        if (characters > maxCharacters) break
 
-      const step = check()
-      characters += JSON.stringify(step).length
-      steps.unshift(step)
+        const step = check()
+        characters += JSON.stringify(step).length
+        taken.push(step)
+      }
+      return taken
     }
 
-    const states = statesAfter(this.#initial, this.#steps.slice(0, this.#steps.length - steps.length))
-    const initial = [...states.values()].map((state) => shapes.node.parse(state))
-    const start: Omit<RecordedRun, "steps"> = { initial, omittedSteps: this.key.steps - steps.length }
-    return JSON.stringify({ ...start, steps })
+    const dropped = this.key.steps - this.#steps.length
+    const upToFocus = this.#steps.slice(0, focus - dropped)
+    const earlier = takeWhatFits(upToFocus.toReversed()).toReversed()
+    const later = takeWhatFits(this.#steps.slice(upToFocus.length))
+
+    const leftOut = upToFocus.slice(0, upToFocus.length - earlier.length)
+    const initial = [...statesAfter(this.#initial, leftOut).values()].map((state) => shapes.node.parse(state))
+    const start: Omit<RecordedRun, "steps"> = { initial, omittedSteps: dropped + leftOut.length }
+    return JSON.stringify({ ...start, steps: [...earlier, ...later] })
   }
 }
 

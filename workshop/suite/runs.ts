@@ -4,14 +4,17 @@
  * run. What a run contains is up to the suite: see `tests/raft/recording.ts`.
  */
 import { isDeepStrictEqual } from "node:util"
-import type { RunKey } from "./protocol.ts"
+import type { Failure, RunKey, SerializedRun } from "./protocol.ts"
 import { settings } from "./settings.ts"
 
 /** A run up to some step. It is immutable, so a test can keep it and return to it later. */
 export interface Run {
   readonly key: RunKey
-  /** Returns the run as JSON text. */
-  serialize(): string
+  /**
+   * Returns the run as JSON text.
+   * @param focus  the number of the step that must be in it, if the run is too large for all of them
+   */
+  serialize(focus: number): string
 }
 
 /** A recording has at most this many steps. */
@@ -60,7 +63,7 @@ export const nextRunKey = (): RunKey => ({ example: runs.example, number: ++runs
 
 /** The same run, for a test that learns only afterwards what identifies its example. */
 export function withExample(run: Run, example: RunKey["example"]): Run {
-  return { key: { ...run.key, example }, serialize: () => run.serialize() }
+  return { key: { ...run.key, example }, serialize: (focus) => run.serialize(focus) }
 }
 
 export const currentRun = (): Run | undefined => runs.current
@@ -94,7 +97,20 @@ export function aside<T>(body: () => T): T {
   return result
 }
 
-/** The run to show for the test that has just ended. */
-export function runToShow(hasFailed: boolean): Run | undefined {
-  return hasFailed ? runs.current : (runs.repeated ?? runs.representative)
+/** The run to show for the test that has just ended, if it has one. */
+export function serializeRun(failure: Failure | undefined): SerializedRun | undefined {
+  const { current, repeated, representative } = runs
+  if (failure) return failure.hasRun && current ? serialize(current, current.key.steps) : undefined
+
+  const { failedRun } = settings().recording ?? {}
+  if (failedRun && repeated) return serialize(repeated, failedRun.steps)
+  return representative && serialize(representative, 1)
+}
+
+function serialize(run: Run, focus: number): SerializedRun | undefined {
+  try {
+    return { key: run.key, json: run.serialize(focus) }
+  } catch {
+    return undefined // the student's code has made a state that cannot be drawn, such as one with a cycle
+  }
 }
