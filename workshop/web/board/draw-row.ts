@@ -23,7 +23,7 @@ const wideEntryWidth = widePitch - gap
 const minWidthForTerm = 39
 
 /** Estimated widths of a character, since text cannot be measured without a browser. */
-const characterWidth = { index: 8, entry: 7.5, secondLine: 6.5, tag: 6.5 }
+const characterWidth = { index: 8, entry: 7.5, secondLine: 6.5, tag: 7.2 }
 
 /** All rows of a board have the same columns, so that entries with the same index are above each other. */
 export interface Columns {
@@ -104,14 +104,19 @@ export function drawRow(row: Row, columns: Columns): string {
     { words: detail, style: "xs grey" },
   ]
 
+  const tag = placeTag(row, columns)
+  const logBox = tag?.isAboveLog ? logBelowTag : usualLog
+
   return [
     drawBackground(row, columns),
     translate(badgeX, 0, drawBadge(row)),
     drawLabels(labelX, labels),
-    log ? drawLog(log, columns, highlight) : "",
-    drawTag(row, columns),
+    log ? moveDown(logBox.middle, drawLog(log, columns, highlight, logBox.height)) : "",
+    tag ? drawTag(tag, row, columns) : "",
   ].join("")
 }
+
+const moveDown = (y: number, drawing: string): string => (y === 0 ? drawing : translate(0, y, drawing))
 
 const hasViolation = ({ highlight }: Row): boolean => highlight?.label !== undefined && highlight.isEvidence !== true
 
@@ -155,14 +160,16 @@ export function drawLabels(x: number, labels: readonly LabelLine[]): string {
   return shown.map(({ words = "", style }, i) => text(x, firstBaseline + i * lineHeight, style, words)).join("")
 }
 
-function drawLog(log: ShownLog, columns: Columns, highlight: Highlight | undefined): string {
+function drawLog(log: ShownLog, columns: Columns, highlight: Highlight | undefined, height: number): string {
   const last = lastShownIndex(log)
   if (last < columns.first && !highlight?.missing) {
     return text(columns.left, 4, "xs grey", last === 0 ? "empty log" : `ends at entry ${last}`)
   }
 
-  const snapshot = log.base >= columns.first ? drawSnapshot(log.base, columns) : ""
-  const cells = indexesIn(columns).map((index) => drawCell(log, index, spanOf(columns, index), highlight))
+  const snapshot = log.base >= columns.first ? drawSnapshot(log.base, columns, height) : ""
+  const cells = indexesIn(columns).map((index) =>
+    drawCell(log, index, { ...spanOf(columns, index), height }, highlight),
+  )
   return snapshot + cells.join("")
 }
 
@@ -176,11 +183,17 @@ function drawCell(log: ShownLog, index: Index, span: Span, highlight: Highlight 
   return drawing + drawRing(span)
 }
 
-function drawRing({ x, width }: Span): string {
-  const margin = 3
+function drawRing({ x, width, height = boxHeight }: Span): string {
+  const margin = height < boxHeight ? 2 : 3
   const cornerRadius = 9
-  const height = boxHeight + 2 * margin
-  return rect(x - margin, -height / 2, width + 2 * margin, height, "stroke bad ring", cornerRadius)
+  return rect(
+    x - margin,
+    -height / 2 - margin,
+    width + 2 * margin,
+    height + 2 * margin,
+    "stroke bad ring",
+    cornerRadius,
+  )
 }
 
 /** A box in its term's colour, which is filled if the entry is committed. */
@@ -199,8 +212,9 @@ function drawMissing(entry: ShownEntry, span: Span): string {
   }
 
   const inset = 2
-  const fromBottomLeft = `M${span.x + inset} ${boxHeight / 2 - inset}`
-  const toTopRight = `l${span.width - 2 * inset} ${2 * inset - boxHeight}`
+  const { height = boxHeight } = span
+  const fromBottomLeft = `M${span.x + inset} ${height / 2 - inset}`
+  const toTopRight = `l${span.width - 2 * inset} ${2 * inset - height}`
   return group("bad missing", box(span, lines, "dashed"), path(fromBottomLeft + toTopRight, "stroke"))
 }
 
@@ -219,8 +233,8 @@ function entryLines({ label, term }: ShownEntry, span: Span): readonly string[] 
   return lines
 }
 
-function drawSnapshot(upTo: Index, columns: Columns): string {
-  const span = spanOf(columns, columns.first, Math.min(upTo, columns.last))
+function drawSnapshot(upTo: Index, columns: Columns, height: number): string {
+  const span = { ...spanOf(columns, columns.first, Math.min(upTo, columns.last)), height }
   return group("grey full", box(span, snapshotLines(upTo, span.width)))
 }
 
@@ -231,28 +245,55 @@ function snapshotLines(upTo: Index, width: number): readonly string[] {
   return ["S"]
 }
 
-const maxTagLength = 42
+/** The box around a tag. */
+const pill = { lineHeight: 14, padding: 6, baseline: 11, cornerRadius: 7, marginRight: 6, marginTop: 1 }
 
-/** The box around a tag. `overhang` is how far it reaches above the row when it lies on the upper edge. */
-const pill = { height: 16, padding: 7, baseline: 12, marginRight: 6, overhang: 10 }
+/** The height of a log's boxes, and the y of their middle. They make room for a tag above them. */
+const usualLog = { middle: 0, height: boxHeight }
+const logBelowTag = { middle: 7, height: 31 }
+
+interface PlacedTag {
+  readonly lines: readonly string[]
+  readonly isAboveLog: boolean
+}
+
+const widthOfTag = (lines: readonly string[]): number =>
+  Math.round(Math.max(...lines.map(({ length }) => length)) * characterWidth.tag) + 2 * pill.padding
 
 /**
- * Draws a row's tag, or its highlight's label, at the end of the row. If the log reaches that far, the tag lies on the
- * row's upper edge, so that it covers no entry.
+ * Places a row's tag, or its highlight's label, at the end of the row: beside the log if it fits there in one line or
+ * in two, and otherwise above it. A tag stays inside its row and to the right of the labels, so that it covers nothing.
  */
-function drawTag(row: Row, columns: Columns): string {
-  const words = row.highlight?.label ?? row.tag
-  if (words === undefined) return ""
+function placeTag(row: Row, columns: Columns): PlacedTag | undefined {
+  const tag = row.highlight?.label ?? row.tag
+  if (tag === undefined) return undefined
 
-  const shown = truncate(words, maxTagLength)
-  const width = Math.round(shown.length * characterWidth.tag) + 2 * pill.padding
+  const right = columns.width - pill.marginRight
+  const roomBesideLog = right - rightEdgeOfLog(row, columns)
+  const lines = [[tag], inTwoLines(tag)].find((each) => widthOfTag(each) <= roomBesideLog)
+  if (lines) return { lines, isAboveLog: false }
+
+  const maxLength = Math.floor((right - columns.left - 2 * pill.padding) / characterWidth.tag)
+  return { lines: [truncate(tag, maxLength)], isAboveLog: true }
+}
+
+/** Breaks a text at the space that makes it narrowest. */
+function inTwoLines(tag: string): readonly string[] {
+  const breaks = [...tag.matchAll(/ /g)].map(({ index }) => [tag.slice(0, index), tag.slice(index + 1)])
+  return breaks.toSorted((a, b) => widthOfTag(a) - widthOfTag(b))[0] ?? [tag]
+}
+
+function drawTag({ lines, isAboveLog }: PlacedTag, row: Row, columns: Columns): string {
+  const width = widthOfTag(lines)
   const x = columns.width - pill.marginRight - width
-  const fitsBesideLog = x > rightEdgeOfLog(row, columns)
-  const top = fitsBesideLog ? -pill.height / 2 : -rowHeight / 2 - pill.overhang
+  const textHeight = lines.length * pill.lineHeight
+  const top = isAboveLog ? -rowHeight / 2 + pill.marginTop : -textHeight / 2
 
-  const background = rect(x, top, width, pill.height, "pill", pill.height / 2)
-  const label = text(x + width / 2, top + pill.baseline, "mid b xs", shown)
-  return group(tagStyle(row), background, label)
+  // Above a log, there is no room for a margin around the text.
+  const margin = isAboveLog ? 0 : 2
+  const background = rect(x, top - margin, width, textHeight + 2 * margin, "pill", pill.cornerRadius + margin)
+  const words = lines.map((line, i) => text(x + width / 2, top + pill.baseline + i * pill.lineHeight, "mid b xs", line))
+  return group(tagStyle(row), background, ...words)
 }
 
 function tagStyle(row: Row): string {
@@ -261,7 +302,7 @@ function tagStyle(row: Row): string {
 }
 
 /** The widths of the texts that `drawLog` writes when it has no entry to show. */
-const placeholderWidth = { emptyLog: 60, endsAtEntry: 110 }
+const placeholderWidth = { emptyLog: 66, endsAtEntry: 125 }
 
 function rightEdgeOfLog({ log, highlight }: Row, columns: Columns): number {
   const last = Math.max(lastShownIndex(log), highlight?.index ?? 0)

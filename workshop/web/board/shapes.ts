@@ -42,6 +42,8 @@ export const boxHeight = 38
 export interface Span {
   readonly x: number
   readonly width: number
+  /** Default: `boxHeight`. */
+  readonly height?: number
 }
 
 /** An estimate, since text cannot be measured without a browser. */
@@ -53,16 +55,19 @@ const narrowBoxWidth = 100
 const baselines = { onlyLine: 5, firstLine: -2, secondLine: 13 }
 
 /** One or two lines of text, centred in a span. */
-export function lines({ x, width }: Span, [first = "", second]: readonly string[]): string {
+export function lines({ x, width, height = boxHeight }: Span, [first = "", second]: readonly string[]): string {
   const middle = x + width / 2
   const needsSmallFont = width < narrowBoxWidth && first.length * boldCharacterWidth > width
   const style = needsSmallFont ? "mid b xs" : "mid b"
 
   if (second === undefined) return text(middle, baselines.onlyLine, style, first)
-  return text(middle, baselines.firstLine, style, first) + text(middle, baselines.secondLine, "mid xs", second)
+
+  const secondLine = baselines.secondLine - Math.floor((boxHeight - height) / 3)
+  return text(middle, baselines.firstLine, style, first) + text(middle, secondLine, "mid xs", second)
 }
 
 export function box(span: Span, words: readonly string[], outline = "box"): string {
-  const radius = Math.min(cornerRadius, Math.floor(span.width / 4))
-  return rect(span.x, -boxHeight / 2, span.width, boxHeight, outline, radius) + lines(span, words)
+  const { x, width, height = boxHeight } = span
+  const radius = Math.min(cornerRadius, Math.floor(width / 4))
+  return rect(x, -height / 2, width, height, outline, radius) + lines(span, words)
 }
