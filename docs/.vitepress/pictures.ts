@@ -1,4 +1,4 @@
-/** Puts a document's drawings into its page, and lets those of a scene play: in their place, and in an answer. */
+/** Puts a document's drawings into its page, and lets those of a scene play: in their place, or in an answer. */
 import { targetOf } from "../../workshop/book/pages.ts"
 import { drawingView, playerView, stillView, type Placement } from "../../workshop/book/picture-view.ts"
 import { pictureSources, type PictureSource, type PictureAnimation } from "../../workshop/book/scene-pictures.ts"
@@ -52,9 +52,9 @@ function imagesIn(paragraph: Token, from: string): readonly Image[] {
 const findAnimation = (
   source: PictureSource | undefined,
   from: string,
-  where: PictureAnimation["in"][number],
+  where: PictureAnimation["in"],
 ): PictureAnimation | undefined =>
-  source?.animations?.find((animation) => from.startsWith(animation.page) && animation.in.includes(where))
+  source?.animations?.find((animation) => from.startsWith(animation.page) && animation.in === where)
 
 function pictureView({ source, drawing }: Image, placement: Placement): Markup {
   if (!source) return drawing
@@ -62,7 +62,7 @@ function pictureView({ source, drawing }: Image, placement: Placement): Markup {
   const animation = findAnimation(source, placement.from, "picture")
   if (!animation) return stillView(source, drawing, placement)
 
-  return playerView(source, animation, drawing, { ...placement, isBeforeQuestion: animation.in.includes("answer") })
+  return playerView(source, animation, drawing, placement)
 }
 
 /**

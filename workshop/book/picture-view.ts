@@ -16,8 +16,6 @@ export interface Placement {
   readonly from: string
   /** The picture's HTML id, which is unique in that document. */
   readonly id: string
-  /** Whether a question follows, whose answer the next step would give away. */
-  readonly isBeforeQuestion?: boolean
 }
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
@@ -62,7 +60,6 @@ export function playerView(
     >`
   })
 
-  const invitation = placement.isBeforeQuestion ? "Answer the question below, then play" : "What happens next?"
   const isInLab = animation.whatIf === undefined
   return html`<span class="picture player" id="${placement.id}" role="group" aria-label="A picture with steps">
     <span class="still">${still}</span>
@@ -70,7 +67,7 @@ export function playerView(
     <span class="controls">
       <button class="backward" aria-disabled="true">‹ Back</button>
       <span class="counter">1 of ${steps.length}</span>
-      <button class="forward ${placement.isBeforeQuestion && "quiet"}">${invitation}</button>
+      <button class="forward">What happens next?</button>
     </span>
     <span class="visually-hidden" aria-live="polite"></span>
     ${isInLab && labLinkView(source, placement)}

@@ -32,9 +32,10 @@ const animation = z.strictObject({
    */
   page: z.string(),
   /**
-   * Where the animation is shown: instead of the still picture, in the answer to the next "Predict" question, or both.
+   * Where the animation is shown: instead of the still picture, or in the answer to the next "Predict" question. An
+   * animation that answers the question belongs in the answer, where it cannot give that away.
    */
-  in: z.array(z.enum(["picture", "answer"])).min(1),
+  in: z.enum(["picture", "answer"]),
   /**
    * For a "what if" question: other actions to play after the picture, and perhaps another Raft, instead of the scene's
    * own.

@@ -93,17 +93,17 @@ test("it refuses an unknown project, and to listen on another address", async ()
   await clone.expectUsageError("book --listen 0.0.0.0", "--listen")
 })
 
-test("every animation is in its page, as often as its scene says", async () => {
+test("every animation is in its page once", async () => {
   const paths = documents().map(({ path }) => rewrite(path).replace(/md$/, "html"))
 
   for (const { name, animations = [] } of pictureSources().values()) {
-    for (const { page, steps, in: places } of animations) {
+    for (const { page, steps } of animations) {
       const responses = paths.filter((path) => path.startsWith(page)).map((path) => fetch(addressOf(path)))
       const texts = await Promise.all(responses.map(async (response) => (await response).text()))
 
       const [step = ""] = Object.values(steps).slice(-1)
       const label = `aria-label="${escape(typeof step === "string" ? step : step.caption)}"`
-      expect(texts.join().split(label).length - 1, name).toBe(places.length)
+      expect(texts.join().split(label).length - 1, name).toBe(1)
     }
   }
 })
@@ -111,7 +111,11 @@ test("every animation is in its page, as often as its scene says", async () => {
 describe.for([phone, laptop])("at $width pixels", (viewport) => {
   browserTest("a picture plays by keyboard without moving the text, and leads to the lab and back", async () => {
     const page = await visit(introduction, { viewport })
-    const picture = page.locator("#picture-2")
+    expect(await page.locator("#picture-2 button").count(), "what would give the answer away").toBe(0)
+    await page.locator("summary").first().click()
+
+    const picture = page.locator("#answer-2")
+    await picture.getByRole("button", { name: "Start again" }).click()
     await picture.locator(".forward").focus()
     const place = await picture.boundingBox()
 
@@ -124,7 +128,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
       await picture.getByRole("img", { name: caption }).waitFor()
       expect(await picture.boundingBox()).toEqual(place)
     }
-    expect(await page.evaluate("document.querySelector('#picture-2').getAnimations({ subtree: true }).length")).toBe(0)
+    expect(await page.evaluate("document.querySelector('#answer-2').getAnimations({ subtree: true }).length")).toBe(0)
     expect(await picture.textContent(), "what the page has not explained yet").not.toMatch(/term|commit|AppendEntries/)
 
     await picture.getByRole("button", { name: "Start again" }).click()
@@ -133,7 +137,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
 
     await page.getByRole("link", { name: "Back to the text" }).click()
     await picture.waitFor()
-    await expect.poll(() => page.evaluate(outOfSightScript("#picture-2")), { timeout: hangTimeoutMs }).toEqual([])
+    await expect.poll(() => page.evaluate(outOfSightScript("#answer-2")), { timeout: hangTimeoutMs }).toEqual([])
   })
 
   browserTest("a visit to the lab keeps a picture's step, and an open answer", async () => {
@@ -141,11 +145,11 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
     await page.locator("summary").first().click()
     await page.locator("#answer-2").getByText("4 of 4").waitFor()
     await page.locator("#answer-2 .backward").click()
-    await page.locator("#picture-2 .forward").click()
+    await page.locator("#picture-1 .forward").click()
 
-    await page.locator("#picture-2 a").click()
+    await page.locator("#picture-1 a").click()
     await page.getByRole("link", { name: "Back to the text" }).click()
-    await page.locator("#picture-2").getByText("2 of 4").waitFor()
+    await page.locator("#picture-1").getByText("2 of 3").waitFor()
     await page.locator("#answer-2").getByText("3 of 4").waitFor()
   })
 
@@ -230,7 +234,7 @@ browserTest("with reduced motion, an answer shows its end at once; paper gets th
   expect(await page.locator("#answer-2 .counter").innerText()).toBe("4 of 4")
 
   await page.emulateMedia({ media: "print" })
-  expect(await page.locator("#picture-2 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n3 has only/)
+  expect(await page.locator("#picture-1 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n1 has x=1/)
 })
 
 browserTest.for(["04-the-log", "07-leader-election"])("on a laptop, the code of %s fits its column", async (name) => {
@@ -249,6 +253,27 @@ browserTest("a spec ends with a folded index, which leads to each rule", async (
 
   await expect.poll(() => page.evaluate(outOfSightScript("#rule-11")), { timeout: hangTimeoutMs }).toEqual([])
   expect(await page.locator("#rule-11").innerText()).toMatch(/^Only a conflict.*rule 11$/s)
+})
+
+browserTest("the search puts pages for students first, and still finds those for maintainers", async () => {
+  const page = await visit(introduction, { viewport: laptop })
+  await page.getByRole("button", { name: "Search" }).click()
+
+  const firstResults = async (query: string): Promise<string> => {
+    const results = page.locator("a.result")
+    await page.locator("#localsearch-input").fill("")
+    await results.first().waitFor({ state: "detached" })
+
+    await page.locator("#localsearch-input").fill(query)
+    await results.first().waitFor()
+    const links = (await results.all()).slice(0, 5)
+    return (await Promise.all(links.map((link) => link.getAttribute("href")))).join(" ")
+  }
+
+  expect(await firstResults("lab")).not.toMatch(/CHANGELOG|adr|contributing/i)
+  expect(await firstResults("figure 8")).toContain("projects/06-consensus")
+  expect(await firstResults("figure 8")).not.toMatch(/CHANGELOG|adr|contributing/i)
+  expect(await firstResults("house rules")).toContain("CONTRIBUTING")
 })
 
 browserTest("the front page has its game", async () => {
