@@ -43,11 +43,14 @@ export async function recordTest(id: string, options: RecordOptions, previous?: 
     const session = new TestSession(after, stage, { subject, on, effort: fullEffort })
     await session.testsIn([id]) // throws for an unknown id, before anything is compiled
 
+    const printed: string[] = []
+    const listener = { onOutput: (text: string) => printed.push(text) }
+
     const recording = { failedRun: previous?.failedRun }
-    const outcome = await session.run({}, { seed, only: [id], isTrial: true, recording })
+    const outcome = await session.run(listener, { seed, only: [id], isTrial: true, recording })
     const [test] = outcome.tests
     if (!test) throw new Error(`test ${id} has not run`)
-    if (!test.recorded) throw explainMissingRun(test)
+    if (!test.recorded) throw explainMissingRun(test, printed.join(""))
 
     const { key, json } = test.recorded
     const failure = test.failure ? describeFailure(outcome, test, test.failure, session.subject.sourceRoot) : null
@@ -58,14 +61,19 @@ export async function recordTest(id: string, options: RecordOptions, previous?: 
 
 const suggestTest = (id: string): string => `To see its result, run: npx workshop test ${id}`
 
-function explainMissingRun({ id, failure }: TestOutcome): UsageError {
+const maxCompilerLines = 10
+
+function explainMissingRun({ id, failure }: TestOutcome, printed: string): UsageError {
   if (!failure || failure.kind === "wrong-result") {
     return new UsageError(`${id}: this test has no run of Raft servers that the lab could show. ${suggestTest(id)}`)
   }
 
   const { summary, at } = failure
   const where = at === undefined || summary.includes(at) ? "" : ` (at ${at})`
-  return new CannotRun(`${id} has no run to show: ${summary}${where}`)
+
+  // If a program in Python or Go does not start, the reason is in what it has printed.
+  const output = failure.kind === "load" ? printed.split(/\r?\n/).filter(Boolean).slice(0, maxCompilerLines) : []
+  return new CannotRun([`${id} has no run to show: ${summary}${where}`, ...output].join("\n"))
 }
 
 function describeFailure(outcome: SuiteOutcome, test: TestOutcome, failure: Failure, root: string): TestRunFailure {
