@@ -136,7 +136,7 @@ export function recordChange(change: Omit<StepOfTest, "kind">): void {
 }
 
 /** The events of Raft itself. A few tests invent others, which the lab cannot draw. */
-const raftEvents: ReadonlySet<string> = new Set<RaftEvent["type"]>([
+const raftEvents: ReadonlySet<unknown> = new Set<RaftEvent["type"]>([
   "AppendEntries",
   "AppendEntriesResponse",
   "RequestVote",
@@ -165,7 +165,7 @@ export function recorded<P extends object>(project: P): P {
 }
 
 function recordCall(before: RaftNode, event: StepOfCode["event"], call: () => unknown): unknown {
-  const canBeDrawn = typeof event === "string" || raftEvents.has(event.type)
+  const canBeDrawn = typeof event === "string" || raftEvents.has(fieldOf(event, "type"))
   if (!canBeDrawn || !isRecording()) {
     setCurrentRun(canBeDrawn ? unrecorded : undefined)
     return call()
