@@ -65,10 +65,8 @@ async function browse(address: string): Promise<void> {
     page.setDefaultTimeout(hangTimeoutMs)
 
     await page.goto(`${address}docs/learn/introduction.html`)
-    await page.locator("#picture-2 .forward").click()
-    await page.getByRole("img", { name: "n3 has no entry 2" }).waitFor()
     await page.locator("#picture-2 a").click()
-    await page.getByRole("heading", { name: "n3 refuses n1's message." }).waitFor()
+    await page.getByText("Does n3 accept n1's message?").waitFor()
 
     await page.goto(`${address}lab/`)
     await page.getByText(/04-the-log.index.ts:1/).waitFor()

@@ -109,7 +109,7 @@ export function toShown(message: Message): ShownMessage {
 }
 
 /** Lengths in the drawing, in pixels at a scale of 1. */
-const drawing = { logX: 140, logXOnPhone: 135, minWidth: 440, widthOnPhone: 345, entry: 54, readableEntry: 36, narrowestEntry: 28, digit: 12 }
+const drawing = { logX: 140, logXOnPhone: 135, minWidth: 440, widthOnPhone: 345, entry: 54, readableEntry: 36, narrowestEntry: 28, digit: 12, margin: 4 }
 const scales = { min: 0.62, max: 1.25 }
 
 /** What the board needs around the drawing, in pixels on the screen: the client's line, and the padding. */
@@ -145,11 +145,11 @@ export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen
   const neededForLog = Math.min(longestLog, 4) * drawing.readableEntry
   const showsFields = !hasButtons && drawnWidth - left - forFields >= neededForLog
 
-  let reserved = showsFields ? forFields : 4
-  if (hasButtons) reserved = (isWideScreen ? buttonsWidth.sideBySide : buttonsWidth.stacked) / scale
+  const forButtons = (isWideScreen ? buttonsWidth.sideBySide : buttonsWidth.stacked) / scale
+  const reserved = hasButtons ? forButtons : 0
 
-  const logWidth = Math.max(drawing.entry, drawnWidth - left - reserved)
+  const logWidth = Math.max(drawing.entry, drawnWidth - left - reserved - (showsFields ? forFields : drawing.margin))
   const narrowestEntry = Math.max(drawing.narrowestEntry, String(highestTerm).length * drawing.digit)
   const options = { left, room: logWidth / drawing.entry, most: Math.max(1, Math.floor(logWidth / narrowestEntry)) }
-  return { showsFields, columns: (rows) => ({ ...columnsFor(rows, options), width: drawnWidth }) }
+  return { showsFields, columns: (rows) => ({ ...columnsFor(rows, options), width: drawnWidth, reserved }) }
 }
