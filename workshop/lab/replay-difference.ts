@@ -13,11 +13,7 @@ import { isYes, type AnyMessage, type Note } from "../raft/scenes/scene.ts"
  * note must also agree in everything that the note may describe.
  * @returns the first step that differs, or `null`
  */
-export function firstDifference(
-  original: Replay,
-  replay: Replay,
-  notes: readonly Note[],
-): number | null {
+export function firstDifference(original: Replay, replay: Replay, notes: readonly Note[]): number | null {
   const shared = countSharedActions(original.actions, replay.actions)
   for (const [at, now] of replay.states.slice(0, shared + 1).entries()) {
     const old = original.states[at]

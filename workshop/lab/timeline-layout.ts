@@ -132,7 +132,12 @@ function periodsOf(states: readonly ClusterState[], id: string, xOf: Scale): rea
 const maxCommandLength = 5
 
 /** Names the commands that a server has taken as the leader and, where that leaves room, the terms that it leads. */
-function labelsOf(states: readonly ClusterState[], id: string, periods: readonly Period[], xOf: Scale): readonly LaneLabel[] {
+function labelsOf(
+  states: readonly ClusterState[],
+  id: string,
+  periods: readonly Period[],
+  xOf: Scale,
+): readonly LaneLabel[] {
   const commands = states.flatMap(({ action }, step): readonly LaneLabel[] => {
     const entry = action?.type === "propose" && action.server === id && serverStepAt(states, step)?.added.at(-1)
     const text = entry ? commandName(entry.command) : ""
@@ -183,7 +188,9 @@ function pinsOf({ states, length, at, mistake, violation }: TimelineInput, xOf: 
 
   for (const [step, { sceneAction }] of states.entries()) {
     const name = faultNames[sceneAction?.type ?? ""]
-    if (name !== undefined && sceneAction && "server" in sceneAction) pins.push(pin("fault", step, `${name} ${sceneAction.server}`))
+    if (name !== undefined && sceneAction && "server" in sceneAction) {
+      pins.push(pin("fault", step, `${name} ${sceneAction.server}`))
+    }
   }
 
   const interval = [1, 5, 10, 20, 50, 100, 200].find((steps) => xOf(steps) - xOf(0) >= tickDistance) ?? 500
@@ -201,7 +208,11 @@ function arrowsOf({ states, at }: TimelineInput, xOf: Scale, yOf: (id: string) =
     const { message } = action
     const sentAt = states.slice(0, step).findLastIndex(({ stepRecord }) => stepRecord?.sent.includes(message))
     const copySentAt = () =>
-      states.slice(0, step).findLastIndex(({ stepRecord }) => stepRecord?.sent.some((sent) => sent.to === message.to && isSame(sent, message)))
+      states
+        .slice(0, step)
+        .findLastIndex(({ stepRecord }) =>
+          stepRecord?.sent.some((sent) => sent.to === message.to && isSame(sent, message)),
+        )
     const start = sentAt === -1 ? copySentAt() : sentAt
 
     const from = { x: xOf(start === -1 ? step - 0.5 : start), y: yOf(message.from) }

@@ -18,7 +18,9 @@ const projectOption = (help: string) => new Option("--project <n>", help).choice
 export function addSeeCommands(program: Command): void {
   withPageOptions(programOptions(program.command("lab"), "cluster"))
     .summary("watch a Raft cluster in the browser, and find its mistakes")
-    .description("watch your own Raft cluster in the browser, or a counterexample or a failing test, and see the reason for each step")
+    .description(
+      "watch your own Raft cluster in the browser, or a counterexample or a failing test, and see the reason for each step",
+    )
     .argument("[scene]", "a scene file or name, a test of projects 5 to 7 (6a.8), or traffic-light for project 2")
     .addOption(subjectOption())
     .addOption(onOption("which version of the earlier projects to use with your project 7"))

@@ -30,7 +30,9 @@ export function nextAction(states: readonly ClusterState[], { since, random }: S
 
   const messages = deliverableMessages(state)
   const [oldest] = messages
-  if (oldest) return random ? misdeliver(pick(messages, random), state, random) : toMessageAction("deliver", oldest, state)
+  if (oldest) {
+    return random ? misdeliver(pick(messages, random), state, random) : toMessageAction("deliver", oldest, state)
+  }
 
   // The first command is written for the reader, so that they see a commit without doing anything.
   const leader = state.nodes.find(({ role }) => role === "leader")
@@ -38,7 +40,10 @@ export function nextAction(states: readonly ClusterState[], { since, random }: S
 
   const { times, running } = timersIn(states)
   const [timer] = running
-  const lastChange = Math.max(since, states.findLastIndex((_, at) => changesCluster(states, at)))
+  const lastChange = Math.max(
+    since,
+    states.findLastIndex((_, at) => changesCluster(states, at)),
+  )
   const isIdle = !timer || timer.deadline > (times[lastChange] ?? 0) + idleTime
   return isIdle ? null : { type: timer.type, server: timer.server }
 }
@@ -50,7 +55,8 @@ export const deliverableMessages = ({ inFlight, nodes }: ClusterState): readonly
 function misdeliver(message: Message, state: ClusterState, random: () => number): SceneAction {
   if (random() < chancesOnBadNetwork.loss) return toMessageAction("drop", message, state)
 
-  const isDuplicated = random() < chancesOnBadNetwork.duplication && isPossible({ type: "duplicate", message }, state.nodes)
+  const isDuplicated =
+    random() < chancesOnBadNetwork.duplication && isPossible({ type: "duplicate", message }, state.nodes)
   return toMessageAction(isDuplicated ? "duplicate" : "deliver", message, state)
 }
 

@@ -27,7 +27,10 @@ interface Run {
 }
 
 /** A task is either still open, or was finished at some step. It looks only at the steps after `since`. */
-type Task = (run: Run, since: number) => { readonly instruction: string } | { readonly at: number; readonly outcome: string }
+type Task = (
+  run: Run,
+  since: number,
+) => { readonly instruction: string } | { readonly at: number; readonly outcome: string }
 
 export function taskProgress(states: readonly ClusterState[]): TaskProgress {
   const now = states.at(-1)
@@ -67,13 +70,21 @@ const stopLeader: Task = (run, since) => {
   if (stoppedAt === -1) {
     const leader = reachableLeader(now)
     const hasCommitted = writes.some(({ status }) => status === "committed")
-    if (leader === undefined || !hasCommitted) return { instruction: "Watch the servers elect a leader and commit x=1." }
+    if (leader === undefined || !hasCommitted) {
+      return { instruction: "Watch the servers elect a leader and commit x=1." }
+    }
     return { instruction: `Stop the leader, ${leader}. Who takes over?` }
   }
 
   const at = findStep(run, stoppedAt, (_, step) => serverStepAt(states, step)?.hasWon === true)
-  if (at !== -1) return { at, outcome: `${serverStepAt(states, at)?.after.id ?? ""} took over, and nothing committed was lost.` }
-  return { instruction: hasMajorityRunning(now) ? "Watch the election timers run out." : "Start a server, so that a majority can vote." }
+  if (at !== -1) {
+    return { at, outcome: `${serverStepAt(states, at)?.after.id ?? ""} took over, and nothing committed was lost.` }
+  }
+  return {
+    instruction: hasMajorityRunning(now)
+      ? "Watch the election timers run out."
+      : "Start a server, so that a majority can vote.",
+  }
 }
 
 const stopMajority: Task = ({ states, now, writes }, since) => {
@@ -103,7 +114,10 @@ const writeToOldLeader: Task = (run, since) => {
 
   const leader = reachableLeader(run.now)
   if (leader !== undefined) return { instruction: `Partition the leader, ${leader}, from the others.` }
-  return { instruction: outages.partitioned.length > 0 ? `Reconnect ${formatList(outages.partitioned)}.` : "Wait for a leader." }
+  return {
+    instruction:
+      outages.partitioned.length > 0 ? `Reconnect ${formatList(outages.partitioned)}.` : "Wait for a leader.",
+  }
 }
 
 const reconnect: Task = (run, since) => {
@@ -113,7 +127,9 @@ const reconnect: Task = (run, since) => {
 
   if (status === "overwritten") return { at, outcome: `${command} was overwritten, but it had never been committed.` }
   if (status === "committed") return { at, outcome: `${command} reached a majority after all, and was committed.` }
-  if (now.outages.partitioned.includes(server)) return { instruction: `Reconnect ${server}. What becomes of ${command}?` }
+  if (now.outages.partitioned.includes(server)) {
+    return { instruction: `Reconnect ${server}. What becomes of ${command}?` }
+  }
 
   const hasSteppedDown = now.nodes.some(({ id, role }) => id === server && role !== "leader")
   if (hasSteppedDown) return { instruction: `${server} has stepped down. Write again, and watch ${command}.` }

@@ -2,7 +2,14 @@
 import type { ComponentChildren } from "preact"
 import type { ChangedRaft } from "../../raft/loader/changed-rafts.ts"
 import { sceneMenu } from "../../raft/scenes/scene-menu.ts"
-import { formatScene, parseScene, programInScenes, referenceAndStudentNames, sizes, toLink } from "../../raft/scenes/scene.ts"
+import {
+  formatScene,
+  parseScene,
+  programInScenes,
+  referenceAndStudentNames,
+  sizes,
+  toLink,
+} from "../../raft/scenes/scene.ts"
 import { messageOf } from "../../web/page/common.ts"
 import { closePanel, Panel } from "../../web/page/panel.tsx"
 import { SiteNavigation } from "../../web/page/site-navigation.tsx"
@@ -111,7 +118,12 @@ function RaftPicker({ session }: HeaderProps) {
   const isReplaced = chosen.startsWith("mine") && replay.label.startsWith("the reference")
 
   return (
-    <select id="raft" aria-label="Raft" value={chosen} onChange={({ currentTarget }) => void session.rerun(currentTarget.value)}>
+    <select
+      id="raft"
+      aria-label="Raft"
+      value={chosen}
+      onChange={({ currentTarget }) => void session.rerun(currentTarget.value)}
+    >
       {[...new Set([...others, ...usual])].map((name) => (
         <option key={name} value={name}>
           {name === chosen && isReplaced ? "Reference Raft (yours isn't ready)" : (raftNames[name] ?? name)}
@@ -170,8 +182,8 @@ function More({ session }: HeaderProps) {
         />
       </label>
       <p class="soft keys">
-        With a keyboard: the space bar plays and pauses, ←, →, Home and End move in time, and 1 to {scene.servers} open a
-        server.
+        With a keyboard: the space bar plays and pauses, ←, →, Home and End move in time, and 1 to {scene.servers} open
+        a server.
       </p>
     </>
   )

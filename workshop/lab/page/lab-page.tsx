@@ -35,8 +35,8 @@ document.addEventListener("keydown", (event) => {
 })
 
 /**
- * Opens what the URL's fragment names. `s=…` contains a scene, `scene=figure-8` selects one of the course's scenes (with
- * `&step=39`, at that step), and `servers=5` is free play. Default: what the lab was started with.
+ * Opens what the URL's fragment names. `s=…` contains a scene, `scene=figure-8` selects one of the course's scenes
+ * (with `&step=39`, at that step), and `servers=5` is free play. Default: what the lab was started with.
  */
 async function openAddress(): Promise<void> {
   closePanel()

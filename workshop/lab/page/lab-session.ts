@@ -95,7 +95,9 @@ export class LabSession {
     await this.#enqueue(async () => {
       const { scene } = fields
       const hasNotes = scene.notes.length > 0
-      this.#annotated = hasNotes ? await fetchReplay(scene.raft, scene, this.data).catch(() => emptyReplay) : emptyReplay
+      this.#annotated = hasNotes
+        ? await fetchReplay(scene.raft, scene, this.data).catch(() => emptyReplay)
+        : emptyReplay
 
       this.#update({ ...beforeAnyRun, ...fields })
       await this.#load(source)

@@ -53,7 +53,11 @@ function Card({ view, session, tone, title, detail, step, children }: CardProps)
   if (step === undefined) return <div class={`verdict-card ${tone}`}>{content}</div>
 
   return (
-    <button class={`verdict-card ${tone}`} aria-current={view.at === step ? "step" : undefined} onClick={() => session.goTo(step)}>
+    <button
+      class={`verdict-card ${tone}`}
+      aria-current={view.at === step ? "step" : undefined}
+      onClick={() => session.goTo(step)}
+    >
       {content}
     </button>
   )
@@ -109,7 +113,9 @@ function FindingCards(props: LabProps) {
 
 function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
   const { findings, states, fixed } = props.view
-  const title = test.title.replace(/^[a-z]+\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replaceAll("`", "")
+  const title = test.title
+    .replace(/^[a-z]+\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1))
+    .replaceAll("`", "")
   if (!test.failure) {
     return (
       <Card {...props} tone="good" title={`Test ${test.id} passes${fixed ? " now" : ""}`}>
@@ -224,7 +230,12 @@ function TaskCards(props: LabProps) {
 
   return (
     <>
-      <Card {...props} tone="task" title={isOver ? "All done" : "Try this"} detail={`${isOver ? done : done + 1} of ${taskCount}`}>
+      <Card
+        {...props}
+        tone="task"
+        title={isOver ? "All done" : "Try this"}
+        detail={`${isOver ? done : done + 1} of ${taskCount}`}
+      >
         {instruction}
       </Card>
       <Safety {...props}>{outcome}</Safety>

@@ -31,7 +31,9 @@ export function describeStep(states: readonly ClusterState[], at: number): strin
 
 function describeStart(state: ClusterState | undefined): string {
   const [only, ...others] = state?.nodes ?? []
-  if (only && others.length === 0) return `The test begins with ${only.id} as a ${only.role} in term ${only.currentTerm}.`
+  if (only && others.length === 0) {
+    return `The test begins with ${only.id} as a ${only.role} in term ${only.currentTerm}.`
+  }
 
   const isNew = state?.nodes.every(({ currentTerm }) => currentTerm === 0)
   return isNew ? "The servers start as followers, with empty logs." : "The servers begin in the states that are shown."

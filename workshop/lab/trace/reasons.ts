@@ -86,7 +86,11 @@ function reasonsForProposal(action: Extract<Action, { type: "propose" }>, node: 
 
 function reasonsForAppending(command: Json, leader: RaftNode): readonly Reason[] {
   const { log, currentTerm: term } = leader
-  const appending = reason(5, [8], `A leader appends a client's command to its log, as an entry of its own term ${term}.`)
+  const appending = reason(
+    5,
+    [8],
+    `A leader appends a client's command to its log, as an entry of its own term ${term}.`,
+  )
   return [appending, ...reasonsForCommit({ ...leader, log: { ...log, entries: [...log.entries, { term, command }] } })]
 }
 
@@ -100,7 +104,11 @@ function reasonsForMessage(message: AnyMessage, node: RaftNode): readonly Reason
   if (message.term === currentTerm) return reasonsInTerm(message, node)
 
   const duty = role === "follower" ? "adopt it" : "adopt it and become a follower"
-  const newerTerm = reason(7, [1], `Term ${message.term} is newer than ${id}'s term ${currentTerm}, so ${id} must ${duty}.`)
+  const newerTerm = reason(
+    7,
+    [1],
+    `Term ${message.term} is newer than ${id}'s term ${currentTerm}, so ${id} must ${duty}.`,
+  )
   if (isReply) return [newerTerm]
 
   const inNewTerm: RaftNode = { ...node, currentTerm: message.term, role: "follower", votedFor: null }
@@ -118,7 +126,9 @@ function reasonsInTerm(message: AnyMessage, node: RaftNode): readonly Reason[] {
     case "AppendEntriesResponse":
       return reasonsForReply(message, node)
     case "InstallSnapshot":
-      return [reason(11, [13, 15], "The leader has discarded entries that this server needs, so it sends its snapshot.")]
+      return [
+        reason(11, [13, 15], "The leader has discarded entries that this server needs, so it sends its snapshot."),
+      ]
     case "InstallSnapshotResponse":
       return [reason(11, [18], "Once a follower has the snapshot, the leader can go on with the entries after it.")]
     case "Confirm":

@@ -80,7 +80,9 @@ function describeElections(steps: readonly ServerStep[], winner: string | undefi
   if (candidates.length === 0) return []
 
   const verb = candidates.length === 1 ? "starts" : "start"
-  return [`${formatList(candidates)} ${verb} ${elections.length === 1 ? "an election" : `${elections.length} elections`}.`]
+  return [
+    `${formatList(candidates)} ${verb} ${elections.length === 1 ? "an election" : `${elections.length} elections`}.`,
+  ]
 }
 
 function describeStepDowns(steps: readonly ServerStep[]): readonly string[] {

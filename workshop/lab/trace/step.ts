@@ -53,7 +53,7 @@ function compareStates(previous: ClusterState, { action, stepRecord }: ClusterSt
     received,
     sent: stepRecord.sent,
     accepts: reply && isYes(reply),
-    hasWon: after.role === "leader" && (before.role !== "leader" || action?.type === "timeout" && isNewTerm),
+    hasWon: after.role === "leader" && (before.role !== "leader" || (action?.type === "timeout" && isNewTerm)),
     hasStartedElection: action?.type === "timeout" && after.role === "candidate" && stepRecord.sent.length > 0,
     hasSteppedDown: before.role !== "follower" && after.role === "follower" && action?.type !== "crash",
     removed: entriesBetween(before, firstChanged, lastIndex(before.log)),
@@ -87,7 +87,9 @@ export function nameCommand(command: Json): string {
 
 /** Names entries by their commands, as in "x=1 and x=2", or counts them if there are many. */
 export function formatEntries(entries: readonly Entry[]): string {
-  return entries.length > maxNamedEntries ? `${entries.length} entries` : formatList(entries.map(({ command }) => nameCommand(command)))
+  return entries.length > maxNamedEntries
+    ? `${entries.length} entries`
+    : formatList(entries.map(({ command }) => nameCommand(command)))
 }
 
 /**

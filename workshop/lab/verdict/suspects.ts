@@ -21,7 +21,12 @@ const rulesAboutApplying = [6, 7]
  * @param state  the cluster after the wrong step
  * @param hasWon  whether the server has become the leader in that step, and so has called `lead`
  */
-export function suspectsFor(broken: BrokenRule, state: ClusterState, hasWon: boolean, located: LocatedFunctions): readonly string[] {
+export function suspectsFor(
+  broken: BrokenRule,
+  state: ClusterState,
+  hasWon: boolean,
+  located: LocatedFunctions,
+): readonly string[] {
   const eventType = eventTypeOf(state.action)
   const { project, rules, functionName } = broken
   if (functionName) return [functionName]

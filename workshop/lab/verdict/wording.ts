@@ -41,7 +41,9 @@ type Clause = (step: ServerStep, broken: BrokenRule) => string | false
 const wrongAnswer: Clause = ({ before, received, accepts }) => {
   if (received?.type !== "AppendEntries" || accepts === undefined) return false
   if (accepts === expectedReply(received, before).accepts) return false
-  return accepts ? `accepts ${received.from}'s message, which doesn't match its log` : "refuses a message that matches its log"
+  return accepts
+    ? `accepts ${received.from}'s message, which doesn't match its log`
+    : "refuses a message that matches its log"
 }
 
 const needlessRemoval: Clause = ({ removed }) =>
@@ -80,7 +82,9 @@ const wrongVote: Clause = ({ before, after, received, accepts }, { got }) => {
   if (!accepts) return `refuses a vote that ${received.from} is due`
 
   const hasVoted = before.currentTerm === after.currentTerm && ![null, received.from].includes(before.votedFor)
-  return hasVoted ? `votes a second time in term ${after.currentTerm}` : `votes for ${received.from}, whose log is behind its own`
+  return hasVoted
+    ? `votes a second time in term ${after.currentTerm}`
+    : `votes for ${received.from}, whose log is behind its own`
 }
 
 /** The keys are a project and the number of a rule in its spec. */
@@ -108,17 +112,21 @@ const clausesByRule: Readonly<Record<string, Clause>> = {
     return isTooMuch ? "acknowledges more than the message proves" : "replies with the wrong matchIndex"
   },
 
-  "6.1": (step, broken) => wrongCommit(step.after.role === "leader" ? "without a majority" : "on its own")(step, broken),
+  "6.1": (step, broken) =>
+    wrongCommit(step.after.role === "leader" ? "without a majority" : "on its own")(step, broken),
   "6.3": wrongCommit("beyond what the message allows"),
   "6.4": wrongCommit("on a message that doesn't match"),
   "6.5": () => "takes back a commit",
-  "6.6": ({ after }) => (after.lastApplied > after.commitIndex ? "applies an uncommitted entry" : "leaves a committed entry unapplied"),
+  "6.6": ({ after }) =>
+    after.lastApplied > after.commitIndex ? "applies an uncommitted entry" : "leaves a committed entry unapplied",
   "6.9": wrongCommit("too early"),
 
   "7.1": ({ before, after, received }) => {
     if (!received || received.term <= before.currentTerm) return false
     if (after.currentTerm === before.currentTerm) return `doesn't adopt the newer term ${received.term}`
-    return after.role === "follower" ? `doesn't enter term ${received.term} properly` : `stays a ${after.role} in the newer term ${received.term}`
+    return after.role === "follower"
+      ? `doesn't enter term ${received.term} properly`
+      : `stays a ${after.role} in the newer term ${received.term}`
   },
   "7.3": staleMessage,
   "7.4": staleMessage,
@@ -135,7 +143,10 @@ const clausesByRule: Readonly<Record<string, Clause>> = {
   "7.19": () => "steps down in its own term",
   "7.20": ({ before, after }) => {
     if (after.currentTerm !== before.currentTerm) return "changes its term without cause"
-    return before.votedFor !== null && `${after.votedFor === null ? "forgets" : "changes"} its vote in term ${after.currentTerm}`
+    return (
+      before.votedFor !== null &&
+      `${after.votedFor === null ? "forgets" : "changes"} its vote in term ${after.currentTerm}`
+    )
   },
 }
 

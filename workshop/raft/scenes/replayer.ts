@@ -156,5 +156,5 @@ export class SceneReplayer {
   }
 }
 
-/** Whether the rules of projects 4 to 7 describe a server. Project 11 changes them, and a program has its own design. */
+/** Whether the rules of projects 4 to 7 describe a server. Project 11 changes them, and a program has its own. */
 export const followsFigure2 = (node: RaftNode): boolean => !hasProject11(node) && !isProgramNode(node)

@@ -12,7 +12,11 @@ import { Run } from "./runs.ts"
 const reference = await loadRaft(referenceSource)
 
 const statuses = (run: Run) => writesIn(run.states).map(({ status }) => status)
-const leadersIn = (run: Run) => run.states.at(-1)?.nodes.filter(({ role }) => role === "leader").map(({ id }) => id)
+const leadersIn = (run: Run) =>
+  run.states
+    .at(-1)
+    ?.nodes.filter(({ role }) => role === "leader")
+    .map(({ id }) => id)
 
 test.each([2, 3, 4, 5, 6, 7])("%i servers elect a leader in the first term, commit x=1, and become idle", (servers) => {
   const run = new Run(reference, servers).play()
@@ -23,13 +27,16 @@ test.each([2, 3, 4, 5, 6, 7])("%i servers elect a leader in the first term, comm
 
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
 
-test.each(variants)("$stage.n $variant.id: it commits, and another server takes over from the leader", async ({ stage, variant }) => {
-  const run = new Run(await loadMutantRaft(stage, variant), 3).play()
-  expect(statuses(run)).toEqual(["committed"])
+test.each(variants)(
+  "$stage.n $variant.id: it commits, and another server takes over from the leader",
+  async ({ stage, variant }) => {
+    const run = new Run(await loadMutantRaft(stage, variant), 3).play()
+    expect(statuses(run)).toEqual(["committed"])
 
-  expect(leadersIn(run.act("x1").play())).toEqual(["n2"])
-  expect(findingsIn(run.states)).toEqual({ mistake: null, violation: null })
-})
+    expect(leadersIn(run.act("x1").play())).toEqual(["n2"])
+    expect(findingsIn(run.states)).toEqual({ mistake: null, violation: null })
+  },
+)
 
 test("a Raft with project 11 runs too, and its two spare servers start no election", async () => {
   const run = new Run(await loadFullRaft(referenceSource), 5).play()
@@ -70,7 +77,11 @@ test("the four tasks lead from one to the next, and say what has happened", () =
   expect(after("")).toMatchObject({ done: 0, instruction: "Stop the leader, n1. Who takes over?" })
   expect(after("x1")).toMatchObject({ done: 1, instruction: "Stop n3, so that no majority is left." })
   expect(after("x3").instruction).toMatch(/^Now write/)
-  expect(after("p2")).toEqual({ done: 2, instruction: "Start n1 and n3 again.", outcome: "x=2 couldn't be committed without a majority." })
+  expect(after("p2")).toEqual({
+    done: 2,
+    instruction: "Start n1 and n3 again.",
+    outcome: "x=2 couldn't be committed without a majority.",
+  })
   expect(after("u1 u3").instruction).toBe("Partition the leader, n2, from the others.")
   expect(after("i2").instruction).toBe("n2 still believes that it leads. Write to it.")
   expect(writeTargets(run.states.at(-1) ?? expect.fail())).toEqual(["n1", "n2"])

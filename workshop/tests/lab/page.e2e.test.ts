@@ -53,7 +53,10 @@ function writeRaft(bugId?: string): void {
   const { stage, bug } = findBug(bugId)
   for (const { file = "index.ts", find, replace } of bug.edits) {
     const path = `projects/${stage.name}/${file}`
-    clone.write(path, clone.read(path).replace(find, () => replace))
+    clone.write(
+      path,
+      clone.read(path).replace(find, () => replace),
+    )
   }
 }
 
@@ -75,7 +78,8 @@ const press = (page: Page, name: string | RegExp): Promise<void> => button(page,
 const currentStep = (page: Page, text: string | RegExp): Promise<void> =>
   page.locator(".current", { hasText: text }).waitFor()
 
-const verdict = (page: Page, text: string | RegExp): Promise<void> => page.locator("#verdict", { hasText: text }).waitFor()
+const verdict = (page: Page, text: string | RegExp): Promise<void> =>
+  page.locator("#verdict", { hasText: text }).waitFor()
 
 /** Waits until the cluster has run as far as it will. */
 const idle = (page: Page): Promise<void> => page.locator("[data-playback=idle]").waitFor()
@@ -83,7 +87,10 @@ const idle = (page: Page): Promise<void> => page.locator("[data-playback=idle]")
 /** Opens the counterexample for the bug of the paper's Figure 8, as `search` saves it. */
 async function openCounterexample(options?: BrowserContextOptions): Promise<Page> {
   const actions = "t1 t3 V32 v23 t1 V12 v21 p3 A13 p1 t3 V32 V31 v23 A32 a23 A32 a23 t1 V12 v21"
-  clone.write("scene.json", JSON.stringify({ version: 2, title: "Leader Completeness", servers: 3, raft: "mine", actions }))
+  clone.write(
+    "scene.json",
+    JSON.stringify({ version: 2, title: "Leader Completeness", servers: 3, raft: "mine", actions }),
+  )
   writeRaft("commit-old-term")
   return await open(await startLab("scene.json"), options)
 }
@@ -91,7 +98,10 @@ async function openCounterexample(options?: BrowserContextOptions): Promise<Page
 browserTest("a counterexample opens at the mistake; after a save it says whether the fix has worked", async () => {
   const page = await openCounterexample()
   await verdict(page, /step 18.*project 6, rule 9.*n3 commits x=1 too early.*step 21.*n1 leads without x=1/)
-  await currentStep(page, /advanceCommitIndex projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*Count copies only/)
+  await currentStep(
+    page,
+    /advanceCommitIndex projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*Count copies only/,
+  )
   await page.getByRole("img", { name: "From n2 to n3, delivered: “I have it, up to entry 1" }).waitFor()
   expect(await accessibilityProblems(page)).toEqual([])
 
@@ -152,28 +162,31 @@ browserTest("it commits without a click and fails over after one, and the presse
 browserTest.for([
   { viewport: phone, colorScheme: "dark" },
   { viewport: laptop, colorScheme: "light" },
-] as const)("at $viewport.width pixels, five servers go through the four tasks by keyboard, and no control moves", async (options) => {
-  writeRaft()
-  const page = await open(await startLab("--servers", "5"), options)
-  await idle(page)
-
-  const places = () => Promise.all(["#play", "#server-n5"].map((id) => page.locator(id).boundingBox()))
-  const before = await places()
-
-  const moves = ["Stop n1", "Stop n4", "Stop n5", "Write x=2", "Start n1", "Start n4", "Start n5", "Partition n2"]
-  for (const name of [...moves, "Write to n2", "Reconnect n2", "Write x=4"]) {
-    const position = await page.locator(".position span").innerText()
-    await press(page, name)
-    await page.locator(".position span", { hasNotText: position }).waitFor()
+] as const)(
+  "at $viewport.width pixels, five servers go through the four tasks by keyboard, and no control moves",
+  async (options) => {
+    writeRaft()
+    const page = await open(await startLab("--servers", "5"), options)
     await idle(page)
-    expect(await places(), name).toEqual(before)
-  }
 
-  await verdict(page, /All done.*x=3 was overwritten/)
-  expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
-  expect(await page.evaluate(smallControlsScript)).toEqual([])
-  expect(await accessibilityProblems(page)).toEqual([])
-})
+    const places = () => Promise.all(["#play", "#server-n5"].map((id) => page.locator(id).boundingBox()))
+    const before = await places()
+
+    const moves = ["Stop n1", "Stop n4", "Stop n5", "Write x=2", "Start n1", "Start n4", "Start n5", "Partition n2"]
+    for (const name of [...moves, "Write to n2", "Reconnect n2", "Write x=4"]) {
+      const position = await page.locator(".position span").innerText()
+      await press(page, name)
+      await page.locator(".position span", { hasNotText: position }).waitFor()
+      await idle(page)
+      expect(await places(), name).toEqual(before)
+    }
+
+    await verdict(page, /All done.*x=3 was overwritten/)
+    expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
+    expect(await page.evaluate(smallControlsScript)).toEqual([])
+    expect(await accessibilityProblems(page)).toEqual([])
+  },
+)
 
 browserTest("a failing test opens by the command that `test` prints, and is run again after a save", async () => {
   writeRaft("commit-old-term")
@@ -187,28 +200,31 @@ browserTest("a failing test opens by the command that `test` prints, and is run 
   await verdict(page, `Test ${id} passes now`)
 })
 
-browserTest("Figure 8 asks its questions before it shows the mistake, and a correct Raft takes another course", async () => {
-  writeRaft()
-  const page = await open(`${await startLab()}#scene=figure-8`)
+browserTest(
+  "Figure 8 asks its questions before it shows the mistake, and a correct Raft takes another course",
+  async () => {
+    writeRaft()
+    const page = await open(`${await startLab()}#scene=figure-8`)
 
-  for (const text of ["n1 leads term 1", "(a)", "(b)", "(c)", "still be lost?"]) {
+    for (const text of ["n1 leads term 1", "(a)", "(b)", "(c)", "still be lost?"]) {
+      await press(page, "Play")
+      await currentStep(page, text)
+    }
+    expect(await page.locator("main").innerText()).not.toMatch(/mistake|violation|term 5/)
+
+    await press(page, "Yes")
+    await verdict(page, "Does n2 vote for n5?")
+    await press(page, "No")
+    await currentStep(page, /Not so.*n2 votes for n5/)
+
     await press(page, "Play")
-    await currentStep(page, text)
-  }
-  expect(await page.locator("main").innerText()).not.toMatch(/mistake|violation|term 5/)
+    await verdict(page, /The mistake · step 39.*The violation · step 46/)
 
-  await press(page, "Yes")
-  await verdict(page, "Does n2 vote for n5?")
-  await press(page, "No")
-  await currentStep(page, /Not so.*n2 votes for n5/)
-
-  await press(page, "Play")
-  await verdict(page, /The mistake · step 39.*The violation · step 46/)
-
-  await page.selectOption("#raft", "mine")
-  await verdict(page, /step 39.*need not be a mistake/)
-  await currentStep(page, "A leader counts only the copies of entries from its own term")
-})
+    await page.selectOption("#raft", "mine")
+    await verdict(page, /step 39.*need not be a mistake/)
+    await currentStep(page, "A leader counts only the copies of entries from its own term")
+  },
+)
 
 browserTest("if a correct Raft takes another course than the scene's own, the lab drops the notes", async () => {
   const variant = "tests/05-log-replication/alternatives/on-heartbeats-only"
@@ -290,19 +306,22 @@ browserTest("the built site opens shared links, runs planted bugs, and follows t
   await sitePage.getByRole("heading", { name: "From three servers to five" }).waitFor()
 })
 
-browserTest("a Raft of another design runs with its own messages, and only what its network can do", async ({ skip }) => {
-  skip(!isInstalled("python3", "--version"), "needs Python")
+browserTest(
+  "a Raft of another design runs with its own messages, and only what its network can do",
+  async ({ skip }) => {
+    skip(!isInstalled("python3", "--version"), "needs Python")
 
-  const page = await open(await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates"))
-  await idle(page)
-  await waitForText(page, /the program python3/)
-  await waitForText(page, "x=1 is committed")
+    const page = await open(await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates"))
+    await idle(page)
+    await waitForText(page, /the program python3/)
+    await waitForText(page, "x=1 is committed")
 
-  await page.keyboard.press("Home")
-  await page.keyboard.press("ArrowRight")
-  await press(page, "2 in flight")
-  expect(await page.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
-})
+    await page.keyboard.press("Home")
+    await page.keyboard.press("ArrowRight")
+    await press(page, "2 in flight")
+    expect(await page.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
+  },
+)
 
 browserTest("requests from other sites are rejected", async () => {
   const response = await fetch(await startLab(), { headers: { origin: "http://elsewhere.example" } })

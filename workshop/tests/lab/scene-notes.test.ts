@@ -8,12 +8,7 @@ import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { changedRafts } from "../../raft/loader/changed-rafts.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
-import {
-  statesFromRecords,
-  firstViolation,
-  type ClusterState,
-  type Replay,
-} from "../../raft/scenes/replay.ts"
+import { statesFromRecords, firstViolation, type ClusterState, type Replay } from "../../raft/scenes/replay.ts"
 import { SceneReplayer } from "../../raft/scenes/replayer.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"

@@ -59,36 +59,46 @@ test("a server that has to refuse is given the reason that decides", () => {
     return explainStep(states, states.length - 1).reasons.at(-1)
   }
 
-  expect(reasonAtEnd("t1 t2 V13 V23")).toEqual({ project: 7, rules: [14], text: "n3 must refuse: it has already voted for n1 in term 1." })
+  expect(reasonAtEnd("t1 t2 V13 V23")).toEqual({
+    project: 7,
+    rules: [14],
+    text: "n3 must refuse: it has already voted for n1 in term 1.",
+  })
   expect(reasonAtEnd("t1 V12 v21 t2 A12")).toMatchObject({ project: 7, rules: [3] })
 
   // n1's log is longer, but n2's ends in a later term.
   const longerButOlder = "t1 V13 v31 p1 p1 t2 t2 V23 v32 p2 c1 t1 t1 V12"
-  expect(reasonAtEnd(longerButOlder)).toMatchObject({ rules: [16], text: expect.stringContaining("from term 2, and n1's is from term 1") })
+  expect(reasonAtEnd(longerButOlder)).toMatchObject({
+    rules: [16],
+    text: expect.stringContaining("from term 2, and n1's is from term 1"),
+  })
 })
 
-test.each([366, 990])("on a timeline of %i pixels, no labels overlap, and the mistake and the violation have pins", (width) => {
-  const expectApart = (labels: readonly { x: number; width: number }[], where: string) => {
-    const sorted = labels.toSorted((a, b) => a.x - b.x)
-    let edge = -1
-    for (const label of sorted) {
-      expect(label.x - label.width / 2, where).toBeGreaterThanOrEqual(edge)
-      edge = label.x + label.width / 2
+test.each([366, 990])(
+  "on a timeline of %i pixels, no labels overlap, and the mistake and the violation have pins",
+  (width) => {
+    const expectApart = (labels: readonly { x: number; width: number }[], where: string) => {
+      const sorted = labels.toSorted((a, b) => a.x - b.x)
+      let edge = -1
+      for (const label of sorted) {
+        expect(label.x - label.width / 2, where).toBeGreaterThanOrEqual(edge)
+        edge = label.x + label.width / 2
+      }
+      expect(edge, where).toBeLessThanOrEqual(width + 1)
     }
-    expect(edge, where).toBeLessThanOrEqual(width + 1)
-  }
 
-  for (const [name, states] of runs) {
-    const length = states.length - 1
-    const { violation } = findingsIn(states)
-    const wrong = violation ? { mistake: violation.at - 1, violation: violation.at } : {}
+    for (const [name, states] of runs) {
+      const length = states.length - 1
+      const { violation } = findingsIn(states)
+      const wrong = violation ? { mistake: violation.at - 1, violation: violation.at } : {}
 
-    for (const at of [0, Math.floor(length / 2), length]) {
-      const { pins, lanes, stepAt } = layOutTimeline({ states, length, at, ...wrong, width, height: 112 })
-      for (const labels of [pins, ...lanes.map((lane) => lane.labels)]) expectApart(labels, `${name}, step ${at}`)
+      for (const at of [0, Math.floor(length / 2), length]) {
+        const { pins, lanes, stepAt } = layOutTimeline({ states, length, at, ...wrong, width, height: 112 })
+        for (const labels of [pins, ...lanes.map((lane) => lane.labels)]) expectApart(labels, `${name}, step ${at}`)
 
-      expect(pins.filter(({ kind }) => kind === "wrong")).toHaveLength(violation ? 2 : 0)
-      expect(stepAt(width - 22)).toBe(length)
+        expect(pins.filter(({ kind }) => kind === "wrong")).toHaveLength(violation ? 2 : 0)
+        expect(stepAt(width - 22)).toBe(length)
+      }
     }
-  }
-})
+  },
+)

@@ -1,6 +1,6 @@
 /**
- * Tests which step the lab calls the mistake. `counterexamples.json` has a counterexample from `workshop search` for each
- * unsafe planted bug of projects 4 to 7 that it finds.
+ * Tests which step the lab calls the mistake. `counterexamples.json` has a counterexample from `workshop search` for
+ * each unsafe planted bug of projects 4 to 7 that it finds.
  */
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
@@ -48,28 +48,33 @@ const otherRules: Readonly<Record<string, string>> = {
   "leader-gives-up": "7.20",
 }
 
-test.each(Object.keys(counterexamples))("%s: the mistake is a step that the bug has changed, and has its rule", async (id) => {
-  const { stage, bug } = findBug(id)
-  const buggy = await loadBug(id)
+test.each(Object.keys(counterexamples))(
+  "%s: the mistake is a step that the bug has changed, and has its rule",
+  async (id) => {
+    const { stage, bug } = findBug(id)
+    const buggy = await loadBug(id)
 
-  const changedStates = new Set<unknown>()
-  const step: Raft["step"] = (node, event) => {
-    const stepped = buggy.step(node, event)
-    const { state, effects } = reference.step(node, event)
-    if (JSON.stringify([state, effects]) !== JSON.stringify([stepped.state, stepped.effects])) changedStates.add(stepped.state)
-    return stepped
-  }
+    const changedStates = new Set<unknown>()
+    const step: Raft["step"] = (node, event) => {
+      const stepped = buggy.step(node, event)
+      const { state, effects } = reference.step(node, event)
+      if (JSON.stringify([state, effects]) !== JSON.stringify([stepped.state, stepped.effects])) {
+        changedStates.add(stepped.state)
+      }
+      return stepped
+    }
 
-  const states = counterexampleOn({ ...buggy, step }, id)
-  const { mistake } = findingsIn(states)
-  if (mistake?.kind !== "rule") return expect.fail("no rule is named")
+    const states = counterexampleOn({ ...buggy, step }, id)
+    const { mistake } = findingsIn(states)
+    if (mistake?.kind !== "rule") return expect.fail("no rule is named")
 
-  expect(changedStates.has(states[mistake.at]?.stepRecord?.after)).toBe(true)
+    expect(changedStates.has(states[mistake.at]?.stepRecord?.after)).toBe(true)
 
-  const listed = "breaks" in bug ? bug.breaks.map((rule) => `${stage.n}.${rule}`) : []
-  const named = mistake.broken.rules.map((rule) => `${mistake.broken.project}.${rule}`)
-  expect(named.filter((rule) => listed.includes(rule) || rule === otherRules[id])).not.toEqual([])
-})
+    const listed = "breaks" in bug ? bug.breaks.map((rule) => `${stage.n}.${rule}`) : []
+    const named = mistake.broken.rules.map((rule) => `${mistake.broken.project}.${rule}`)
+    expect(named.filter((rule) => listed.includes(rule) || rule === otherRules[id])).not.toEqual([])
+  },
+)
 
 test.each([
   {
@@ -107,7 +112,11 @@ test.each([
 
   expect(describeMistake(states, mistake)).toBe(expected.mistake)
   expect(describeViolation(states, violation)).toBe(expected.violation)
-  expect(explainStep(states, mistake.at).reasons.map(({ text }) => text).join(" ")).toContain(expected.reason)
+  expect(
+    explainStep(states, mistake.at)
+      .reasons.map(({ text }) => text)
+      .join(" "),
+  ).toContain(expected.reason)
 
   const located = { guards: { project: 7, file: "index.ts" } }
   const hasWon = serverStepAt(states, mistake.at)?.hasWon ?? false
@@ -116,20 +125,23 @@ test.each([
 
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
 
-test.each(variants)("$stage.n $variant.id: a correct Raft is never told that it made a mistake", async ({ stage, variant }) => {
-  const raft = await loadMutantRaft(stage, variant)
-  const random = [3, 5].map((servers) => ({
-    servers,
-    actions: randomActions(new SceneReplayer(testing, raft), { servers, seed: servers, length: 120 }),
-  }))
+test.each(variants)(
+  "$stage.n $variant.id: a correct Raft is never told that it made a mistake",
+  async ({ stage, variant }) => {
+    const raft = await loadMutantRaft(stage, variant)
+    const random = [3, 5].map((servers) => ({
+      servers,
+      actions: randomActions(new SceneReplayer(testing, raft), { servers, seed: servers, length: 120 }),
+    }))
 
-  // The longer counterexamples lead into rare situations, which a short random run does not reach.
-  const rare = Object.values(counterexamples).filter(({ actions }) => actions.split(" ").length > 15)
+    // The longer counterexamples lead into rare situations, which a short random run does not reach.
+    const rare = Object.values(counterexamples).filter(({ actions }) => actions.split(" ").length > 15)
 
-  for (const { servers, actions } of [...rare, ...random]) {
-    expect(findingsIn(new Run(raft, servers).act(actions).states)).toEqual({ mistake: null, violation: null })
-  }
-})
+    for (const { servers, actions } of [...rare, ...random]) {
+      expect(findingsIn(new Run(raft, servers).act(actions).states)).toEqual({ mistake: null, violation: null })
+    }
+  },
+)
 
 test("a harmless mistake is named only if the run has no dangerous one", async () => {
   const buggy = await loadBug("commit-old-term")
@@ -157,8 +169,14 @@ test("without the suites' rules, or with project 11, only a broken invariant is 
   expect(await findingsOfScene("forgotten-vote")).toMatchObject({ mistake: { kind: "invariant", at: 4 } })
 
   const actions = parseActions(counterexamples["commit-old-term"]?.actions ?? "")
-  const { initial, stepRecords } = new SceneReplayer(testing, await loadBug("commit-old-term")).respond({ servers: 3, actions })
-  expect(findingsIn(statesFromRecords(initial, stepRecords, actions))).toMatchObject({ mistake: null, violation: { at: 20 } })
+  const { initial, stepRecords } = new SceneReplayer(testing, await loadBug("commit-old-term")).respond({
+    servers: 3,
+    actions,
+  })
+  expect(findingsIn(statesFromRecords(initial, stepRecords, actions))).toMatchObject({
+    mistake: null,
+    violation: { at: 20 },
+  })
 })
 
 test("searching again finds a planted bug, and the scene that it returns shows it", async () => {

@@ -153,20 +153,23 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
     await page.locator("#answer-2").getByText("3 of 4").waitFor()
   })
 
-  browserTest("in the introduction's scene, Play leads to the next note, and a message can be delivered by hand", async () => {
-    const page = await visit("lab/index.html#scene=tour&step=32", { viewport })
-    await page.getByText("step 32 of").waitFor()
-    await page.getByRole("button", { name: "Play", exact: true }).click()
-    await page.getByText("step 36 of").waitFor()
+  browserTest(
+    "in the introduction's scene, Play leads to the next note, and a message can be delivered by hand",
+    async () => {
+      const page = await visit("lab/index.html#scene=tour&step=32", { viewport })
+      await page.getByText("step 32 of").waitFor()
+      await page.getByRole("button", { name: "Play", exact: true }).click()
+      await page.getByText("step 36 of").waitFor()
 
-    await page.goto(addressOf("lab/index.html#scene=tour&step=39"))
-    await page.getByText("step 39 of").waitFor()
-    expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5term 1")
+      await page.goto(addressOf("lab/index.html#scene=tour&step=39"))
+      await page.getByText("step 39 of").waitFor()
+      expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5term 1")
 
-    await page.getByRole("button", { name: "in flight" }).click()
-    await page.getByRole("button", { name: "Deliver: AppendEntries from n2 to n3" }).click()
-    await page.getByRole("heading", { name: "n3 refuses n2's message." }).waitFor()
-  })
+      await page.getByRole("button", { name: "in flight" }).click()
+      await page.getByRole("button", { name: "Deliver: AppendEntries from n2 to n3" }).click()
+      await page.getByRole("heading", { name: "n3 refuses n2's message." }).waitFor()
+    },
+  )
 
   browserTest("an answer plays by itself", async () => {
     const page = await visit("projects/07-leader-election/", { viewport, reducedMotion: "no-preference" })

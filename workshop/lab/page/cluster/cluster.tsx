@@ -54,7 +54,12 @@ export function Cluster(props: LabProps) {
   )
 }
 
-const statusWords = { refused: "was refused", waiting: "is waiting", committed: "is committed", overwritten: "was overwritten" }
+const statusWords = {
+  refused: "was refused",
+  waiting: "is waiting",
+  committed: "is committed",
+  overwritten: "was overwritten",
+}
 
 function Client({ view, session }: LabProps) {
   const { replay, at, now, mode } = view

@@ -109,7 +109,17 @@ export function toShown(message: Message): ShownMessage {
 }
 
 /** Lengths in the drawing, in pixels at a scale of 1. */
-const drawing = { logX: 140, logXOnPhone: 135, minWidth: 440, widthOnPhone: 345, entry: 54, readableEntry: 36, narrowestEntry: 28, digit: 12, margin: 4 }
+const drawing = {
+  logX: 140,
+  logXOnPhone: 135,
+  minWidth: 440,
+  widthOnPhone: 345,
+  entry: 54,
+  readableEntry: 36,
+  narrowestEntry: 28,
+  digit: 12,
+  margin: 4,
+}
 const scales = { min: 0.62, max: 1.25 }
 
 /** What the board needs around the drawing, in pixels on the screen: the client's line, and the padding. */
@@ -131,7 +141,9 @@ export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen
   const innerWidth = width * (1 - margins.leftShare) - margins.right
   const naturalHeight = trafficHeight(serversIn(view.replay.states).length) + indexStrip.height
   const fitting = Math.min((height - margins.height) / naturalHeight, innerWidth / drawing.minWidth)
-  const scale = isWideScreen ? Math.min(scales.max, Math.max(scales.min, fitting)) : Math.min(scales.max, innerWidth / drawing.widthOnPhone)
+  const scale = isWideScreen
+    ? Math.min(scales.max, Math.max(scales.min, fitting))
+    : Math.min(scales.max, innerWidth / drawing.widthOnPhone)
 
   const drawnWidth = Math.round(innerWidth / scale)
   const left = isWideScreen ? drawing.logX : drawing.logXOnPhone

@@ -67,7 +67,13 @@ function Diagram({ layout, height }: { readonly layout: TimelineLayout; readonly
       {lanes.map(({ id, y, labels }) =>
         labels.map(({ x, width, text, kind, term }) => (
           <g key={`${id} ${x}`} class={`label ${kind}`} style={termStyle(term)}>
-            <rect x={x - width / 2} y={y - barHeight / 2} width={width} height={barHeight} rx={kind === "command" ? 4 : 0} />
+            <rect
+              x={x - width / 2}
+              y={y - barHeight / 2}
+              width={width}
+              height={barHeight}
+              rx={kind === "command" ? 4 : 0}
+            />
             <text x={x} y={y + 4}>
               {text}
             </text>

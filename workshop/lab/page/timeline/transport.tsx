@@ -34,7 +34,11 @@ export function Transport(props: LabProps) {
           <span>
             step {at} of {last}
           </span>
-          <button class="link" aria-label={`Speed: ${speed} times normal`} onClick={() => session.set({ speed: nextSpeed })}>
+          <button
+            class="link"
+            aria-label={`Speed: ${speed} times normal`}
+            onClick={() => session.set({ speed: nextSpeed })}
+          >
             {speed}×
           </button>
         </p>

@@ -137,7 +137,11 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
         {!replay.test && <Functions view={view} names={suspects} />}
       </p>
       <p>{reasons.length > 0 ? reasons.map(({ text }) => text).join(" ") : explanation.headline}</p>
-      <Comparison got={got} expected={broken.expected} labels={[isYours || replay.test ? "Your Raft" : "This Raft", "The rules"]} />
+      <Comparison
+        got={got}
+        expected={broken.expected}
+        labels={[isYours || replay.test ? "Your Raft" : "This Raft", "The rules"]}
+      />
       <QuotedRules session={session} citation={broken} />
       {isYours && <p class="effects soft">Save your fix, and these {replay.actions.length} steps run again.</p>}
     </>
@@ -184,8 +188,11 @@ function ViolationDetails({ view, session, violation }: LabProps & { readonly vi
 
 function describeWhyUnknown({ now }: LabView, checksRules: boolean): string {
   let why = "No step breaks a rule that the lab can check"
-  if (!now.nodes.every(followsFigure2)) why = "The lab knows only the rules of projects 4 to 7, and this Raft has others"
-  else if (!checksRules) why = "This kit doesn't have the suites, with which the lab compares each step"
+  if (!now.nodes.every(followsFigure2)) {
+    why = "The lab knows only the rules of projects 4 to 7, and this Raft has others"
+  } else if (!checksRules) {
+    why = "This kit doesn't have the suites, with which the lab compares each step"
+  }
   return `${why}. The mistake may be in this step or in any earlier one.`
 }
 
@@ -201,7 +208,8 @@ function FailureDetails({ view, session, failure }: LabProps & { readonly failur
       {!isExplained && (
         <>
           <p>
-            <b class="bad">✘ The test fails here</b>: {((isComparison ? compared : undefined) ?? summary).replaceAll("`", "")}
+            <b class="bad">✘ The test fails here</b>:{" "}
+            {((isComparison ? compared : undefined) ?? summary).replaceAll("`", "")}
           </p>
           {isComparison && <Comparison got={got} expected={expected} labels={["Got", "Expected"]} />}
           <QuotedRules session={session} citation={citation} />

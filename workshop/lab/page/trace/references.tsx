@@ -53,8 +53,7 @@ export function QuotedRules({ session, citation: { project, rules } }: WithSessi
 
     return (
       <p class="rule" key={rule}>
-        <b>Rule {rule}.</b>{" "}
-        {pieces.map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>))}
+        <b>Rule {rule}.</b> {pieces.map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>))}
       </p>
     )
   })

@@ -21,15 +21,23 @@ export function Trace(props: LabProps) {
 
     const { clientHeight } = region.current
     const roomBelow = Math.max(0, Math.min(48, clientHeight - current.offsetHeight))
-    region.current.scrollTop = Math.min(current.offsetTop, current.offsetTop + current.offsetHeight + roomBelow - clientHeight)
+    region.current.scrollTop = Math.min(
+      current.offsetTop,
+      current.offsetTop + current.offsetHeight + roomBelow - clientHeight,
+    )
   }, [at, replay])
 
   const wrongSteps = [findings.mistake?.at, findings.violation?.at].filter((step) => step !== undefined)
-  const sections = sectionsOf(states, notes.map((note) => note.at), wrongSteps)
+  const sections = sectionsOf(
+    states,
+    notes.map((note) => note.at),
+    wrongSteps,
+  )
 
   const items = sections.flatMap((section) => {
     const isUnfolded = unfolded.includes(section.first)
-    const toggle = () => setUnfolded(isUnfolded ? unfolded.filter((first) => first !== section.first) : [...unfolded, section.first])
+    const toggle = () =>
+      setUnfolded(isUnfolded ? unfolded.filter((first) => first !== section.first) : [...unfolded, section.first])
 
     return splitAt(section, at).map((part) =>
       part.first === at ? (
