@@ -9,7 +9,8 @@ import { courseScenes } from "../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../raft/scenes/scene.ts"
 import { referenceSource } from "../run/code-source.ts"
 import { pageFiles } from "../web/page-files.ts"
-import { loadCrossingGraph } from "./crossing-graph.ts"
+import { crossingFiles } from "./traffic-light/crossing-files.ts"
+import { loadCrossingGraph } from "./traffic-light/crossing-graph.ts"
 
 /** The data embedded in the lab page. */
 export interface LabData {
@@ -26,8 +27,7 @@ export interface LabData {
   readonly isStaticSite: boolean
 }
 
-/** The page options that the lab, the traffic light and the live cluster share. */
-export const labPage = {
+const labPage = {
   title: "The Raft lab",
   description: "Run Raft by hand, one message at a time.",
   folder: join(root, "workshop/lab/page"),
@@ -53,10 +53,7 @@ export async function staticLabFiles(): Promise<Files> {
 /** The traffic light as the book embeds it: the reference solution, and one with a planted bug. */
 export async function staticCrossingFiles(): Promise<Files> {
   const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossingGraph))
-  return await pageFiles(
-    { ...labPage, name: "crossing", htmlFile: "traffic-light.html" },
-    { graphs, isStaticSite: true },
-  )
+  return await crossingFiles({ graphs, isStaticSite: true }, "traffic-light.html")
 }
 
 /**

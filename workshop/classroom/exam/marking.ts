@@ -13,7 +13,7 @@ import { FactStore } from "../grade/facts/fact-store.ts"
 import { markedPaper, type MarkedPaper } from "../grade/facts/facts.ts"
 import { isSamePerson, personOf } from "../people/person.ts"
 import type { Exam } from "./exam.ts"
-import { examTotalOf, type ExamResult } from "./results.ts"
+import { examTotalOf, type ExamResult } from "./results.tsx"
 
 /** The file in the exam's folder with the points of its last run. */
 const lastRunFile = "marked.json"

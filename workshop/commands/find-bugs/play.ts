@@ -5,7 +5,7 @@ import { bold } from "../../lib/text/style.ts"
 import { guide } from "../../game/guide.ts"
 import { findLevel, levels, numberOf } from "../../game/levels/index.ts"
 import { gamePage } from "../../game/backend.ts"
-import { serveCourse } from "../../book/server.ts"
+import { serveCourse } from "../../book/server.tsx"
 import { newScene } from "../../raft/scenes/scene.ts"
 import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 

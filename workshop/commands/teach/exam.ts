@@ -6,7 +6,7 @@ import { formatAnswerTable, neededFields, readEntries, type AnswerEntry } from "
 import { readClassList } from "../../classroom/people/class-list.ts"
 import { examFile, makeExam, readExam, type Exam } from "../../classroom/exam/exam.ts"
 import { readOwnQuestions } from "../../classroom/exam/own-questions.ts"
-import { formatKey, formatPapers, pageCount } from "../../classroom/exam/printed.ts"
+import { formatKey, formatPapers, pageCount } from "../../classroom/exam/printed.tsx"
 import {
   describeReviewNotes,
   feedbackFolder,
@@ -14,7 +14,7 @@ import {
   resultFiles,
   examTotalOf,
   type ExamResult,
-} from "../../classroom/exam/results.ts"
+} from "../../classroom/exam/results.tsx"
 import { addMarking } from "../../classroom/exam/marking.ts"
 import { matchAnswersToStudents, type MatchedAnswers } from "../../classroom/exam/match-answers.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"

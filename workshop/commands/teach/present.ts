@@ -1,6 +1,6 @@
 /** The command `workshop present`. `classroom/slides/` builds the slides that it shows. */
 import { join } from "node:path"
-import { deckNames, slideFiles } from "../../classroom/slides/build.ts"
+import { deckNames, slideFiles } from "../../classroom/slides/build.tsx"
 import { writeFiles } from "../../lib/files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { findSubmissions } from "../../classroom/grade/collect/find-submissions.ts"
-import { describeVerdict, formatTogetherPage, resultOf, type Cluster } from "../../classroom/together/page.ts"
+import { describeVerdict, formatTogetherPage, resultOf, type Cluster } from "../../classroom/together/page.tsx"
 import { tryTogether } from "../../classroom/together/together.ts"
 import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"

@@ -1,7 +1,6 @@
 /** Plays a narration on the board: each message travels, and then its effects appear. */
-import { html, type Markup } from "../../web/markup.ts"
 import type { GameState } from "../game-state.ts"
-import { sentencesIn, type MessageInFlight, type Sentence, type Narration } from "../narration.ts"
+import type { MessageInFlight, Sentence, Narration } from "../narration.ts"
 
 /** How long a message travels, in milliseconds. It is long enough to read a few words. */
 const flightTime = 850
@@ -54,37 +53,4 @@ export class NarrationAnimator {
     this.#run = null
     this.frame = null
   }
-}
-
-/**
- * Shows sentences grouped by kind. Ordinary events share one paragraph. The flaw, near misses and failures each get a
- * highlighted paragraph below it.
- */
-export function sentencesView(sentences: readonly Sentence[]): Markup {
-  const paragraphs: Markup[] = []
-  for (const kind of ["event", "flaw", "near miss", "failure"] as const) {
-    const texts = sentences.filter((sentence) => sentence.kind === kind).map(({ text }) => text)
-    if (texts.length === 0) continue
-
-    const withoutRepeats = [...new Set(texts)]
-    paragraphs.push(html`<p class="${kind.replace(" ", "-")}">${withoutRepeats.join(" ")}</p>`)
-  }
-  return html`${paragraphs}`
-}
-
-export const narrationView = (narration: Narration): Markup => sentencesView(sentencesIn(narration))
-
-/** The messages of a move as a list, for those who did not see them travel. */
-export function messagesView({ segments }: Narration): Markup | false {
-  const flights = segments.map(({ flight }) => flight).filter((flight) => flight !== null)
-  if (flights.length === 0) return false
-
-  const name = (endpoint: string): string => (endpoint === "network" ? "held back" : endpoint)
-  const items = flights.map(({ from, to, words }) => html`<li>${name(from)} → ${name(to)}: ${words}</li>`)
-  return html`<details>
-    <summary>The messages of this move</summary>
-    <ol>
-      ${items}
-    </ol>
-  </details>`
 }

@@ -1,8 +1,9 @@
-/** A level in play: its game, and what the player has asked to see. `level-view.ts` draws it. */
+/** A level in play: its game, and what the player has asked to see. `level-view.tsx` draws it. */
 import { toLink } from "../../raft/scenes/scene.ts"
 import { isFramed } from "../../web/page/common.ts"
 import type { Game } from "../game.ts"
 import { fewestMovesOf, type Level } from "../level.ts"
+import { levels } from "../levels/index.ts"
 import type { MoveHint } from "../next-move.ts"
 import type { RaftTrial } from "../trial.ts"
 import type { YourRaftVerdict } from "../your-raft.ts"
@@ -21,6 +22,15 @@ export type WinReplay =
 
 /** The first server that a written move names, which is the one that acts. */
 export const actingServerOf = (move: string | null): string | null => /n\d/.exec(move ?? "")?.[0] ?? null
+
+export interface LevelProps {
+  readonly state: LevelState
+}
+
+/** The properties of a component that is shown only once the game has been loaded. */
+export interface GameProps extends LevelProps {
+  readonly game: Game
+}
 
 export class LevelState {
   readonly level: Level
@@ -60,6 +70,22 @@ export class LevelState {
     return typeof this.claim === "number" && this.level.claims?.[this.claim]?.isRight === true
   }
 
+  get showsTheirWin(): boolean {
+    return this.isWon && !this.isOwn
+  }
+
+  /**
+   * Whether to offer the button "Can't be broken". Several levels have `claims`, and exactly one of them is
+   * unbreakable. Once the player has won that level, the others no longer offer the button.
+   */
+  get mayBeUnbreakable(): boolean {
+    if (this.level.claims === undefined) return false
+
+    const unbreakable = levels.find(({ solution }) => solution === null)
+    const hasFoundUnbreakable = loadProgress().won.includes(unbreakable?.id ?? "")
+    return this.level === unbreakable || !hasFoundUnbreakable
+  }
+
   /**
    * Opens the game in a URL. If that is somebody else's win, it is kept as a challenge, and the level opens at its
    * start.
@@ -96,6 +122,12 @@ export class LevelState {
     const plan = this.level.solution?.split("; ") ?? []
     const followsPlan = this.moves.every((move, i) => move === plan[i])
     return followsPlan ? (plan[this.moves.length] ?? null) : null
+  }
+
+  choose(server: string): void {
+    this.animator.skip()
+    this.chosen = server
+    if (!this.isWon) this.claim = null
   }
 
   async move(move: string): Promise<void> {
@@ -147,6 +179,11 @@ export class LevelState {
     if (this.advice.kind === "move") this.chosen = actingServerOf(this.advice.move) ?? this.chosen
   }
 
+  /** Shows or hides the reasons for "it cannot be broken". */
+  showClaims(areShown: boolean): void {
+    this.claim = areShown ? "choosing" : null
+  }
+
   giveReason(claim: number): void {
     this.isOwn = true
     this.#setClaim(claim)
@@ -172,6 +209,18 @@ export class LevelState {
 
     this.replay = { ...this.replay, at }
     void this.animator.play(narration)
+  }
+
+  async copyLink(): Promise<void> {
+    try {
+      await navigator.clipboard.writeText(location.href)
+      this.isCopied = true
+    } catch {
+      // Browsers offer the clipboard only on secure pages.
+      if (!this.isCopied) {
+        throw new Error("The link could not be copied. Copy this page's address instead: it holds the whole game.")
+      }
+    }
   }
 
   async #load(moves: readonly string[]): Promise<Game> {

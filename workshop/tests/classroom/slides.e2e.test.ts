@@ -1,7 +1,7 @@
 /** Tests in a browser that everything on each slide fits on the screen. */
 import type { Browser, Frame } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { deckNames, slideFiles } from "../../classroom/slides/build.ts"
+import { deckNames, slideFiles } from "../../classroom/slides/build.tsx"
 import { staticLabFiles } from "../../lab/lab-files.ts"
 import type { Files } from "../../lib/files.ts"
 import { hasBrowser, browserTest, laptop, launchBrowser, openFile, outOfSightScript } from "../helpers/browser.ts"

@@ -50,7 +50,7 @@ async function tapMoves(page: Page, moves: string): Promise<void> {
     const [server] = serversIn(move)
     const address = page.url()
     if (server !== undefined) await page.locator(`#server-${server}`).tap()
-    await page.locator(`[data-move="${formatMove(move)}"]`).tap()
+    await page.locator(`#move-${formatMove(move).replace(/\W+/g, "-")}`).tap()
     await page.waitForURL((url) => url.href !== address)
   }
 }
@@ -110,7 +110,7 @@ const recordFlightsScript = `window.flights = []
       covered: rows.filter((row) => row.top < bottom && row.bottom > top).length,
       controls: document.getElementById("controls").innerText,
     })
-  }).observe(document.getElementById("board"), { childList: true })`
+  }).observe(document.getElementById("board"), { childList: true, subtree: true })`
 
 browserTest.for([phone, laptop])(
   "at $width pixels, a vote covers no server, and is not told early",

@@ -9,10 +9,12 @@ import { transformSync } from "esbuild"
 /** @type {import("node:module").LoadHook} */
 export function load(url, context, nextLoad) {
   const file = new URL(url)
-  if (!file.pathname.endsWith(".ts")) return nextLoad(url, context)
+  if (!/\.tsx?$/.test(file.pathname)) return nextLoad(url, context)
 
   const { code } = transformSync(readFileSync(file), {
-    loader: "ts",
+    loader: file.pathname.endsWith(".tsx") ? "tsx" : "ts",
+    jsx: "automatic",
+    jsxImportSource: "preact",
     target: "node20",
     sourcefile: url,
     sourcemap: "inline",

@@ -2,12 +2,14 @@
  * Tests the board, which draws a row with each server's log in the lab and the game. Actions such as `t1` (n1 times
  * out) and `V12` (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/notation.ts`.
  */
+import { h } from "preact"
+import { renderToString } from "preact-render-to-string"
 import { expect, test } from "vitest"
 import { replayOnReference } from "../../maintenance/pictures/pictures.ts"
 import { firstViolation, violationOf } from "../../raft/scenes/replay.ts"
 import { findScene } from "../../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../../raft/scenes/scene.ts"
-import { boardView } from "../../web/board/board-view.ts"
+import { Board } from "../../web/board/board.tsx"
 import { highlightsAt } from "../../web/board/highlights.ts"
 import { columnsFor, spanOf } from "../../web/board/draw-row.ts"
 import type { Row } from "../../web/board/row.ts"
@@ -82,5 +84,6 @@ test.each([1, 4, 5, 12, 13, 500])(
 )
 
 test("words from a shared scene cannot become markup", () => {
-  expect(boardView([{ ...withLog(1, '"><i>'), tag: "<i>", role: "<i>" }]).text).not.toContain("<i>")
+  const rows = [{ ...withLog(1, '"><i>'), tag: "<i>", role: "<i>" }]
+  expect(renderToString(h(Board, { rows }))).not.toContain("<i>")
 })

@@ -1,9 +1,4 @@
-/**
- * Code shared by the game, the lab, the traffic light and the live cluster: data, theme, errors, clicks, and requests
- * to the server.
- */
-import { html } from "../markup.ts"
-import { show } from "./show.ts"
+/** Code shared by the game, the lab, the traffic light and the live cluster: data, theme, and requests to the server. */
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")
@@ -33,29 +28,13 @@ applyTheme()
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
-/** Shows a message at the top of the page. `null` removes the current message. */
-export function showMessage(text: string | null): void {
-  show("message", text === null ? html`` : html`<p class="bad">${text}</p>`)
-}
+/** Removes "Loading …" from `index.html`, and returns the element into which a page renders itself. */
+export function clearPage(): HTMLElement {
+  const page = document.getElementById("page")
+  if (!page) throw new Error("index.html has no element #page")
 
-/** Clears the last message, runs `work`, and shows any error it throws. */
-export async function runAndShowErrors(work: () => unknown): Promise<void> {
-  showMessage(null)
-  try {
-    await work()
-  } catch (error) {
-    showMessage(messageOf(error))
-  }
-}
-
-/** Handles clicks on elements with a `data-NAME` attribute. `handle` receives the attribute's value. */
-export function onClick(name: string, handle: (value: string, event: MouseEvent) => void): void {
-  document.addEventListener("click", (event) => {
-    const element = event.target instanceof Element ? event.target.closest(`[data-${name}]`) : null
-    if (!element || element.ariaDisabled === "true") return
-
-    handle(element.getAttribute(`data-${name}`) ?? "", event)
-  })
+  page.replaceChildren()
+  return page
 }
 
 /**

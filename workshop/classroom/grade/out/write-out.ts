@@ -8,9 +8,9 @@ import type { Gradebook } from "../score/gradebook.ts"
 import { recordChanges, type ScoreChange } from "./changes.ts"
 import { formatFeedback } from "./feedback.ts"
 import { formatForCanvas, formatForMoodle, formatGrades, isForPlatform } from "./grades-csv.ts"
-import { formatHistoryPage, historyPath, historyStylesPath } from "./history-page.ts"
-import { pageStyles } from "./page.ts"
-import { formatReportPage, formatWallPage } from "./report.ts"
+import { formatHistoryPage, historyPath, historyStylesPath } from "./history-page.tsx"
+import { pageStyles } from "./page.tsx"
+import { formatReportPage, formatWallPage } from "./report.tsx"
 
 export interface OutOptions {
   /** Why this run's submissions without a result have none. */

@@ -4,7 +4,7 @@
 import Reveal, { type RevealPlugin } from "reveal.js"
 import Markdown from "reveal.js/plugin/markdown"
 import Notes from "reveal.js/plugin/notes"
-import { drawFigures } from "./figures.ts"
+import { drawFigures } from "./figures.tsx"
 
 const isHandout = document.documentElement.classList.contains("sheets") // printed on A4
 
@@ -50,14 +50,26 @@ function showScene(slide: HTMLElement): void {
  */
 const command = /^\$ ((?:\\\n|'[^']*'|.)*)/gm
 
-/** Adds a copy button to each command in the speaker view, which receives the notes as HTML. */
+/** Adds a copy button to each command in the speaker view. */
 function addCopyButtons(code: Element): void {
   code.setAttribute("style", "white-space: pre-wrap") // wrap long commands
 
-  const copy = "navigator.clipboard.writeText(this.value); this.textContent = 'copied'"
-  code.innerHTML = code.innerHTML.replace(command, (line, text: string) => {
-    return `<button value="${text.replaceAll('"', "&quot;")}" onclick="${copy}">copy</button> ${line}`
-  })
+  const text = code.firstChild
+  if (!(text instanceof Text)) return
+
+  // Going backwards, a split leaves the positions of the remaining commands as they are.
+  for (const match of [...text.data.matchAll(command)].toReversed()) {
+    text.splitText(match.index).before(copyButton(match[1] ?? ""), " ")
+  }
+}
+
+/** The speaker view receives the notes as HTML, so the handler has to be an attribute, which JSX cannot write. */
+function copyButton(text: string): HTMLButtonElement {
+  const button = document.createElement("button")
+  button.value = text
+  button.textContent = "copy"
+  button.setAttribute("onclick", "navigator.clipboard.writeText(this.value); this.textContent = 'copied'")
+  return button
 }
 
 void new Reveal({

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
 import { findSubmissions } from "../../../classroom/grade/collect/find-submissions.ts"
 import { readSubmission } from "../../../classroom/grade/collect/read-submission.ts"
-import { resultOf } from "../../../classroom/together/page.ts"
+import { resultOf } from "../../../classroom/together/page.tsx"
 import {
   inAnotherLanguage,
   splitIntoClusters,

@@ -1,7 +1,7 @@
 /** Tests the instructor's pages. */
 import { expect, test } from "vitest"
-import { formatHistoryPage } from "../../../classroom/grade/out/history-page.ts"
-import { formatReportPage, formatWallPage } from "../../../classroom/grade/out/report.ts"
+import { formatHistoryPage } from "../../../classroom/grade/out/history-page.tsx"
+import { formatReportPage, formatWallPage } from "../../../classroom/grade/out/report.tsx"
 import { gradeTests } from "../../helpers/course.ts"
 
 const failed = { id: "4e.1", title: "`termAt` is right", rules: [11], points: 1, passed: false }
