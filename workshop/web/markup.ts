@@ -1,2 +1,2 @@
-/** Escapes text for SVG and Markdown, which are built as plain strings. HTML is written as JSX, which escapes by itself. */
+/** Escapes text for SVG and Markdown, which are built as plain strings. HTML is JSX, which escapes by itself. */
 export const escape = (text: string): string => text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)

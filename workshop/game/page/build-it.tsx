@@ -33,12 +33,13 @@ export function WhereToBegin({ project }: ProjectProps) {
  */
 export function BuildIt({ project = 1 }: ProjectProps) {
   const page = pageOf(project)
-  if (!isStaticSite)
+  if (!isStaticSite) {
     return (
       <a class="button" href={page}>
         Now build it
       </a>
     )
+  }
 
   const commands = [...cloneCommands, "npm ci", "npm start"].join("\n")
   const where = cloneCommands.length > 0 ? "a terminal" : "a clone of the course's repository"

@@ -2,7 +2,7 @@
 import { render } from "preact"
 import { createQueue } from "../../lib/concurrency.ts"
 import { clearPage, isFramed, messageOf, onSave } from "../../web/page/common.ts"
-import { focusFirst, uncoverNarration } from "../../web/page/frame.tsx"
+import { uncoverNarration } from "../../web/page/frame.tsx"
 import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
 import type { Level } from "../level.ts"
@@ -57,6 +57,12 @@ function act(action: Action): void {
   const actedOn = screen
   hasActed = true
   void run(() => (screen === actedOn ? action() : undefined))
+}
+
+/** Focuses on the first of the selectors that matches anything. */
+function focusFirst(...selectors: readonly string[]): void {
+  const found = selectors.map((selector) => document.querySelector<HTMLElement>(selector))
+  found.find((element) => element !== null)?.focus({ preventScroll: true })
 }
 
 function screenFor(address: GameAddress): GameScreen | undefined {

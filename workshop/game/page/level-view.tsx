@@ -55,8 +55,9 @@ function LevelBoard({ state, game }: GameProps) {
   const suggested = frame ? null : actingServerOf(state.guidedMove)
   const onChoose = (id: string): void => act(() => state.choose(id))
   const selection = isWon ? undefined : { chosen, suggested, onChoose }
-  if (frame)
+  if (frame) {
     return <GameBoard gameState={frame.gameState} flight={frame.flight} selection={selection} showsVotes={showsVotes} />
+  }
 
   if (replay) {
     const { trial, at } = replay

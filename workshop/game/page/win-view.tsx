@@ -1,4 +1,4 @@
-/** The texts and buttons of a level that is won: first the harm, then the same moves on real Raft, and on the student's. */
+/** What a level shows once it is won: first the harm, then the same moves on real Raft, and on the student's. */
 import type { Harm } from "../harm.ts"
 import { fewestMovesOf, type Level, type TaughtRule } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"
@@ -58,12 +58,13 @@ function describeScore(level: Level, moves: number): string {
 
 /** Says whose Raft the board shows. */
 export function ReplayBanner({ replay: { on, trial, at } }: { readonly replay: WinReplay }) {
-  if (!trial)
+  if (!trial) {
     return (
       <p class="banner">
         <b>The level's flawed Raft</b>, not yours
       </p>
     )
+  }
 
   const playedMove = trial.narrations[at]
   return (

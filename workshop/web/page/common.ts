@@ -1,4 +1,4 @@
-/** Code shared by the game, the lab, the traffic light and the live cluster: data, theme, and requests to the server. */
+/** What the game, the lab, the traffic light and the live cluster share: data, theme, and requests to the server. */
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")

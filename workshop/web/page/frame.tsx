@@ -74,17 +74,15 @@ export function Frame({
  */
 function useFocusOnNextAction(): void {
   const focused = document.activeElement // before this render changes the page
+  const isByKeyboard = focused?.matches(":focus-visible") ?? false
 
   useLayoutEffect(() => {
     const isGone = focused?.isConnected === false
-    if (isGone || focused?.id === "controls") focusFirst(".next, .suggested", "#controls")
-  })
-}
+    if (!isGone && focused?.id !== "controls") return
 
-/** Focuses on the first of the selectors that matches anything. */
-export function focusFirst(...selectors: readonly string[]): void {
-  const found = selectors.map((selector) => document.querySelector<HTMLElement>(selector))
-  found.find((element) => element !== null)?.focus({ preventScroll: true })
+    const next = document.querySelector<HTMLElement>(".next, .suggested") ?? document.getElementById("controls")
+    next?.focus({ preventScroll: !(isGone && isByKeyboard) })
+  })
 }
 
 /** The position and size of the first element that matches a selector. */

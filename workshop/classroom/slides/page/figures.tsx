@@ -107,12 +107,13 @@ function Server({ id, commands }: { readonly id: string; readonly commands: stri
 }
 
 function Name({ id, x }: { readonly id: string; readonly x: number }) {
-  if (!isServer(id))
+  if (!isServer(id)) {
     return (
       <text x={x} y={40} font-weight="700">
         {id}
       </text>
     )
+  }
 
   const badge = drawBadge({ id })
   return <g class="drawing" transform={`translate(${x} 28) scale(1.7)`} dangerouslySetInnerHTML={{ __html: badge }} />
@@ -181,12 +182,13 @@ interface LocalEventProps {
 function LocalEvent({ x, y, side, label }: LocalEventProps) {
   const anchor = x + side * 14
   const terms = termsIn(label)
-  if (!terms)
+  if (!terms) {
     return (
       <text x={anchor} y={y + 8} class={`local-event beside${side}`}>
         {label}
       </text>
     )
+  }
 
   const scale = 1.3
   const logWidth = terms.length * entryPitch * scale
