@@ -1,4 +1,6 @@
 /** Puts a document's drawings into its page, and lets those of a scene play: in their place, and in an answer. */
+// VitePress loads this file with its configuration, and does not read `tsconfig.json` for that.
+/** @jsxImportSource preact */
 import type { VNode } from "preact"
 import { renderToString } from "preact-render-to-string"
 import { targetOf } from "../../workshop/book/pages.ts"

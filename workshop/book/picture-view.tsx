@@ -2,6 +2,8 @@
  * Makes the HTML for the book's pictures of scenes (recorded runs of a cluster). A picture is either still, or a player
  * with several steps, which `page/player.ts` runs in the browser.
  */
+// VitePress loads this file with its configuration, and does not read `tsconfig.json` for that.
+/** @jsxImportSource preact */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { ComponentChildren } from "preact"

@@ -1,3 +1,6 @@
+// VitePress loads this file with its configuration, and does not read `tsconfig.json` for that.
+/** @jsxImportSource preact */
+
 export interface InlinePictureProps {
   /** The text of one of our SVG files. */
   readonly svg: string

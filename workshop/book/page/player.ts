@@ -1,5 +1,5 @@
 /**
- * Runs the book's animated pictures in the browser. A "player" is the element that `playerView` in `picture-view.ts`
+ * Runs the book's animated pictures in the browser. A "player" is the element that `Player` in `picture-view.tsx`
  * makes. It contains a drawing for every step, one on top of the other, and `player.css` animates the change from one
  * to the next. An "answer" is a `<details>` element below a question, and may contain a player.
  */

@@ -64,7 +64,7 @@ export function readCourseFiles(repository: string, course: string): CourseFiles
     // If `main` has since removed the file or restored its released version, the versions in between may be a student's
     // work that was reverted. They do not count as the course's, so that the student keeps them.
     const wanted = latest.get(path)
-    const isCode = /\.([cm]?[jt]s|py|go)$/.test(path)
+    const isCode = /\.([cm]?[jt]sx?|py|go)$/.test(path)
     const mayBeReverted = wanted === undefined || (isCode && has(released, path, wanted))
     return mayBeReverted ? released.get(path) : pushed.get(path)
   }

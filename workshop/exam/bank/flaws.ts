@@ -1,6 +1,6 @@
 /**
  * The flawed Rafts that the question "Break this Raft" uses. A "flaw" is the game's and the exam's word for a planted
- * bug. A student sees only `text` and the printed sheet that explains the moves (`views/sheet.ts`), so those two must
+ * bug. A student sees only `text` and the printed sheet that explains the moves (`views/sheet.tsx`), so those two must
  * describe the Raft's behaviour completely.
  */
 import type { Goal } from "../../game/harm.ts"

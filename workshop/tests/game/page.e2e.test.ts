@@ -163,6 +163,32 @@ browserTest("a level can be won by keyboard, and its messages travel", async () 
   await waitForFocus("onward")
 })
 
+browserTest("a move leaves the focus and an open list alone, unless the button with the focus goes away", async () => {
+  const page = await open("#vote-often/n1-times-out", { hasTouch: false })
+  await page.getByText("All moves, messages and notes").click()
+  await page.locator("#server-n1").click()
+
+  await page.locator("#move-n1-times-out").press("Enter")
+  await page.locator("#rest details[open] > ol > li").nth(1).waitFor()
+  expect(await page.evaluate("document.activeElement.id")).toBe("move-n1-times-out")
+
+  // n1 wins, so this button goes away, and no action is highlighted.
+  await page.locator("#move-n1-asks-n2").press("Enter")
+  await waitForText(page, "n1 is a leader now")
+  expect(await page.evaluate("document.activeElement.id")).toBe("controls")
+})
+
+browserTest("the second click of a double click makes no move whose button has only just appeared", async () => {
+  const page = await open("#vote-often", { hasTouch: false })
+  await page.locator("#server-n1").click()
+  await page.locator("#move-n1-times-out").dblclick()
+  await page.locator("#move-n1-asks-n2").dispatchEvent("click", { detail: 2 })
+  await page.locator("#move-n1-asks-n3").click()
+
+  await waitForText(page, "n1 is a leader now")
+  expect(new URL(page.url()).hash).toBe("#vote-often/n1-times-out+n1-times-out+n1-asks-n3")
+})
+
 browserTest(
   "a game survives a reload, opens in the lab, and is a challenge for somebody who gets its link",
   async () => {

@@ -24,7 +24,7 @@ const folders = [
 ]
 
 /** Pages are left out, and so is what an editor or a file manager leaves behind. */
-const isCode = (path: string): boolean => /\/[^./][^/]*\.(ts|js|json|py|go|diff)$/.test(path)
+const isCode = (path: string): boolean => /\/[^./][^/]*\.(tsx?|js|json|py|go|diff)$/.test(path)
 
 const digestLength = 12
 
