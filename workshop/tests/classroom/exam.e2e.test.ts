@@ -123,7 +123,7 @@ describe("grading", () => {
     const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
     expect(totals).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
-    expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
+    expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &lt;b>")
 
     const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper graded ·/)
     expect(corrected).toEqual(["quiz", "7", "", ""])
@@ -181,7 +181,7 @@ describe("an instructor's own questions", () => {
     await expectSuccess(`${command} --questions 4`, "2 papers")
 
     const papers = readFileSync(join(out, "papers.html"), "utf8")
-    expect(papers.match(/two of the five|at most 5|1 &#60; 2|Why five/g)).toHaveLength(8)
+    expect(papers.match(/two of the five|at most 5|1 &lt; 2|Why five/g)).toHaveLength(8)
     expect(papers).not.toContain("SECRET")
     expect(readFileSync(join(out, "key.html"), "utf8").match(/SECRET/g)).toHaveLength(2)
     expect(openPrivate(folder).files).toEqual([])
