@@ -24,7 +24,9 @@ async function openLab(...options: readonly string[]): Promise<Page> {
   const page = await browser.newPage()
   onTestFinished(() => page.close())
   page.setDefaultTimeout(hangTimeoutMs)
-  await page.goto(address)
+
+  // A page that is not listening yet would miss a save.
+  await Promise.all([page.waitForResponse(/\/events$/), page.goto(address)])
   return page
 }
 
