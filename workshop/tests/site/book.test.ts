@@ -15,7 +15,6 @@ import { findLevel } from "../../game/levels/index.ts"
 import { git } from "../../lib/git.ts"
 import { freePort } from "../../lib/ports.ts"
 import { stateFolder } from "../../lib/root.ts"
-import { escape } from "../../web/markup.ts"
 import { expectOnlyBookServed } from "../book/only-book-served.ts"
 import { addPrivateFiles } from "../classroom/leaks.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
@@ -93,6 +92,10 @@ test("it refuses an unknown project, and to listen on another address", async ()
   await clone.expectUsageError("book --listen 0.0.0.0", "--listen")
 })
 
+/** Escapes the characters that Preact does. */
+const escapeAttribute = (text: string): string =>
+  text.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("<", "&lt;")
+
 test("every animation is in its page, as often as its scene says", async () => {
   const paths = documents().map(({ path }) => rewrite(path).replace(/md$/, "html"))
 
@@ -102,7 +105,8 @@ test("every animation is in its page, as often as its scene says", async () => {
       const texts = await Promise.all(responses.map(async (response) => (await response).text()))
 
       const [step = ""] = Object.values(steps).slice(-1)
-      const label = `aria-label="${escape(typeof step === "string" ? step : step.caption)}"`
+      const caption = typeof step === "string" ? step : step.caption
+      const label = `aria-label="${escapeAttribute(caption)}"`
       expect(texts.join().split(label).length - 1, name).toBe(places.length)
     }
   }
