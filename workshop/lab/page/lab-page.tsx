@@ -1,17 +1,16 @@
 /** The entry point of the lab's page. It draws the session, and passes the keys, the URL and every save to it. */
 import { render } from "preact"
 import { fromLink, newScene, programInScenes, raftForStudent, sizes } from "../../raft/scenes/scene.ts"
-import { messageOf, onSave, pageData } from "../../web/page/common.ts"
+import { clearPage, messageOf, onSave, pageData } from "../../web/page/common.ts"
 import { closePanel } from "../../web/page/panel.tsx"
 import type { LabData } from "../lab-files.ts"
 import { LabSession, type SavedSession } from "./lab-session.ts"
 import { Lab } from "./lab.tsx"
 
 const data = pageData as LabData
-const page = document.getElementById("page") ?? document.body
+const page = clearPage()
 const session = new LabSession(data, () => render(<Lab session={session} />, page))
 
-page.replaceChildren()
 session.set({})
 
 document.addEventListener("keydown", (event) => {

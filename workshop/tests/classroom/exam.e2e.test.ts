@@ -5,7 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test } from "vitest"
 import { parseCsv } from "../../classroom/csv.ts"
 import { readClassList } from "../../classroom/people/class-list.ts"
 import { makeExam, readExam } from "../../classroom/exam/exam.ts"
-import { formatPapers, pageCount } from "../../classroom/exam/printed.ts"
+import { formatPapers, pageCount } from "../../classroom/exam/printed.tsx"
 import type { ExamMarking } from "../../classroom/grade/facts/facts.ts"
 import { openPrivate } from "../../classroom/grade/settings/private.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
@@ -14,7 +14,7 @@ import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
 import { topics } from "../../exam/bank/topics.ts"
 import { rightAnswers } from "../../exam/grading.ts"
-import { formatPractice, practicePaper } from "../../exam/practice.ts"
+import { formatPractice, practicePaper } from "../../exam/practice.tsx"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
 import { accessibilityProblems, browserTest, launchBrowser, outOfSightScript } from "../helpers/browser.ts"
@@ -123,7 +123,7 @@ describe("grading", () => {
     const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
     expect(totals).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
-    expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
+    expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &lt;b>")
 
     const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper graded ·/)
     expect(corrected).toEqual(["quiz", "7", "", ""])
@@ -181,7 +181,7 @@ describe("an instructor's own questions", () => {
     await expectSuccess(`${command} --questions 4`, "2 papers")
 
     const papers = readFileSync(join(out, "papers.html"), "utf8")
-    expect(papers.match(/two of the five|at most 5|1 &#60; 2|Why five/g)).toHaveLength(8)
+    expect(papers.match(/two of the five|at most 5|1 &lt; 2|Why five/g)).toHaveLength(8)
     expect(papers).not.toContain("SECRET")
     expect(readFileSync(join(out, "key.html"), "utf8").match(/SECRET/g)).toHaveLength(2)
     expect(openPrivate(folder).files).toEqual([])

@@ -1,5 +1,5 @@
 /** Draws a few of a server's fields at the end of its row, one below the other. Lengths are in pixels. */
-import { escape } from "../markup.ts"
+import { escape } from "../escape.ts"
 import type { ShownField } from "./row.ts"
 import { group, rect, text } from "./shapes.ts"
 

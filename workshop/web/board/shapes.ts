@@ -2,7 +2,7 @@
  * The shapes that the board is made of, as SVG text. All lengths are in pixels. A `style` is a list of classes from
  * `page/drawing.css`, such as `mid` (centred), `b` (bold), `s` and `xs` (smaller), or `full` (filled).
  */
-import { escape } from "../markup.ts"
+import { escape } from "../escape.ts"
 
 const cornerRadius = 7
 

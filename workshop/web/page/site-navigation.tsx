@@ -1,4 +1,4 @@
-/** The book's header, for the pages that are served beside it. Its styles are in `site-header.css`. */
+/** The book's header, for the pages that are served beside it. Its styles are in `site-navigation.css`. */
 import { courseTitle, navigation } from "../navigation.ts"
 import { isFramed, switchTheme } from "./common.ts"
 

@@ -5,6 +5,7 @@ import { freshReads } from "../../../raft/scenes/reads.ts"
 import { deliveredMessage } from "../../../raft/scenes/replay.ts"
 import { followsFigure2 } from "../../../raft/scenes/replayer.ts"
 import { toMessageAction } from "../../../raft/scenes/scene-action.ts"
+import { Prose } from "../../../web/prose.tsx"
 import type { TestRunFailure } from "../../test-run.ts"
 import { explainStep, type Explanation } from "../../trace/explanation.ts"
 import { isAbout } from "../../trace/reasons.ts"
@@ -209,13 +210,13 @@ function FailureDetails({ view, session, failure }: LabProps & { readonly failur
         <>
           <p>
             <b class="bad">✘ The test fails here</b>:{" "}
-            {((isComparison ? compared : undefined) ?? summary).replaceAll("`", "")}
+            <Prose text={(isComparison ? compared : undefined) ?? summary} />
           </p>
           {isComparison && <Comparison got={got} expected={expected} labels={["Got", "Expected"]} />}
           <QuotedRules session={session} citation={citation} />
         </>
       )}
-      {advice !== undefined && <p>Hint: {advice}.</p>}
+      {advice !== undefined && <p>Hint: <Prose text={advice} /></p>}
       <p class="references">
         {!isExplained && <RuleLinks session={session} citations={[citation]} />}
         <code>{location}</code>

@@ -1,5 +1,6 @@
 /** Where to read on from a step: the functions that decided it, and the rules of the specs. */
 import { formatLocation } from "../../../lib/location.ts"
+import { Prose } from "../../../web/prose.tsx"
 import type { Citation } from "../../trace/reasons.ts"
 import { formatCitation } from "../../verdict/wording.ts"
 import type { LabProps } from "../lab-session.ts"
@@ -47,13 +48,12 @@ const maxQuotedRules = 2
 
 export function QuotedRules({ session, citation: { project, rules } }: WithSession & { readonly citation: Citation }) {
   return rules.slice(0, maxQuotedRules).map((rule) => {
-    // The rules are Markdown, in which every second piece between backticks is code.
-    const pieces = session.data.rules[`${project}.${rule}`]?.text?.split("`") ?? []
-    if (pieces.length === 0) return null
+    const text = session.data.rules[`${project}.${rule}`]?.text
+    if (text === undefined) return null
 
     return (
       <p class="rule" key={rule}>
-        <b>Rule {rule}.</b> {pieces.map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>))}
+        <b>Rule {rule}.</b> <Prose text={text} />
       </p>
     )
   })
