@@ -110,11 +110,11 @@ browserTest("a counterexample opens at the mistake; after a save it says whether
   await waitForText(page, /06-consensus.commitment.ts:\d+: .*syntax error/)
 
   // This fixes the bug, and makes another one, which these steps do not show.
-  writeRaft("vote-any-log")
+  writeRaft("count-refusals")
   await verdict(page, /n3 now obeys project 6, rule 9.*These 21 steps are safe now/)
 
   await press(page, "Search again")
-  await verdict(page, /project 7, rule 1[67].*whose log is behind its own/)
+  await verdict(page, /project 7, rules 9 and 10.*without a majority/)
 
   clone.write(election, onVoteRequest(clone.read(election), "for (;;)"))
   await verdict(page, "step never returns")
@@ -319,7 +319,7 @@ browserTest(
     await page.keyboard.press("Home")
     await page.keyboard.press("ArrowRight")
     await press(page, "2 in flight")
-    expect(await page.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
+    expect(await page.locator("main").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
   },
 )
 

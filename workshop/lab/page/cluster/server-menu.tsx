@@ -24,12 +24,12 @@ export function ServerMenu({ view, session, id, onClose }: ServerMenuProps) {
   const node = view.now.nodes.find((candidate) => candidate.id === id)
 
   useLayoutEffect(() => {
-    if (node && !dialog.current?.open) dialog.current?.showModal()
-    if (id !== null && !node) onClose() // the test only plays that server, so it has no state
-  })
+    if (id === null) dialog.current?.close()
+    else dialog.current?.showModal()
+  }, [id])
 
   function take(action: SceneAction): void {
-    dialog.current?.close()
+    onClose()
     void session.disturb(action)
   }
 
@@ -39,12 +39,13 @@ export function ServerMenu({ view, session, id, onClose }: ServerMenuProps) {
       ref={dialog}
       aria-label={`Server ${id ?? ""}`}
       onClose={onClose}
-      onClick={({ target, currentTarget }) => target === currentTarget && currentTarget.close()}
+      onClick={({ target, currentTarget }) => target === currentTarget && onClose()}
     >
       <div>
         <h2>
           {id} after step {view.at}
         </h2>
+        {!node && <p>The test only sends messages in this server's name.</p>}
         <p class="buttons">
           {offers.map(({ label, action }) => (
             <button key={label} onClick={() => take(action)}>
@@ -60,7 +61,7 @@ export function ServerMenu({ view, session, id, onClose }: ServerMenuProps) {
             </div>
           ))}
         </dl>
-        <button onClick={() => dialog.current?.close()}>Close</button>
+        <button onClick={onClose}>Close</button>
       </div>
     </dialog>
   )
