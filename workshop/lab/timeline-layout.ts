@@ -1,10 +1,9 @@
 /** Works out where everything goes on the lab's timeline. Lengths are in pixels, and time runs from left to right. */
-import { isSame } from "../lib/is-same.ts"
 import type { ClusterState } from "../raft/scenes/replay.ts"
 import { commandName } from "../raft/scenes/scene.ts"
 import { placeLabels, type Label } from "./place-labels.ts"
 import { serversIn } from "./test-replay.ts"
-import { serverStepAt } from "./trace/step.ts"
+import { sendingStepOf, serverStepAt } from "./trace/step.ts"
 
 export interface TimelineInput {
   /** The steps to draw. */
@@ -97,13 +96,20 @@ export function layOutTimeline(input: TimelineInput): TimelineLayout {
     return { id, y: yOf(id), periods, labels: placeLabels(labels, margins.left, width) }
   })
 
+  // A fault's line is drawn only if its pin has room, since it would mean nothing without one.
   const pins = pinsOf(input, xOf)
+  const placed = placeLabels(pins, 0, width)
+  const markers = [
+    ...placed.filter(({ kind }) => kind === "fault"),
+    ...pins.filter(({ kind }) => kind === "wrong" || kind === "cursor"),
+  ]
+
   return {
     lanes,
     barHeight,
     arrows: width >= minWidthForArrows ? arrowsOf(input, xOf, yOf) : [],
-    markers: pins.filter(({ kind }) => kind !== "tick").toReversed(),
-    pins: placeLabels(pins, 0, width),
+    markers,
+    pins: placed,
     stepAt: (x) => Math.round((x - margins.left) / stepWidth),
   }
 }
@@ -182,7 +188,7 @@ function pinsOf({ states, length, at, mistake, violation }: TimelineInput, xOf: 
   })
 
   const pins: Pin[] = []
-  if (violation !== undefined) pins.push(pin("wrong", violation, `${violation === mistake ? "! " : ""}✘ ${violation}`))
+  if (violation !== undefined) pins.push(pin("wrong", violation, `✘ ${violation}`))
   if (mistake !== undefined && mistake !== violation) pins.push(pin("wrong", mistake, `! ${mistake}`, Infinity))
   if (at !== mistake && at !== violation) pins.push(pin("cursor", at, String(at)))
 
@@ -206,16 +212,7 @@ function arrowsOf({ states, at }: TimelineInput, xOf: Scale, yOf: (id: string) =
 
     // A test may invent a message, which then starts just before it arrives.
     const { message } = action
-    const sentAt = states.slice(0, step).findLastIndex(({ stepRecord }) => stepRecord?.sent.includes(message))
-    const copySentAt = () =>
-      states
-        .slice(0, step)
-        .findLastIndex(({ stepRecord }) =>
-          stepRecord?.sent.some((sent) => sent.to === message.to && isSame(sent, message)),
-        )
-    const start = sentAt === -1 ? copySentAt() : sentAt
-
-    const from = { x: xOf(start === -1 ? step - 0.5 : start), y: yOf(message.from) }
+    const from = { x: xOf(sendingStepOf(states, step) ?? step - 0.5), y: yOf(message.from) }
     const to = { x: xOf(step), y: yOf(message.to) }
     if (action.type === "drop") return [{ step, from, to: { x: to.x, y: (from.y + 2 * to.y) / 3 }, kind: "lost" }]
     return [{ step, from, to, kind: step === at ? "current" : "delivered" }]

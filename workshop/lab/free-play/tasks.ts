@@ -78,7 +78,7 @@ const stopLeader: Task = (run, since) => {
 
   const at = findStep(run, stoppedAt, (_, step) => serverStepAt(states, step)?.hasWon === true)
   if (at !== -1) {
-    return { at, outcome: `${serverStepAt(states, at)?.after.id ?? ""} took over, and nothing committed was lost.` }
+    return { at, outcome: `${serverStepAt(states, at)?.after.id ?? ""} took over as the leader.` }
   }
   return {
     instruction: hasMajorityRunning(now)
@@ -89,7 +89,7 @@ const stopLeader: Task = (run, since) => {
 
 const stopMajority: Task = ({ states, now, writes }, since) => {
   const write = writes.find(({ at }) => at > since && !hasMajorityRunning(states[at] ?? now))
-  if (write) return { at: write.at, outcome: `${write.command} couldn't be committed without a majority.` }
+  if (write) return { at: write.at, outcome: `${write.command} wasn't committed without a majority.` }
   if (!hasMajorityRunning(now)) return { instruction: "Now write a command. Can it be committed?" }
 
   const missing = Math.ceil(now.nodes.length / 2) - now.outages.stopped.length
@@ -105,7 +105,7 @@ const writeToCutOffLeader = ({ states, writes }: Run, since: number): Write | un
 
 const writeToOldLeader: Task = (run, since) => {
   const write = writeToCutOffLeader(run, since)
-  if (write) return { at: write.at, outcome: `${write.server} took ${write.command}, but couldn't commit it alone.` }
+  if (write) return { at: write.at, outcome: `${write.server} couldn't commit ${write.command} alone.` }
 
   const { nodes, outages } = run.now
   const cutOffLeader = nodes.find(({ id, role }) => role === "leader" && outages.partitioned.includes(id))
@@ -125,8 +125,8 @@ const reconnect: Task = (run, since) => {
   const { server = "", command = "", status } = run.writes.find(({ at }) => at === since) ?? {}
   const at = run.states.length - 1
 
-  if (status === "overwritten") return { at, outcome: `${command} was overwritten, but it had never been committed.` }
-  if (status === "committed") return { at, outcome: `${command} reached a majority after all, and was committed.` }
+  if (status === "overwritten") return { at, outcome: `${command} was overwritten, uncommitted.` }
+  if (status === "committed") return { at, outcome: `${command} was committed after all.` }
   if (now.outages.partitioned.includes(server)) {
     return { instruction: `Reconnect ${server}. What becomes of ${command}?` }
   }

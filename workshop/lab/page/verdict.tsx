@@ -82,6 +82,7 @@ function FindingCards(props: LabProps) {
   const { findings, replay } = props.view
   const { mistake, violation } = findings
   const isPlainError = violation !== null && isError(violation)
+  const isAtOnce = violation?.at === mistake?.at
 
   return (
     <>
@@ -96,9 +97,9 @@ function FindingCards(props: LabProps) {
         <Card
           {...props}
           tone="bad"
-          title={isPlainError ? "The error" : "The violation"}
-          step={violation.at}
-          detail={isPlainError ? undefined : violation.property}
+          title={isPlainError ? "The error" : `The violation${isAtOnce ? ", at once" : ""}`}
+          step={isAtOnce ? undefined : violation.at}
+          detail={isPlainError ? undefined : `breaks “${violation.property}”`}
         >
           {describeViolation(replay.states, violation)}
         </Card>
@@ -113,9 +114,8 @@ function FindingCards(props: LabProps) {
 
 function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
   const { findings, states, fixed } = props.view
-  const title = test.title
-    .replace(/^[a-z]+\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1))
-    .replaceAll("`", "")
+  const title = `Expected: ${test.title.replaceAll("`", "")}`
+  const last = states.length - 1
   if (!test.failure) {
     return (
       <Card {...props} tone="good" title={`Test ${test.id} passes${fixed ? " now" : ""}`}>
@@ -128,7 +128,12 @@ function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
     <>
       {findings.mistake && <MistakeCard {...props} mistake={findings.mistake} />}
       {findings.mistake && <Arrow />}
-      <Card {...props} tone="bad" title={`Test ${test.id} fails`} step={states.length - 1}>
+      <Card
+        {...props}
+        tone="bad"
+        title={`Test ${test.id} fails`}
+        step={findings.mistake?.at === last ? undefined : last}
+      >
         {title}
       </Card>
     </>
@@ -238,7 +243,7 @@ function TaskCards(props: LabProps) {
       >
         {instruction}
       </Card>
-      <Safety {...props}>{outcome}</Safety>
+      <Safety {...props}>{outcome && `Task ${done}: ${outcome}`}</Safety>
     </>
   )
 }

@@ -3,12 +3,12 @@ import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { isSame } from "../../lib/is-same.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { hasProject11, waitingReads } from "../../raft/scenes/reads.ts"
-import type { ClusterState } from "../../raft/scenes/replay.ts"
+import { deliveredMessage, type ClusterState } from "../../raft/scenes/replay.ts"
 import { followsFigure2 } from "../../raft/scenes/replayer.ts"
 import { expectedReply } from "../../raft/scenes/replies.ts"
 import { describeStep } from "./headline.ts"
 import { reasonsFor, type Reason } from "./reasons.ts"
-import { serverStepAt, type ServerStep } from "./step.ts"
+import { sendingStepOf, serverStepAt, type ServerStep } from "./step.ts"
 
 export interface Explanation {
   readonly headline: string
@@ -34,7 +34,7 @@ export function explainStep(states: readonly ClusterState[], at: number, lastPro
   return {
     headline: describeStep(states, at),
     reasons: reasons.filter(({ project }) => project <= lastProject),
-    remarks: state ? remarksOn(state, step) : [],
+    remarks: state ? [...remarksOnDelay(states, at), ...remarksOn(state, step)] : [],
     changes: step ? changesIn(step) : [],
   }
 }
@@ -48,8 +48,25 @@ function obeysKnownRules({ before, received, accepts }: ServerStep): boolean {
   return !isRequest || accepts === expectedReply(received, before).accepts
 }
 
+/** Points out that a message is late, which the board cannot show: it is stale, or a newer one has overtaken it. */
+function remarksOnDelay(states: readonly ClusterState[], at: number): readonly string[] {
+  const message = deliveredMessage(states[at]?.action)
+  const sentAt = sendingStepOf(states, at)
+  if (!message || sentAt === null) return []
+
+  const isOvertaken = states.slice(sentAt + 1, at).some(({ action }, i) => {
+    const other = deliveredMessage(action)
+    const hasSameRoute = other?.from === message.from && other.to === message.to
+    return hasSameRoute && (sendingStepOf(states, sentAt + 1 + i) ?? 0) > sentAt
+  })
+  if (isOvertaken) return [`The message was sent in step ${sentAt}, and a later one has overtaken it.`]
+
+  const isStale = message.term < (serverStepAt(states, at)?.before.currentTerm ?? 0)
+  return isStale ? [`It has been in flight since step ${sentAt}.`] : []
+}
+
 const remarksOnOutages: Readonly<Record<string, string>> = {
-  stop: "Its term, its vote and its log are safe on disk. Until it starts again, every message to it is lost.",
+  stop: "Its term, its vote and its log are safe on disk, but it forgets which entries are committed. Until it starts again, every message to it is lost.",
   start: "It comes back as a follower, with what it had on disk. It has to learn again what is committed.",
   partition: "It keeps running, and clients can still reach it. But every message to or from it is lost.",
   reconnect: "Its messages get through again.",

@@ -176,7 +176,11 @@ function reasonsForEntries(request: AppendEntries, node: RaftNode): readonly Rea
   const { accepts, why } = expectedReply(request, node)
   if (!accepts) {
     const rule = request.prevLogIndex > lastIndex(log) ? 5 : 6
-    return [...reasons, reason(4, [rule], `${id} must refuse: ${why}.`)]
+    reasons.push(reason(4, [rule], `The message doesn't match ${id}'s log, so ${id} must refuse it: ${why}.`))
+    if (request.leaderCommit > commitIndex) {
+      reasons.push(reason(6, [4], `It must also ignore leaderCommit, since its own entries may not be the leader's.`))
+    }
+    return reasons
   }
 
   reasons.push(reason(4, [6], `${id} must accept: ${why}.`))

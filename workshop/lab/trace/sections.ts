@@ -31,6 +31,9 @@ export function isMilestone(states: readonly ClusterState[], at: number): boolea
   return step !== undefined && (step.hasWon || (step.after.role === "leader" && step.committed.length > 0))
 }
 
+/** More steps than this get a section of their own, or they would seem to be a part of the write that follows. */
+const maxStepsBeforeWrite = 3
+
 /**
  * @param ends  further steps at which a section ends, such as those with a note
  * @param alone  steps that get a section of their own
@@ -46,7 +49,8 @@ export function sectionsOf(
   for (let at = 1; at < states.length; at++) {
     const isLast = at === states.length - 1
     const isBoundary = ends.includes(at) || alone.includes(at) || alone.includes(at + 1) || isFault(states[at + 1])
-    if (!isLast && !isBoundary && !isMilestone(states, at)) continue
+    const precedesWrite = states[at + 1]?.action?.type === "propose" && at - first >= maxStepsBeforeWrite
+    if (!isLast && !isBoundary && !precedesWrite && !isMilestone(states, at)) continue
 
     sections.push({ first, last: at })
     first = at + 1
@@ -65,7 +69,7 @@ export function describeSection(states: readonly ClusterState[], { first, last }
 
   const ending = serverStepAt(states, last)
   const winner = ending?.hasWon ? ending.after.id : undefined
-  const sentences = [...describeElections(taken, winner), ...describeStepDowns(taken), ...describeCopies(taken)]
+  const sentences = [...describeCopies(taken), ...describeElections(taken, winner), ...describeStepDowns(taken)]
   if (endsInMilestone) sentences.push(describeStep(states, last))
 
   return sentences.length > 0 ? sentences.join(" ") : describeQuietSteps(taken)
@@ -119,11 +123,12 @@ function describeQuietSteps(steps: readonly ServerStep[]): string {
     return `${formatList(informed)} ${informed.length > 1 ? "learn" : "learns"} that ${news}.`
   }
 
+  const senders = unique(steps.flatMap(({ received }) => (received?.type === "AppendEntries" ? [received.from] : [])))
+  const leaders = unique([...serversThat(({ received, sent }) => received === null && sent.length > 0), ...senders])
+  if (leaders.length > 0) return `${formatList(leaders)} ${leaders.length > 1 ? "send" : "sends"} heartbeats.`
+
   const voters = serversThat(({ received, accepts }) => received?.type === "RequestVote" && accepts === true)
   if (voters.length > 0) return `${formatList(voters)} ${voters.length > 1 ? "give their votes" : "gives its vote"}.`
-
-  const leaders = serversThat(({ received, sent }) => received === null && sent.length > 0)
-  if (leaders.length > 0) return `${formatList(leaders)} ${leaders.length > 1 ? "send" : "sends"} heartbeats.`
 
   return steps.length === 0 ? "No message arrives." : "Messages arrive, and no log changes."
 }

@@ -100,3 +100,19 @@ export const isProgramMessage = <M extends AnyMessage>(message: M): message is M
   "body" in message
 
 export const messageName = (message: AnyMessage): string => (isProgramMessage(message) ? message.name : message.type)
+
+/** The step that has sent the message which step `at` delivers or loses. It is `null` if a test has invented that. */
+export function sendingStepOf(states: readonly ClusterState[], at: number): number | null {
+  const action = states[at]?.action
+  if (!action || !("message" in action)) return null
+
+  const { message } = action
+  const earlier = states.slice(0, at).map(({ stepRecord }) => stepRecord?.sent ?? [])
+  let step = earlier.findLastIndex((sent) => sent.includes(message))
+
+  // The run of a test has a copy of the message.
+  if (step === -1) {
+    step = earlier.findLastIndex((sent) => sent.some((other) => other.to === message.to && isSame(other, message)))
+  }
+  return step === -1 ? null : step
+}

@@ -169,7 +169,16 @@ export function describeViolation(states: readonly ClusterState[], violation: Vi
     "Leader Completeness": `${target} leads without ${missing?.label}, which was committed.`,
     "State Machine Safety": `Servers apply different entries at index ${index}.`,
     [freshReads.name]: `${target} answers a read without ${missing?.label}.`,
-    [countedCopies]: `${second?.target} counts on an entry that ${target} doesn't have.`,
+    [countedCopies]: second
+      ? `${target} wrongly believes that ${second.target} has ${second.missing?.label}.`
+      : `${target}'s matchIndex points beyond its own log.`,
   }
   return sentences[property] ?? `“${property}” does not hold.`
 }
+
+/** Project 8 writes a log as "a log with terms 1 1", which is easily misread away from its tables. */
+export const withLogsAsLists = (text: string): string =>
+  text.replace(
+    /a log with terms (\d+(?: \d+)*)(?![ \d]*…)/g,
+    (_, terms: string) => `a log with the terms [${terms.replaceAll(" ", ", ")}]`,
+  )

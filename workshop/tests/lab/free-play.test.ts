@@ -80,14 +80,14 @@ test("the four tasks lead from one to the next, and say what has happened", () =
   expect(after("p2")).toEqual({
     done: 2,
     instruction: "Start n1 and n3 again.",
-    outcome: "x=2 couldn't be committed without a majority.",
+    outcome: "x=2 wasn't committed without a majority.",
   })
   expect(after("u1 u3").instruction).toBe("Partition the leader, n2, from the others.")
   expect(after("i2").instruction).toBe("n2 still believes that it leads. Write to it.")
   expect(writeTargets(run.states.at(-1) ?? expect.fail())).toEqual(["n1", "n2"])
   expect(after("p2")).toMatchObject({ done: 3, instruction: "Reconnect n2. What becomes of x=3?" })
   expect(after("j2").instruction).toBe("n2 has stepped down. Write again, and watch x=3.")
-  expect(after("p1")).toMatchObject({ done: 4, outcome: "x=3 was overwritten, but it had never been committed." })
+  expect(after("p1")).toMatchObject({ done: 4, outcome: "x=3 was overwritten, uncommitted." })
 
   expect(statuses(run)).toEqual(["committed", "committed", "overwritten", "committed"])
 })

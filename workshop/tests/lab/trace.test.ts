@@ -44,12 +44,12 @@ test("the trace has a line for each election, command, commit and fault, and idl
 
   expect(lines.slice(0, 7)).toEqual([
     "n1 wins term 1.",
+    "n1 sends heartbeats.",
     "n1 appends x=1 to its log.",
     "n1 copies x=1 to n2 and n3. n1 commits x=1.",
     "n2 and n3 learn that x=1 is committed.",
     "n1 stops.",
     "n2 wins term 2.",
-    "n2 appends x=2 to its log.",
   ])
 })
 

@@ -87,14 +87,14 @@ test.each([
   {
     id: "log-truncate-always",
     mistake: "n2 removes x=2, although nothing conflicts.",
-    violation: "n1 counts on an entry that n2 doesn't have.",
+    violation: "n1 wrongly believes that n2 has x=2.",
     suspects: ["appendEntries"],
     reason: "it must keep its later entries too",
   },
   {
     id: "ae-heartbeat-unchecked",
     mistake: "n1 accepts n2's message, which doesn't match its log.",
-    violation: "n2 counts on an entry that n1 doesn't have.",
+    violation: "n2 wrongly believes that n1 has x=1.",
     suspects: ["replication.AppendEntries"],
     reason: "it has no entry 1",
   },

@@ -193,7 +193,10 @@ const findStaleAnswer: HighlightFinder = (states) => {
 /** The name of project 8's property that a leader's `matchIndex` is true. */
 export const countedCopies = "leaders count only what followers have"
 
-/** A follower that lacks the entry which its leader's `matchIndex` says it has. The leader is only evidence. */
+/**
+ * A leader's `matchIndex`, and the follower's log that belies it. Either server may be at fault, so both are only
+ * evidence. If the leader has no entry at that index itself, the follower is left out.
+ */
 const findMissingCopy: HighlightFinder = (states) => {
   const nodes = currentNodes(states)
   for (const leader of nodes.filter(({ role }) => role === "leader")) {
@@ -202,10 +205,11 @@ const findMissingCopy: HighlightFinder = (states) => {
       const entry = entryAt(leader.log, index)
       if (index <= follower.log.base.index || (entry && hasEntry(follower, { index, entry }))) continue
 
-      return [
-        { target: follower.id, index, label: `lacks entry ${index}`, missing: entry ? shownEntry(entry) : {} },
-        { target: leader.id, index, label: `counts ${follower.id}'s copy`, isEvidence: true },
-      ]
+      const claim = { target: leader.id, index, label: `matchIndex ${follower.id} is ${index}`, isEvidence: true }
+      if (!entry) return [{ ...claim, missing: {} }]
+
+      const label = index > lastIndex(follower.log) ? `has no entry ${index}` : `has another entry ${index}`
+      return [claim, { target: follower.id, index, label, missing: shownEntry(entry), isEvidence: true }]
     }
   }
   return undefined

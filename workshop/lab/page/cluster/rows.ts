@@ -3,6 +3,7 @@ import type { Message, RaftNode } from "../../../../projects/03-planning/contrac
 import { isProgramNode } from "../../../raft/program/program-node.ts"
 import { waitingReads } from "../../../raft/scenes/reads.ts"
 import { lastIndex, type ClusterState } from "../../../raft/scenes/replay.ts"
+import { isYes } from "../../../raft/scenes/scene.ts"
 import { indexStrip } from "../../../web/board/board.tsx"
 import { fieldsWidth } from "../../../web/board/draw-fields.ts"
 import { columnsFor, type Columns } from "../../../web/board/draw-row.ts"
@@ -18,7 +19,11 @@ import type { Size } from "../use-size.ts"
 
 export function rowsOf(view: LabView, showsFields: boolean): readonly Row[] {
   const { now, at, replay, findings, cutOff } = view
-  const highlights = findings.violation ? highlightsAt(replay.states, at) : []
+  const isAtMistake = findings.mistake?.at === at
+
+  // At the mistake, the wrong value matters more than what a violation in the same step has to say.
+  const ofViolation = findings.violation ? highlightsAt(replay.states, at) : []
+  const highlights = isAtMistake ? ofViolation.map(({ label: _label, ...rest }) => rest) : ofViolation
 
   return serversIn(replay.states).map((id): Row => {
     const node = now.nodes.find((candidate) => candidate.id === id)
@@ -27,7 +32,11 @@ export function rowsOf(view: LabView, showsFields: boolean): readonly Row[] {
     const row = rowOf(node, now.nodes, highlights)
     const isStopped = now.outages.stopped.includes(id)
     const hasActed = now.stepRecord?.after?.id === id
-    const outline = findings.mistake?.at === at ? "mistaken" : "acted"
+    const outline = isAtMistake ? "mistaken" : "acted"
+
+    // A row without room for its fields still shows the one that is wrong.
+    const fields = shownFields(node, view)
+    const wrong = showsFields ? undefined : fields.find(({ isWrong }) => isWrong)
 
     return {
       ...row,
@@ -35,7 +44,8 @@ export function rowsOf(view: LabView, showsFields: boolean): readonly Row[] {
       detail: cutOff.includes(id) ? "partitioned" : detailOf(node),
       isUnreachable: isStopped || cutOff.includes(id),
       outline: hasActed ? outline : undefined,
-      fields: showsFields ? shownFields(node, view) : undefined,
+      fields: showsFields ? fields : undefined,
+      highlight: wrong ? { ...row.highlight, target: id, label: `${wrong.name} ${wrong.value}` } : row.highlight,
     }
   })
 }
@@ -60,11 +70,25 @@ function shownFields(node: RaftNode, { replay, at, now, findings }: LabView): re
   const ofLeader = [`nextIndex ${peer}`, `matchIndex ${peer}`].filter((name) => values.has(name))
   const names = [...(ofLeader.length > 0 ? ofLeader : ["votedFor"]), "commitIndex"]
 
-  return names.map((name) => {
+  const fields = names.map((name) => {
     const [field = ""] = name.split(" ")
-    const was = changes.find((change) => change.name === name)?.was
-    return { name, value: values.get(name) ?? "", was, isWrong: expected.startsWith(field) }
+    const isWrong = expected.startsWith(field) || expected.startsWith(`a ${field}`)
+
+    // At a mistake, a harmless change would draw the eye away from the wrong one.
+    const was = expected === "" || isWrong ? changes.find((change) => change.name === name)?.was : undefined
+    return { name, value: values.get(name) ?? "", was, isWrong }
   })
+
+  const reply = expected.startsWith("a reply") ? wrongReplyIn(now) : undefined
+  return reply ? [reply, ...fields.slice(-2)] : fields
+}
+
+function wrongReplyIn({ stepRecord }: ClusterState): ShownField | undefined {
+  const reply = stepRecord?.sent.find(({ type }) => type.endsWith("Response"))
+  if (!reply) return undefined
+
+  const yes = reply.type === "AppendEntriesResponse" ? `yes, up to ${reply.matchIndex}` : "yes"
+  return { name: "replies", value: isYes(reply) ? yes : "no", isWrong: true }
 }
 
 function lastPeerOf({ id, nextIndex }: RaftNode, history: readonly ClusterState[]): string {
@@ -105,13 +129,15 @@ export function toShown(message: Message): ShownMessage {
 
   const shown = shownMessage(message)
   if (message.type !== "AppendEntries") return { ...shown, words: [...shown.words, type].slice(0, 2) }
-  return { ...shown, detail: message.leaderCommit > 0 ? `leaderCommit ${message.leaderCommit}` : undefined }
+
+  const words = shown.carries ? shown.words : [...shown.words, "AppendEntries without entries"]
+  return { ...shown, words, detail: message.leaderCommit > 0 ? `leaderCommit ${message.leaderCommit}` : undefined }
 }
 
 /** Lengths in the drawing, in pixels at a scale of 1. */
 const drawing = {
-  logX: 140,
-  logXOnPhone: 135,
+  logX: 144,
+  logXOnPhone: 139,
   minWidth: 440,
   widthOnPhone: 345,
   entry: 54,
@@ -126,7 +152,7 @@ const scales = { min: 0.62, max: 1.25 }
 const margins = { height: 68, right: 6, leftShare: 0.046 }
 
 /** The room for a row's buttons on the screen, in pixels. On a phone, they are one above the other. */
-const buttonsWidth = { sideBySide: 172, stacked: 86 }
+const buttonsWidth = { sideBySide: 186, stacked: 86 }
 
 export interface BoardLayout {
   readonly columns: (rows: readonly Row[]) => Columns

@@ -12,7 +12,7 @@ import { isAbout } from "../../trace/reasons.ts"
 import { serverStepAt } from "../../trace/step.ts"
 import { isError, type Mistake, type ViolationAt } from "../../verdict/findings.ts"
 import { suspectsFor } from "../../verdict/suspects.ts"
-import { describeMistake } from "../../verdict/wording.ts"
+import { describeMistake, withLogsAsLists } from "../../verdict/wording.ts"
 import { toShown } from "../cluster/rows.ts"
 import type { LabProps } from "../lab-session.ts"
 import type { LabView } from "../lab-state.ts"
@@ -125,6 +125,7 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
 
   const { broken } = mistake
   const reasons = explanation.reasons.filter((reason) => isAbout(reason, broken))
+  const why = reasons.length > 0 ? reasons.map(({ text }) => text) : [explanation.headline]
   const suspects = suspectsFor(broken, now, serverStepAt(replay.states, mistake.at)?.hasWon ?? false, replay.functions)
   const isAboutReply = broken.expected.startsWith("a reply with") && /^(matchIndex|voteGranted)/.test(broken.got)
   const got = isAboutReply ? `a reply with ${broken.got}` : broken.got
@@ -137,10 +138,10 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
         <RuleLinks session={session} citations={[broken]} />
         {!replay.test && <Functions view={view} names={suspects} />}
       </p>
-      <p>{reasons.length > 0 ? reasons.map(({ text }) => text).join(" ") : explanation.headline}</p>
+      <p>{[...why, ...explanation.remarks].join(" ")}</p>
       <Comparison
-        got={got}
-        expected={broken.expected}
+        got={withLogsAsLists(got)}
+        expected={withLogsAsLists(broken.expected)}
         labels={[isYours || replay.test ? "Your Raft" : "This Raft", "The rules"]}
       />
       <QuotedRules session={session} citation={broken} />
@@ -179,7 +180,7 @@ function ViolationDetails({ view, session, violation }: LabProps & { readonly vi
     <div class="failure">
       <p>
         <b class="bad">✘ {property}</b>
-        {meaning !== undefined && ` (${meaning.toLowerCase()})`}: {what}
+        {meaning !== undefined && ` (${meaning.toLowerCase()})`}: {withLogsAsLists(what)}
         {/[.?]$/.test(what) ? "" : "."}
       </p>
       {cause !== "" && <p>{cause}</p>}
@@ -209,14 +210,17 @@ function FailureDetails({ view, session, failure }: LabProps & { readonly failur
       {!isExplained && (
         <>
           <p>
-            <b class="bad">✘ The test fails here</b>:{" "}
-            <Prose text={(isComparison ? compared : undefined) ?? summary} />
+            <b class="bad">✘ The test fails here</b>: <Prose text={(isComparison ? compared : undefined) ?? summary} />
           </p>
           {isComparison && <Comparison got={got} expected={expected} labels={["Got", "Expected"]} />}
           <QuotedRules session={session} citation={citation} />
         </>
       )}
-      {advice !== undefined && <p>Hint: <Prose text={advice} /></p>}
+      {advice !== undefined && (
+        <p>
+          Hint: <Prose text={advice} />
+        </p>
+      )}
       <p class="references">
         {!isExplained && <RuleLinks session={session} citations={[citation]} />}
         <code>{location}</code>

@@ -22,7 +22,7 @@ export function Trace(props: LabProps) {
     const { clientHeight } = region.current
     const roomBelow = Math.max(0, Math.min(48, clientHeight - current.offsetHeight))
     region.current.scrollTop = Math.min(
-      current.offsetTop,
+      current.offsetTop - 12,
       current.offsetTop + current.offsetHeight + roomBelow - clientHeight,
     )
   }, [at, replay])
@@ -59,6 +59,10 @@ export function Trace(props: LabProps) {
     <section id="trace" aria-label="Trace" ref={region} tabindex={0}>
       <About view={view} />
       <ol>{[at === 0 ? <CurrentStep {...props} key="current" /> : start, ...items]}</ol>
+      <p class="key soft">
+        An entry's box is filled once its server knows that it is committed.
+        {view.mode === "free play" && " The ring around a server is its election timer."}
+      </p>
       {view.original && (
         <button class="link" onClick={() => void session.backToOriginal()}>
           Back to the original run
