@@ -37,6 +37,8 @@ export type LabRequest = z.infer<typeof labRequest>
 
 export interface ReplayAnswer extends ReplayResponse, Pick<LabRaft, "label" | "fallbacks"> {
   readonly functions: LocatedFunctions
+  /** How often the student has saved. It tells the page whether two answers are about the same code. */
+  readonly saves: number
 }
 
 export interface TestAnswer {
@@ -51,6 +53,7 @@ export function labBackend({ raft: startedWith, on, program, test }: Lab) {
   const rafts = new Map<string, Promise<LabRaft>>()
   let testAnswer: Promise<TestAnswer> | undefined
   let lastRun: TestRun | undefined
+  let saves = 0
 
   function load(name: string): Promise<LabRaft> {
     if (isPath(name) && name !== startedWith) throw new Error(`to run ${name}, start the lab with --subject ${name}`)
@@ -80,10 +83,11 @@ export function labBackend({ raft: startedWith, on, program, test }: Lab) {
 
     const response = replay({ servers: request.servers, actions: parseActions(request.actions) })
     const functions = locate(response.stepRecords.flatMap(({ because }) => because))
-    return { ...response, label, fallbacks, functions } satisfies ReplayAnswer
+    return { ...response, label, fallbacks, functions, saves } satisfies ReplayAnswer
   }
 
   function onSave(): void {
+    saves++
     rafts.clear()
     testAnswer = undefined
   }

@@ -2,14 +2,17 @@
  * Chooses the next action while the lab runs by itself. Unlike a fuzzer, it behaves as a healthy network would:
  * messages arrive in order, and a timer fires only when none is in flight.
  */
-import type { Message } from "../../../projects/03-planning/contract.ts"
+import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { pick } from "../../../projects/08-testing/given/random.ts"
 import { isPossible } from "../../raft/program/program-node.ts"
+import { isReachable } from "../../raft/scenes/outages.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { toMessageAction, type SceneAction } from "../../raft/scenes/scene-action.ts"
 import { isMilestone } from "../trace/sections.ts"
 import { serverStepAt } from "../trace/step.ts"
+import { hasConnectedMajority, isCommitting, reachableLeader } from "./health.ts"
 import { timersIn } from "./timers.ts"
+import { hasWrittenToLeader } from "./writes.ts"
 
 export interface SchedulerOptions {
   /** The step at which the reader has pressed Play. The cluster counts as idle only from there on. */
@@ -36,7 +39,7 @@ export function nextAction(states: readonly ClusterState[], { since, random }: S
 
   // The first command is written for the reader, so that they see a commit without doing anything.
   const leader = state.nodes.find(({ role }) => role === "leader")
-  if (leader && !states.some(({ action }) => action?.type === "propose")) return { type: "propose", server: leader.id }
+  if (leader && !hasWrittenToLeader(states)) return { type: "propose", server: leader.id }
 
   const { times, running } = timersIn(states)
   const [timer] = running
@@ -44,8 +47,25 @@ export function nextAction(states: readonly ClusterState[], { since, random }: S
     since,
     states.findLastIndex((_, at) => changesCluster(states, at)),
   )
-  const isIdle = !timer || timer.deadline > (times[lastChange] ?? 0) + idleTime
+  if (!timer) return null
+
+  // On a bad network, nothing may happen for a long time although there is work left.
+  const isQuiet = timer.deadline > (times[lastChange] ?? 0) + idleTime
+  const isIdle = isQuiet && !(random && hasWorkLeft(state))
   return isIdle ? null : { type: timer.type, server: timer.server }
+}
+
+/** Whether a majority is connected, but has no leader yet, or has not caught up with it. */
+function hasWorkLeft(state: ClusterState): boolean {
+  if (!hasConnectedMajority(state)) return false
+
+  const leader = reachableLeader(state)
+  if (!leader) return true
+
+  const connected = state.nodes.filter(({ id }) => leader.voters.includes(id) && isReachable(id, state.outages))
+  const isBehind = ({ currentTerm, commitIndex }: RaftNode): boolean =>
+    currentTerm !== leader.currentTerm || commitIndex < leader.commitIndex
+  return isCommitting(leader) || connected.some(isBehind)
 }
 
 /** The messages that can still be delivered, the oldest first. A Raft behind `--program` may rule out some. */

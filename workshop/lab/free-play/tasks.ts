@@ -3,10 +3,10 @@
  * Which task is due follows from the run alone, so it is right at any step of the timeline.
  */
 import { formatList } from "../../lib/text/list.ts"
-import { isReachable } from "../../raft/scenes/outages.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { serverStepAt } from "../trace/step.ts"
-import { writesIn, type Write } from "./writes.ts"
+import { hasConnectedMajority, isCommitting, reachableLeader } from "./health.ts"
+import { hasWrittenToLeader, writesIn, type Write } from "./writes.ts"
 
 export interface TaskProgress {
   /** How many tasks are done. */
@@ -52,44 +52,47 @@ export function taskProgress(states: readonly ClusterState[]): TaskProgress {
 const findStep = ({ states }: Run, since: number, isWanted: (state: ClusterState, at: number) => boolean): number =>
   states.findIndex((state, at) => at > since && isWanted(state, at))
 
-function reachableLeader({ nodes, outages }: ClusterState): string | undefined {
-  const leaders = nodes.filter(({ id, role }) => role === "leader" && isReachable(id, outages))
-  return leaders.toSorted((a, b) => b.currentTerm - a.currentTerm)[0]?.id
-}
-
 const hasMajorityRunning = ({ nodes, outages }: ClusterState): boolean => outages.stopped.length * 2 < nodes.length
 
+function restoreMajority({ outages: { stopped, partitioned } }: ClusterState) {
+  const remedy = partitioned.length > 0 ? `Reconnect ${formatList(partitioned)}` : `Start ${stopped.at(-1) ?? ""}`
+  return { instruction: `${remedy}, so that a majority can vote.` }
+}
+
 const stopLeader: Task = (run, since) => {
-  const { states, now, writes } = run
+  const { states, now } = run
   const stoppedAt = findStep(
     run,
     since,
     ({ sceneAction }, at) => sceneAction?.type === "stop" && serverStepAt(states, at)?.before.role === "leader",
   )
 
-  if (stoppedAt === -1) {
-    const leader = reachableLeader(now)
-    const hasCommitted = writes.some(({ status }) => status === "committed")
-    if (leader === undefined || !hasCommitted) {
-      return { instruction: "Watch the servers elect a leader and commit x=1." }
-    }
-    return { instruction: `Stop the leader, ${leader}. Who takes over?` }
+  const wonAt = stoppedAt === -1 ? -1 : findStep(run, stoppedAt, (_, at) => serverStepAt(states, at)?.hasWon === true)
+  if (wonAt !== -1) {
+    const [stopped, winner = ""] = [stoppedAt, wonAt].map((at) => serverStepAt(states, at)?.after.id)
+    return { at: wonAt, outcome: `${winner} ${winner === stopped ? "was elected again" : "took over as the leader"}.` }
   }
 
-  const at = findStep(run, stoppedAt, (_, step) => serverStepAt(states, step)?.hasWon === true)
-  if (at !== -1) {
-    return { at, outcome: `${serverStepAt(states, at)?.after.id ?? ""} took over as the leader.` }
+  if (!hasConnectedMajority(now)) return restoreMajority(now)
+  if (stoppedAt !== -1) return { instruction: "Watch the election timers run out." }
+
+  const leader = reachableLeader(now)
+  if (!leader || !hasWrittenToLeader(states) || isCommitting(leader)) {
+    return { instruction: "Watch the servers elect a leader and commit a write." }
   }
-  return {
-    instruction: hasMajorityRunning(now)
-      ? "Watch the election timers run out."
-      : "Start a server, so that a majority can vote.",
-  }
+  return { instruction: `Stop the leader, ${leader.id}. Who takes over?` }
 }
 
 const stopMajority: Task = ({ states, now, writes }, since) => {
   const write = writes.find(({ at }) => at > since && !hasMajorityRunning(states[at] ?? now))
-  if (write) return { at: write.at, outcome: `${write.command} wasn't committed without a majority.` }
+  if (write) {
+    const { at, command } = write
+    const wasLeader = serverStepAt(states, at)?.before.role === "leader"
+    if (wasLeader) return { at, outcome: `${command} wasn't committed without a majority.` }
+    return { at, outcome: `Without a majority, nobody led to take ${command}.` }
+  }
+
+  if (now.outages.stopped.length === now.nodes.length) return { instruction: "Start one server, to write to it." }
   if (!hasMajorityRunning(now)) return { instruction: "Now write a command. Can it be committed?" }
 
   const missing = Math.ceil(now.nodes.length / 2) - now.outages.stopped.length
@@ -113,7 +116,7 @@ const writeToOldLeader: Task = (run, since) => {
   if (outages.stopped.length > 0) return { instruction: `Start ${formatList(outages.stopped)} again.` }
 
   const leader = reachableLeader(run.now)
-  if (leader !== undefined) return { instruction: `Partition the leader, ${leader}, from the others.` }
+  if (leader) return { instruction: `Partition the leader, ${leader.id}, from the others.` }
   return {
     instruction:
       outages.partitioned.length > 0 ? `Reconnect ${formatList(outages.partitioned)}.` : "Wait for a leader.",

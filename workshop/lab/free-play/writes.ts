@@ -26,6 +26,9 @@ export function writesIn(states: readonly ClusterState[]): readonly Write[] {
   })
 }
 
+export const hasWrittenToLeader = (states: readonly ClusterState[]): boolean =>
+  states.some(({ action }, at) => action?.type === "propose" && serverStepAt(states, at)?.before.role === "leader")
+
 function statusOf(entry: Entry, index: Index, since: readonly ClusterState[]): Write["status"] {
   const isCommitted = since.some(({ stepRecord }) => {
     const node = stepRecord?.after

@@ -13,9 +13,15 @@ const session = new LabSession(data, () => render(<Lab session={session} />, pag
 
 session.set({})
 
+// Without this, a fault of the lab's own would leave it standing still without a word.
+addEventListener("unhandledrejection", ({ reason }) => {
+  session.pause()
+  session.set({ notice: `The lab has failed, which is a fault of ours and not of your Raft: ${messageOf(reason)}` })
+})
+
 document.addEventListener("keydown", (event) => {
   const { key, target } = event
-  const isInForm = target instanceof Element && target.closest("select, input, :popover-open") !== null
+  const isInForm = target instanceof Element && target.closest("select, input, dialog, :popover-open") !== null
   if (event.ctrlKey || event.metaKey || event.altKey || isInForm) return
 
   const { at, playback } = session.state

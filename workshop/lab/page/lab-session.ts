@@ -1,8 +1,11 @@
 /** The operations that change the state of the lab's page. */
 import { createQueue } from "../../lib/concurrency.ts"
+import { isSame } from "../../lib/is-same.ts"
 import { countSharedActions, parseActions } from "../../raft/scenes/notation.ts"
+import { outagesAfter } from "../../raft/scenes/outages.ts"
 import type { SceneAction } from "../../raft/scenes/scene-action.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
+import type { SearchResult } from "../../raft/scenes/search-again.ts"
 import { messageOf } from "../../web/page/common.ts"
 import { nextAction } from "../free-play/scheduler.ts"
 import type { LabData } from "../lab-files.ts"
@@ -32,6 +35,9 @@ const beforeAnyRun = {
   search: null,
 } as const
 
+/** One press of "Search again" ends after this many schedules, or after this many milliseconds. */
+const searchLimits = { schedules: 20_000, timeMs: 8_000 }
+
 export class LabSession {
   readonly data: LabData
   #state: LabState
@@ -42,6 +48,8 @@ export class LabSession {
   #annotated: FetchedReplay = emptyReplay
   /** Counts the reader's interruptions, so that playback notices when it is no longer wanted. */
   #interruptions = 0
+  /** Whether the reader wants to take the steps of free play by hand, and so an outage must not set it running. */
+  #isHeld = false
   /** Requests go one at a time, so that each begins with the result of the one before. */
   readonly #enqueue = createQueue()
 
@@ -91,7 +99,8 @@ export class LabSession {
     source: readonly SceneAction[] | "test",
     chooseStep: () => number,
   ): Promise<void> {
-    this.pause()
+    this.#isHeld = false
+    this.#interrupt()
     await this.#enqueue(async () => {
       const { scene } = fields
       const hasNotes = scene.notes.length > 0
@@ -138,15 +147,20 @@ export class LabSession {
       const { replay, departure, at } = this.#state
       const wasWrong = firstWrongStep(before.replay)
       const wrong = firstWrongStep(replay)
-      const fixed = wrong ? null : (wasWrong ?? before.fixed)
+
+      // A run that is safe because the reference has taken over says nothing about a fix.
+      const isSameRaft =
+        raft === before.raft && replay.label === before.replay.label && replay.fallbacks === before.replay.fallbacks
+      const fixed = wrong || !isSameRaft ? null : (wasWrong ?? before.fixed)
+      const search = isSameRaft && replay.saves === before.replay.saves ? this.#state.search : null
 
       let target = at
       if (before.replay === emptyReplay) target = this.#openingStep()
       else if (wrong?.at !== wasWrong?.at) target = (wrong ?? wasWrong)?.at ?? at
       else if (departure !== before.departure) target = departure ?? at
 
-      if (target !== at) this.pause()
-      this.set({ at: target, fixed, search: null })
+      if (target !== at) this.#interrupt()
+      this.set({ at: target, fixed, search })
     })
 
     const hasNotStarted = this.#source.length === 0 && this.#state.problem === null
@@ -158,7 +172,13 @@ export class LabSession {
     this.set({ at, playback: "paused" })
   }
 
+  /** Pauses until the reader presses Play. */
   pause(): void {
+    this.#isHeld = true
+    this.#interrupt()
+  }
+
+  #interrupt(): void {
     this.goTo(this.#state.at)
   }
 
@@ -179,6 +199,7 @@ export class LabSession {
   async act(action: SceneAction): Promise<void> {
     this.pause()
     await this.#enqueue(async () => {
+      if (isInForce(action, this.#state)) return
       await this.#append(action)
 
       const { at } = this.#state
@@ -189,9 +210,9 @@ export class LabSession {
 
   /** Like `act`, for an outage or a write. Unless the reader has paused the cluster, it then goes on running. */
   async disturb(action: SceneAction): Promise<void> {
-    const wasRunning = this.#state.playback !== "paused"
+    const goesOn = this.#state.playback !== "paused" || (modeOf(this.#state) === "free play" && !this.#isHeld)
     await this.act(action)
-    if (wasRunning) await this.play()
+    if (goesOn) await this.play()
   }
 
   /** Makes an action the one after the current step. If the run had another one there, this makes a branch. */
@@ -207,7 +228,7 @@ export class LabSession {
   }
 
   async backToOriginal(): Promise<void> {
-    this.pause()
+    this.#interrupt()
     await this.#enqueue(async () => {
       const { original, replay } = this.#state
       if (!original) return
@@ -229,6 +250,7 @@ export class LabSession {
    * the cluster is idle. If the reader prefers reduced motion, only the last of all these steps is drawn.
    */
   async play(): Promise<void> {
+    this.#isHeld = false
     const interruptions = ++this.#interruptions
     const isWanted = (): boolean => this.#interruptions === interruptions
 
@@ -244,7 +266,7 @@ export class LabSession {
       if (playback !== "playing") return this.set({ playback })
       if (!prefersReducedMotion()) this.#onChange()
     }
-    this.set({ playback: "idle" })
+    this.set({ playback: "paused", notice: `The cluster is still busy after ${maxStepsPerPlay} steps. Play goes on.` })
   }
 
   async #takeStep(since: number, isWanted: () => boolean): Promise<LabState["playback"]> {
@@ -270,23 +292,39 @@ export class LabSession {
 
   /** Fuzzes the Raft with new schedules, and opens the counterexample if there is one. */
   async searchAgain(): Promise<void> {
-    const { raft, scene, search } = this.#state
-    if (search === "running") return
-
-    this.set({ search: "running" })
+    if (this.#state.search?.isRunning) return
 
     try {
-      // A second search of the same code goes on where the first has ended.
-      const tried = search ?? 0
-      const result = await fetchSearch(raft, scene.servers, 1 + tried)
-      if (this.#state.search !== "running") return // the code or the run has changed in the meantime
-      if (result.kind === "nothing") return this.set({ search: tried + result.schedules })
+      const found = await this.#search()
+      if (!found) return
 
-      await this.open({ ...scene, raft, title: result.title, actions: parseActions(result.actions), notes: [] })
+      const { raft, scene } = this.#state
+      await this.open({ ...scene, raft, title: found.title, actions: parseActions(found.actions), notes: [] })
       this.set({ notice: "The search has found another violation. This is its counterexample." })
     } catch (error) {
       this.set({ search: null, notice: messageOf(error) })
     }
+  }
+
+  /** A second search of the same code goes on where the first has ended. */
+  async #search(): Promise<Extract<SearchResult, { kind: "found" }> | null> {
+    const { raft, scene } = this.#state
+    const deadline = performance.now() + searchLimits.timeMs
+    const before = this.#state.search?.schedules ?? 0
+    let schedules = before
+
+    while (schedules < before + searchLimits.schedules && performance.now() < deadline) {
+      const search = { schedules, isRunning: true }
+      this.set({ search })
+
+      const result = await fetchSearch(raft, scene.servers, 1 + schedules)
+      if (this.#state.search !== search) return null // the code or the run has changed in the meantime
+      if (result.kind === "found") return result
+      schedules += result.schedules
+    }
+
+    this.set({ search: { schedules, isRunning: false } })
+    return null
   }
 
   /** Returns the run as a scene, without the notes that describe another branch or another Raft. */
@@ -305,6 +343,13 @@ export class LabSession {
     this.#annotated = replay
     this.set({ scene: { ...rest, raft, notes: all }, departure: null })
   }
+}
+
+/** Whether an action only repeats an outage, as the second half of a double click does. */
+function isInForce(action: SceneAction, { replay, at }: LabState): boolean {
+  const outages = replay.states[at]?.outages
+  const isOutage = ["stop", "start", "partition", "reconnect"].includes(action.type)
+  return isOutage && outages !== undefined && isSame(outagesAfter(outages, action), outages)
 }
 
 /** The properties of most components: what to show, and where to send what the reader does. */

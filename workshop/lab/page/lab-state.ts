@@ -1,6 +1,8 @@
 /** The state of the lab's page, and what follows from it. `lab-session.ts` changes it, and the components draw it. */
+import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Action } from "../../../projects/08-testing/contract.ts"
 import { countSharedActions } from "../../raft/scenes/notation.ts"
-import type { ClusterState } from "../../raft/scenes/replay.ts"
+import { serverOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import type { SceneAction } from "../../raft/scenes/scene-action.ts"
 import { freePlayTitle, type Note, type Scene } from "../../raft/scenes/scene.ts"
 import { cutOffByNotes, lastUnspoiledStep, questionAt, type Question, type Quiz } from "../notes.ts"
@@ -9,10 +11,22 @@ import type { Citation } from "../trace/reasons.ts"
 import { findingsIn, noFindings, type Findings } from "../verdict/findings.ts"
 import type { FetchedReplay } from "./fetch-replay.ts"
 
+/** The arguments of a step. A fix is shown to work only if the server meets the same ones again. */
+interface Situation {
+  readonly node: RaftNode | undefined
+  readonly action: Action | null | undefined
+}
+
+export function situationAt(states: readonly ClusterState[], at: number): Situation {
+  const action = states[at]?.action
+  return { action, node: action ? states[at - 1]?.nodes.find(({ id }) => id === serverOf(action)) : undefined }
+}
+
 export interface WrongStep {
   readonly at: number
   /** The rule that the step breaks, if that is known. */
   readonly rule?: Citation | undefined
+  readonly situation: Situation
 }
 
 export interface LabState {
@@ -28,7 +42,7 @@ export interface LabState {
   readonly furthest: number
   /** The step from which the scene's notes no longer describe the run, because the Raft takes another course. */
   readonly departure: number | null
-  /** Where the run went wrong before a save or a change of Raft, if it no longer does. */
+  /** Where the run went wrong before a save, if it no longer does. */
   readonly fixed: WrongStep | null
   /** Why the latest replay has failed, if it has. */
   readonly problem: string | null
@@ -39,8 +53,8 @@ export interface LabState {
   readonly isPredicting: boolean
   /** The reader's prediction of the reply in step `at`. */
   readonly guess: { readonly at: number; readonly accepts: boolean } | null
-  /** What "Search again" is doing, or how many schedules it has tried in vain. */
-  readonly search: "running" | number | null
+  /** How many schedules "Search again" has tried in vain on this code. */
+  readonly search: { readonly schedules: number; readonly isRunning: boolean } | null
   /** A short message at the top of the page, such as "Link copied". */
   readonly notice: string | null
 }
@@ -109,7 +123,8 @@ export function revealedFindings(state: LabState): Findings {
 /** The step at which a run that has gone wrong is opened. */
 export function firstWrongStep({ states, test }: FetchedReplay): WrongStep | null {
   const { mistake, violation } = findingsIn(states)
-  if (mistake) return { at: mistake.at, rule: mistake.kind === "rule" ? mistake.broken : undefined }
-  if (violation) return { at: violation.at }
-  return test?.failure ? { at: states.length - 1 } : null
+  const at = mistake?.at ?? violation?.at ?? (test?.failure ? states.length - 1 : null)
+  if (at === null) return null
+
+  return { at, rule: mistake?.kind === "rule" ? mistake.broken : undefined, situation: situationAt(states, at) }
 }

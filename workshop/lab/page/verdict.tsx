@@ -1,5 +1,6 @@
 /** The top of the lab: whether the run is right and where it goes wrong, or else the reader's task or question. */
 import type { ComponentChildren } from "preact"
+import { isSame } from "../../lib/is-same.ts"
 import { figure3Descriptions } from "../../raft/loader/safety-properties.ts"
 import { freshReads, hasProject11 } from "../../raft/scenes/reads.ts"
 import { referenceAndStudentNames } from "../../raft/scenes/scene.ts"
@@ -9,8 +10,9 @@ import type { TestRun } from "../test-run.ts"
 import { describeStep } from "../trace/headline.ts"
 import { isError, type Mistake } from "../verdict/findings.ts"
 import { describeMistake, describeViolation, formatCitation } from "../verdict/wording.ts"
+import type { FetchedReplay } from "./fetch-replay.ts"
 import type { LabProps, LabSession } from "./lab-session.ts"
-import type { WrongStep } from "./lab-state.ts"
+import { situationAt, type WrongStep } from "./lab-state.ts"
 
 export function Verdict(props: LabProps) {
   return (
@@ -144,15 +146,15 @@ function SafeCards(props: LabProps) {
   const { view, session } = props
   const { replay, fixed, search, now } = view
   const canSearch = !session.data.isStaticSite && !now.nodes.some(hasProject11)
-  const safeSteps = `These ${replay.actions.length} steps are safe${fixed ? " now" : ""}`
+  const safeSteps = `These ${replay.actions.length} steps are safe${fixed ? " now" : describeStandIn(replay)}`
 
   return (
     <>
       {fixed && <FixCard {...props} fixed={fixed} />}
       {fixed && <Arrow />}
-      {typeof search === "number" ? (
+      {search && search.schedules > 0 ? (
         <Card {...props} tone="good" title={safeSteps}>
-          No violation in {search.toLocaleString("en")} random schedules.
+          No violation in {search.schedules.toLocaleString("en")} random schedules.
         </Card>
       ) : (
         <Card {...props} tone="good" title="No violation" detail="other schedules may still fail">
@@ -160,21 +162,33 @@ function SafeCards(props: LabProps) {
         </Card>
       )}
       {canSearch && (
-        <button class="next" aria-disabled={search === "running"} onClick={() => void session.searchAgain()}>
-          {search === "running" ? "Searching …" : "Search again"}
+        <button class="next" aria-disabled={search?.isRunning} onClick={() => void session.searchAgain()}>
+          {search?.isRunning ? "Searching …" : "Search again"}
         </button>
       )}
     </>
   )
 }
 
-function FixCard({ fixed: { at, rule }, ...props }: LabProps & { readonly fixed: WrongStep }) {
+/** Keeps a student from taking the reference solution's safety for their own. */
+function describeStandIn({ label, fallbacks }: FetchedReplay): string {
+  if (label.startsWith("the reference") && !label.includes("planted bug")) return " on the reference Raft"
+  return fallbacks === "" ? "" : " with the reference's help"
+}
+
+function FixCard({ fixed: { at, rule, situation }, ...props }: LabProps & { readonly fixed: WrongStep }) {
   const { states } = props.view.replay
-  const server = states[at]?.stepRecord?.after?.id
+  if (!isSame(situationAt(states, at), situation)) {
+    return (
+      <Card {...props} tone="doubtful" title="Another course" detail="so the bug may still be there">
+        The run no longer reaches the situation of step {at}.
+      </Card>
+    )
+  }
 
   return (
     <Card {...props} tone="good" title="The fix" step={at}>
-      {rule && server !== undefined ? `${server} now obeys ${formatCitation(rule)}.` : describeStep(states, at)}
+      {rule && situation.node ? `${situation.node.id} now obeys ${formatCitation(rule)}.` : describeStep(states, at)}
     </Card>
   )
 }

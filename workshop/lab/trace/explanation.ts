@@ -66,7 +66,7 @@ function remarksOnDelay(states: readonly ClusterState[], at: number): readonly s
 }
 
 const remarksOnOutages: Readonly<Record<string, string>> = {
-  stop: "Its term, its vote and its log are safe on disk, but it forgets which entries are committed. Until it starts again, every message to it is lost.",
+  stop: "Until it starts again, every message to it is lost.",
   start: "It comes back as a follower, with what it had on disk. It has to learn again what is committed.",
   partition: "It keeps running, and clients can still reach it. But every message to or from it is lost.",
   reconnect: "Its messages get through again.",

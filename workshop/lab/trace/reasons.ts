@@ -13,6 +13,7 @@ import type {
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { ruleForMerging } from "../../raft/scenes/check-step.ts"
+import { hasProject11 } from "../../raft/scenes/reads.ts"
 import { entryAt, lastIndex, lastTerm } from "../../raft/scenes/replay.ts"
 import { expectedReply, refusalReasonOf } from "../../raft/scenes/replies.ts"
 import { requestOf } from "../../raft/scenes/scene-action.ts"
@@ -69,7 +70,8 @@ const heartbeatText =
   "A leader sends AppendEntries at regular intervals. They keep the followers from timing out, and bring them any entries that they lack."
 
 function reasonsForProposal(action: Extract<Action, { type: "propose" }>, node: RaftNode): readonly Reason[] {
-  switch (requestOf(action)) {
+  // To a Raft without project 11, an operator's request is a command like any other.
+  switch (hasProject11(node) ? requestOf(action) : null) {
     case "members":
       return [reason(11, [20], "The leader changes the membership by adding configuration entries to its log.")]
     case "compact":

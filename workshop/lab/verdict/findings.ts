@@ -42,5 +42,11 @@ function mistakeIn({ brokenRule, brokenInvariant }: StepRecord, at: number): rea
   return brokenInvariant ? [{ kind: "invariant", at, broken: brokenInvariant }] : []
 }
 
-/** Whether the student's `step` has thrown or has not returned, which is no violation of a property. */
-export const isError = ({ property }: Violation): boolean => ["step throws", "step never returns"].includes(property)
+/** The ways in which `step` can fail without violating a property, and what the lab says that it does. */
+export const stepErrors: ReadonlyMap<string, string> = new Map([
+  ["step throws", "throws an error"],
+  ["step never returns", "never returns"],
+  ["invalid result", "returns an invalid result"],
+])
+
+export const isError = ({ property }: Violation): boolean => stepErrors.has(property)

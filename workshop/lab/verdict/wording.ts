@@ -7,7 +7,7 @@ import { expectedReply } from "../../raft/scenes/replies.ts"
 import { countedCopies, highlightsAt } from "../../web/board/highlights.ts"
 import type { Citation } from "../trace/reasons.ts"
 import { entriesBetween, formatEntries, serverStepAt, type ServerStep } from "../trace/step.ts"
-import { isError, type Mistake, type ViolationAt } from "./findings.ts"
+import { stepErrors, type Mistake, type ViolationAt } from "./findings.ts"
 
 export const formatCitation = ({ project, rules }: Citation): string =>
   `project ${project}, ${formatNumbered("rule", rules.map(String))}`
@@ -153,10 +153,8 @@ const clausesByRule: Readonly<Record<string, Clause>> = {
 export function describeViolation(states: readonly ClusterState[], violation: ViolationAt): string {
   const { at, property, what } = violation
   const action = states[at]?.action
-  if (isError(violation)) {
-    const subject = action ? `${serverOf(action)}'s step` : "A step"
-    return property === "step throws" ? `${subject} throws an error.` : `${subject} never returns.`
-  }
+  const error = stepErrors.get(property)
+  if (error !== undefined) return `${action ? `${serverOf(action)}'s step` : "A step"} ${error}.`
   if (property === "Election Safety") return `${what}.`
 
   const [first, second] = highlightsAt(states, at)

@@ -108,7 +108,7 @@ export function findChange(id: string, allowedStages = raftStages): RaftChange {
 
   const similar = known.filter((other) => other.includes(id) || id.includes(other))
   const hint = similar.length > 0 ? `; did you mean ${similar.slice(0, 5).join(", ")}?` : "."
-  throw new UsageError(`--bug ${id}: unknown bug${hint} See projects/08-testing/CATALOGUE.md`)
+  throw new UsageError(`unknown bug "${id}"${hint} See projects/08-testing/CATALOGUE.md`)
 }
 
 /** Like `findChange`, for a command that needs the edit itself. */

@@ -3,6 +3,7 @@ import { logStage, replicationStage, electionStage, raftStages, fullStage, type 
 import type { Location } from "../../lib/location.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { StudentCode, type Line } from "../../run/diagnosis/student-code.ts"
+import { tableName, tables } from "./function-tables.ts"
 
 export interface LocatedFunction extends Location {
   readonly project: number
@@ -10,7 +11,7 @@ export interface LocatedFunction extends Location {
 
 /**
  * The student's functions, by name. A guard, handler or trigger has its name in `because`, such as
- * `election.becomeLeader`. `guards` stands for the table of project 7's guards.
+ * `election.becomeLeader`. A whole table of them has a name such as "the guards of project 7".
  */
 export type LocatedFunctions = Readonly<Record<string, LocatedFunction>>
 
@@ -28,10 +29,15 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
 
   return (parts) => {
     const located: Record<string, LocatedFunction> = {}
-    for (const name of new Set([...parts, ...helpers.keys(), "guards"])) {
-      for (const { stage, code } of projects) {
-        const line = findLine(name, stage, code)
+    for (const { stage, code } of projects) {
+      const add = (name: string, line: Line | undefined): void => {
         if (line) located[name] ??= { ...line.location, project: stage.n }
+      }
+
+      for (const name of new Set([...parts, ...helpers.keys()])) add(name, findLine(name, stage, code))
+      for (const table of tables) {
+        const firstLine = code.lines.find((line) => line.table === table)
+        add(tableName(table, stage.n), firstLine)
       }
     }
     return located
@@ -39,7 +45,6 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
 }
 
 function findLine(name: string, stage: Stage, code: StudentCode): Line | undefined {
-  if (name === "guards") return stage === electionStage ? code.lines.find(({ table }) => table === name) : undefined
   if (helpers.has(name)) return helpers.get(name) === stage ? code.findTopLevel(name, "") : undefined
   return code.findPart(name)?.line
 }

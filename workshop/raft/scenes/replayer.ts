@@ -1,6 +1,6 @@
 /** Replays a scene's actions on a Raft, checks each step, and records what it changed. */
-import type { RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Action, Raft, Transition, World } from "../../../projects/08-testing/contract.ts"
+import type { Message, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Action, Raft, Transition, Violation, World } from "../../../projects/08-testing/contract.ts"
 import type { BrokenRule, RuleChecker } from "../loader/rule-checker.ts"
 import type { TestingWithInvariants } from "../loader/with-invariants.ts"
 import { isPossible, isProgramNode } from "../program/program-node.ts"
@@ -21,6 +21,9 @@ interface Played {
   readonly world: World
   readonly stepRecord: StepRecord
 }
+
+/** `step` has returned something that is no state of a server, or that no network could carry. */
+export class InvalidResult extends Error {}
 
 /** The project whose `step` is a whole Raft. */
 const wholeRaft = 7
@@ -107,8 +110,7 @@ export class SceneReplayer {
     try {
       return this.#playAction(action, world) ?? impossible
     } catch (error) {
-      const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-      return { world, stepRecord: { ...emptyStepRecord, broken: { property: "step throws", what } } }
+      return { world, stepRecord: { ...emptyStepRecord, broken: asViolation(error) } }
     }
   }
 
@@ -123,6 +125,7 @@ export class SceneReplayer {
 
     const stillInFlight = removed === -1 ? world.inFlight.length : world.inFlight.length - 1
     const sent = acted.world.inFlight.slice(stillInFlight)
+    requireKnownServers(sent, world)
     return { world: acted.world, stepRecord: { ...this.#recordOf(transition), removed, sent } }
   }
 
@@ -154,6 +157,22 @@ export class SceneReplayer {
     const arrivals = [...actions.keys()].filter((at) => actions[at]?.type === "read")
     return this.world(arrivals[read - 1] ?? now).history.committed.length
   }
+}
+
+function requireKnownServers(sent: readonly Message[], { nodes }: World): void {
+  for (const { type, from, to } of sent) {
+    const unknown = [from, to].find((name) => !nodes.some(({ id }) => id === name))
+    if (unknown !== undefined) {
+      throw new InvalidResult(`it sent ${type} from "${from}" to "${to}", but no server is called "${unknown}"`)
+    }
+  }
+}
+
+function asViolation(error: unknown): Violation {
+  if (error instanceof InvalidResult) return { property: "invalid result", what: error.message }
+
+  const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+  return { property: "step throws", what }
 }
 
 /** Whether the rules of projects 4 to 7 describe a server. Project 11 changes them, and a program has its own. */

@@ -18,29 +18,23 @@ interface SearchOptions {
   readonly isProgram: boolean
 }
 
-/** The search stops after this many schedules, or after the first batch that ends later than `searchTimeMs`. */
-const maxSchedules = 20_000
-const searchTimeMs = 8_000
+/** The page asks for one batch at a time, so that the lab's server can answer its other requests in between. */
 const batchSize = { usually: 250, forProgram: 10 }
 
 /** The CPU time after which a batch is taken for an infinite loop, in milliseconds. */
 const batchLimitMs = 20_000
 
-/** @throws UsageError if a step never returns, or if the Raft is not deterministic */
+/**
+ * Tries one batch of schedules.
+ * @throws UsageError if a step never returns, or if the Raft is not deterministic
+ */
 export function searchAgain(testing: Testing, raft: Raft, { servers, seed, isProgram }: SearchOptions): SearchResult {
-  const deadline = performance.now() + searchTimeMs
   const schedules = isProgram ? batchSize.forProgram : batchSize.usually
-  let tried = 0
+  const search = () => searchBatch(testing, raft, { servers, seed, schedules })
 
-  while (tried < maxSchedules && performance.now() < deadline) {
-    const search = () => searchBatch(testing, raft, { servers, seed: seed + tried, schedules })
-    const result = isProgram ? { value: search() } : runWithin(search, batchLimitMs)
-    if (!result) throw new UsageError("the search did not end: is there an infinite loop? Try npx workshop search")
-    if (result.value) return result.value
-
-    tried += schedules
-  }
-  return { kind: "nothing", schedules: tried }
+  const result = isProgram ? { value: search() } : runWithin(search, batchLimitMs)
+  if (!result) throw new UsageError("the search did not end: is there an infinite loop? Try npx workshop search")
+  return result.value ?? { kind: "nothing", schedules }
 }
 
 function searchBatch(

@@ -91,3 +91,22 @@ test("the four tasks lead from one to the next, and say what has happened", () =
 
   expect(statuses(run)).toEqual(["committed", "committed", "overwritten", "committed"])
 })
+
+test.each([
+  ["a write before the first election", "p1", /^Stop the leader, n1/],
+  ["a leader that is cut off before it commits", "t1 V12 v21 p1 i1", /^Stop the leader, n2/],
+  ["a partition and then a stop", "t1 V12 v21 i3 x1", /^Reconnect n3, so that a majority can vote/],
+  ["stopping every server", "t1 V12 v21 x1 t2 V23 v32 x2 x3", /^Start one server/],
+])("%s is no dead end for the tasks", (_, actions, instruction) => {
+  const { states } = new Run(reference, 3).act(actions).play()
+  expect(taskProgress(states).instruction).toMatch(instruction)
+})
+
+test.each([1, 2, 3, 4, 5, 6])("on a bad network, the lab waits until a failover is complete (seed %i)", (seed) => {
+  const next = random(seed)
+  const run = new Run(reference, 3).play().act("x1").play(next)
+
+  const [first, second] = run.states.at(-1)?.nodes.slice(1) ?? []
+  expect([first?.role, second?.role]).toContain("leader")
+  expect(first?.currentTerm).toBe(second?.currentTerm)
+})

@@ -60,6 +60,12 @@ function writeRaft(bugId?: string): void {
   }
 }
 
+/** Gives the student a correct project 5 that sends entries only with its heartbeats. */
+function writeLazyReplication(): void {
+  const code = readFileSync(join(root, "tests/05-log-replication/alternatives/on-heartbeats-only/index.ts"), "utf8")
+  clone.write("projects/05-log-replication/index.ts", code.replaceAll("../../../../projects/", "../"))
+}
+
 /**
  * Runs `workshop lab` until the test ends.
  * @returns the page's URL
@@ -118,6 +124,20 @@ browserTest("a counterexample opens at the mistake; after a save it says whether
 
   clone.write(election, onVoteRequest(clone.read(election), "for (;;)"))
   await verdict(page, "step never returns")
+})
+
+browserTest("a run that has become safe for another reason is not called a fix", async () => {
+  const page = await openCounterexample()
+  await verdict(page, "step 18")
+
+  writeLazyReplication()
+  await verdict(page, /the bug may still be there.*no longer reaches the situation of step 18/)
+
+  writeRaft("commit-old-term")
+  await verdict(page, "The mistake · step 18")
+  await page.selectOption("#raft", "reference")
+  await verdict(page, "These 21 steps are safe on the reference Raft")
+  expect(await page.locator("#verdict").innerText()).not.toMatch(/fix/i)
 })
 
 browserTest("the timeline can be dragged, the trace unfolded, and acting in the past makes a branch", async () => {
@@ -227,10 +247,8 @@ browserTest(
 )
 
 browserTest("if a correct Raft takes another course than the scene's own, the lab drops the notes", async () => {
-  const variant = "tests/05-log-replication/alternatives/on-heartbeats-only"
-  const code = readFileSync(join(root, variant, "index.ts"), "utf8")
   writeRaft()
-  clone.write("projects/05-log-replication/index.ts", code.replaceAll("../../../../projects/", "../"))
+  writeLazyReplication()
 
   const page = await open(`${await startLab()}#scene=lost-entry`)
   await verdict(page, /Another course · step 9/)
@@ -280,6 +298,7 @@ browserTest("the built site opens shared links, runs planted bugs, and follows t
   writeRaft()
   const page = await open(await startLab())
   await idle(page)
+  await page.reload()
   await press(page, "Stop n1")
   await verdict(page, "n2 took over")
   await press(page, "More")

@@ -5,14 +5,15 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import * as z from "zod"
+import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { explainStep } from "../../lab/trace/explanation.ts"
-import { serverStepAt } from "../../lab/trace/step.ts"
 import { findingsIn } from "../../lab/verdict/findings.ts"
 import { suspectsFor } from "../../lab/verdict/suspects.ts"
 import { describeMistake, describeViolation } from "../../lab/verdict/wording.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
+import { withCheckedResults } from "../../raft/scenes/check-results.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
 import { statesFromRecords, type ClusterState } from "../../raft/scenes/replay.ts"
@@ -102,7 +103,7 @@ test.each([
     id: "count-old-votes",
     mistake: "n3 counts a vote from the stale term 1.",
     violation: "n3 and n1 both led in term 2.",
-    suspects: ["guards"],
+    suspects: ["the guards of project 7"],
     reason: "n3 is already in term 2",
   },
 ])("$id is put into words, with the function to look at", async (expected) => {
@@ -117,10 +118,49 @@ test.each([
       .reasons.map(({ text }) => text)
       .join(" "),
   ).toContain(expected.reason)
+  expect(suspectsFor(mistake.broken, states, mistake.at, {})).toEqual(expected.suspects)
+})
 
-  const located = { guards: { project: 7, file: "index.ts" } }
-  const hasWon = serverStepAt(states, mistake.at)?.hasWon ?? false
-  expect(suspectsFor(mistake.broken, states[mistake.at] ?? expect.fail(), hasWon, located)).toEqual(expected.suspects)
+/** The reference Raft, except that `change` alters what each step returns. */
+function alter(raft: Raft, change: (stepped: ReturnType<Raft["step"]>, before: RaftNode) => unknown): Raft {
+  return { ...raft, step: (node, event) => change(raft.step(node, event), node) as ReturnType<Raft["step"]> }
+}
+
+test.each([
+  { field: "commitIndex", suspects: ["the triggers of project 6"] },
+  { field: "lastApplied", suspects: ["the triggers of project 6"] },
+] as const)("a trigger that never changes $field is looked for among the triggers", ({ field, suspects }) => {
+  const lazy = alter(reference, ({ state, effects, because }, before) => ({
+    state: { ...state, lastApplied: 0, [field]: before[field] },
+    effects: effects.filter(({ type }) => type !== "apply"),
+    because: because.filter((part) => !part.startsWith("commitment.")),
+  }))
+
+  const { states } = new Run(lazy, 3).act("t1 V12 v21 A12 a21 p1 A12 a21")
+  const { mistake } = findingsIn(states)
+  if (mistake?.kind !== "rule") return expect.fail("no mistake was found")
+  expect(suspectsFor(mistake.broken, states, mistake.at, {})).toEqual(suspects)
+})
+
+const request = { type: "RequestVote", from: "n1", to: "n2", term: 1, lastLogIndex: 0, lastLogTerm: 0 }
+
+test.each([
+  { state: { log: undefined }, message: request, what: /`state.log` is undefined, but that must be/ },
+  { state: {}, message: { ...request, type: "RequestVoteReply" }, what: /whose `type` is "AppendEntries" or/ },
+  { state: {}, message: { ...request, to: undefined }, what: /message.to` is undefined/ },
+  { state: {}, message: { ...request, to: "N2" }, what: /no server is called "N2"/ },
+])("an invalid result is named, and is neither judged nor sent: $what", ({ state, message, what }) => {
+  const faulty = alter(reference, (stepped) => ({
+    ...stepped,
+    state: { ...stepped.state, ...state },
+    effects: [{ type: "send", message }],
+  }))
+
+  const { states } = new Run(withCheckedResults(faulty), 3).act("t1")
+  const violation = findingsIn(states).violation ?? expect.fail()
+  expect(describeViolation(states, violation)).toBe("n1's step returns an invalid result.")
+  expect(violation.what).toMatch(what)
+  expect(states.at(-1)?.inFlight).toEqual([])
 })
 
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
@@ -128,7 +168,7 @@ const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((va
 test.each(variants)(
   "$stage.n $variant.id: a correct Raft is never told that it made a mistake",
   async ({ stage, variant }) => {
-    const raft = await loadMutantRaft(stage, variant)
+    const raft = withCheckedResults(await loadMutantRaft(stage, variant))
     const random = [3, 5].map((servers) => ({
       servers,
       actions: randomActions(new SceneReplayer(testing, raft), { servers, seed: servers, length: 120 }),

@@ -126,7 +126,7 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
   const { broken } = mistake
   const reasons = explanation.reasons.filter((reason) => isAbout(reason, broken))
   const why = reasons.length > 0 ? reasons.map(({ text }) => text) : [explanation.headline]
-  const suspects = suspectsFor(broken, now, serverStepAt(replay.states, mistake.at)?.hasWon ?? false, replay.functions)
+  const suspects = suspectsFor(broken, replay.states, mistake.at, replay.functions)
   const isAboutReply = broken.expected.startsWith("a reply with") && /^(matchIndex|voteGranted)/.test(broken.got)
   const got = isAboutReply ? `a reply with ${broken.got}` : broken.got
   const isYours = Object.keys(replay.functions).length > 0
@@ -145,7 +145,12 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
         labels={[isYours || replay.test ? "Your Raft" : "This Raft", "The rules"]}
       />
       <QuotedRules session={session} citation={broken} />
-      {isYours && <p class="effects soft">Save your fix, and these {replay.actions.length} steps run again.</p>}
+      {isYours && (
+        <p class="effects soft">
+          The bug may also be in a function that this code calls. Save your fix, and these {replay.actions.length} steps
+          run again.
+        </p>
+      )}
     </>
   )
 }
@@ -180,7 +185,7 @@ function ViolationDetails({ view, session, violation }: LabProps & { readonly vi
     <div class="failure">
       <p>
         <b class="bad">✘ {property}</b>
-        {meaning !== undefined && ` (${meaning.toLowerCase()})`}: {withLogsAsLists(what)}
+        {meaning !== undefined && ` (${meaning.toLowerCase()})`}: <Prose text={withLogsAsLists(what)} />
         {/[.?]$/.test(what) ? "" : "."}
       </p>
       {cause !== "" && <p>{cause}</p>}

@@ -13,7 +13,7 @@ export function Functions({ view, names }: Pick<LabProps, "view"> & { readonly n
     const location = located && formatLocation(located)
     return (
       <code key={name} title={location}>
-        {name === "guards" ? "the guards" : name}
+        {name}
         {isMistake && location !== undefined && <span class="soft"> {location}</span>}
       </code>
     )

@@ -64,7 +64,13 @@ export function Trace(props: LabProps) {
         {view.mode === "free play" && " The ring around a server is its election timer."}
       </p>
       {view.original && (
-        <button class="link" onClick={() => void session.backToOriginal()}>
+        <button
+          class="link"
+          onClick={() => {
+            document.getElementById("play")?.focus() // this button goes away
+            void session.backToOriginal()
+          }}
+        >
           Back to the original run
         </button>
       )}
