@@ -69,7 +69,14 @@ export function describeSection(states: readonly ClusterState[], { first, last }
 
   const ending = serverStepAt(states, last)
   const winner = ending?.hasWon ? ending.after.id : undefined
-  const sentences = [...describeCopies(taken), ...describeElections(taken, winner), ...describeStepDowns(taken)]
+  const sentences = [
+    ...describeStepDowns(taken),
+    ...describeLosses(taken),
+    ...describeCopies(taken),
+    ...describeElections(taken, winner),
+  ]
+    .toSorted((a, b) => taken.indexOf(a.since) - taken.indexOf(b.since))
+    .map(({ text }) => text)
   if (endsInMilestone) sentences.push(describeStep(states, last))
 
   return sentences.length > 0 ? sentences.join(" ") : describeQuietSteps(taken)
@@ -77,35 +84,45 @@ export function describeSection(states: readonly ClusterState[], { first, last }
 
 const unique = (ids: readonly string[]): readonly string[] => [...new Set(ids)]
 
+/** A sentence about one or more steps, of which `since` is the first. */
+interface Sentence {
+  readonly text: string
+  readonly since: ServerStep
+}
+
 /** @param winner  the server whose election the section's last sentence already reports */
-function describeElections(steps: readonly ServerStep[], winner: string | undefined): readonly string[] {
+function describeElections(steps: readonly ServerStep[], winner: string | undefined): readonly Sentence[] {
   const elections = steps.filter((step) => step.hasStartedElection && step.after.id !== winner)
+  const [since] = elections
+  if (!since) return []
+
   const candidates = unique(elections.map(({ after }) => after.id))
-  if (candidates.length === 0) return []
-
   const verb = candidates.length === 1 ? "starts" : "start"
-  return [
-    `${formatList(candidates)} ${verb} ${elections.length === 1 ? "an election" : `${elections.length} elections`}.`,
-  ]
+  const count = elections.length === 1 ? "an election" : `${elections.length} elections`
+  return [{ text: `${formatList(candidates)} ${verb} ${count}.`, since }]
 }
 
-function describeStepDowns(steps: readonly ServerStep[]): readonly string[] {
+function describeStepDowns(steps: readonly ServerStep[]): readonly Sentence[] {
   const deposed = steps.filter(({ hasSteppedDown, before }) => hasSteppedDown && before.role === "leader")
-  return unique(deposed.map(({ after }) => after.id)).map((id) => `${id} steps down.`)
+  return deposed.map((step) => ({ text: `${step.after.id} steps down.`, since: step }))
 }
 
-function describeCopies(steps: readonly ServerStep[]): readonly string[] {
+function describeLosses(steps: readonly ServerStep[]): readonly Sentence[] {
+  const losses = steps.filter(({ removed }) => removed.length > 0)
+  return losses.map((step) => ({ text: `${step.after.id} loses ${formatEntries(step.removed)}.`, since: step }))
+}
+
+function describeCopies(steps: readonly ServerStep[]): readonly Sentence[] {
   const copies = steps.filter(({ received, added }) => received !== null && added.length > 0)
   const leaders = unique(copies.map(({ received }) => received?.from ?? ""))
 
-  const sentences = leaders.map((leader) => {
+  return leaders.flatMap((leader) => {
     const own = copies.filter(({ received }) => received?.from === leader)
-    const followers = unique(own.map(({ after }) => after.id))
-    return `${leader} copies ${formatEntries(distinct(own.flatMap(({ added }) => added)))} to ${formatList(followers)}.`
+    const [since] = own
+    const entries = formatEntries(distinct(own.flatMap(({ added }) => added)))
+    const followers = formatList(unique(own.map(({ after }) => after.id)))
+    return since ? [{ text: `${leader} copies ${entries} to ${followers}.`, since }] : []
   })
-
-  const losses = steps.filter(({ removed }) => removed.length > 0)
-  return [...sentences, ...losses.map(({ after, removed }) => `${after.id} loses ${formatEntries(removed)}.`)]
 }
 
 const distinct = (entries: readonly Entry[]): readonly Entry[] => [
