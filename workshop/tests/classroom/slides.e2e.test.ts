@@ -47,17 +47,18 @@ const overflowing = `document.fonts.ready.then(() => {
 /** Goes through a scene's notes as a presenter would. */
 async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   const found = new Array<string>()
-  const next = frame.locator("[data-walk], [data-guess], [data-raft=reference]").first()
-  await next.waitFor()
+  const position = frame.locator(".position span")
+  await position.waitFor()
   await frame.evaluate("document.fonts.ready")
 
   for (;;) {
-    const hidden = await frame.evaluate<string[]>(outOfSightScript(".board, #narration p, #controls button"))
-    found.push(...hidden)
-    if ((await next.count()) === 0) return found
+    found.push(...(await frame.evaluate<string[]>(outOfSightScript("#verdict, .server, .note, #transport button"))))
 
-    await next.click()
-    await frame.locator("body[aria-busy=false]").waitFor()
+    const before = await position.innerText()
+    if (/^step (\d+) of \1$/.test(before)) return found
+
+    await frame.locator("#play").click()
+    await frame.locator("[data-playback=paused] .position span", { hasNotText: before }).waitFor()
   }
 }
 
