@@ -259,6 +259,19 @@ browserTest("if a correct Raft takes another course than the scene's own, the la
   await verdict(page, /note \d of/)
 })
 
+browserTest("on a phone and in half a window, a scene's note is in sight below seven servers", async () => {
+  const address = `${await startLab()}#scene=figure-7`
+
+  for (const viewport of [phone, { width: 688, height: 800 }]) {
+    const page = await open(address, { viewport })
+    await currentStep(page, "Figure 7 of the paper")
+
+    const note = (await page.locator(".current .note").boundingBox()) ?? expect.fail()
+    const transport = (await page.locator("#transport").boundingBox()) ?? expect.fail()
+    expect(note.y + note.height).toBeLessThan(transport.y)
+  }
+})
+
 browserTest("readers can act by hand, and predict each reply", async () => {
   writeRaft()
   const page = await open(await startLab())

@@ -20,7 +20,8 @@ export function Cluster(props: LabProps) {
   const [chosen, setChosen] = useState<string | null>(null)
   if (size.width === 0) return <div id="cluster" ref={ref} />
 
-  const layout = layOutBoard(view, size, isWideScreen())
+  const height = isWideScreen() ? size.height : document.documentElement.clientHeight
+  const layout = layOutBoard(view, { ...size, height }, isWideScreen())
   const rows = rowsOf(view, layout.showsFields)
   const columns = layout.columns(rows)
   const timers = view.mode === "free play" ? timersIn(view.states.slice(0, view.at + 1)) : undefined

@@ -146,7 +146,7 @@ const drawing = {
   digit: 12,
   margin: 4,
 }
-const scales = { min: 0.62, max: 1.25 }
+const scales = { min: 0.62, minInOneColumn: 0.72, max: 1.25 }
 
 /** What the board needs around the drawing, in pixels on the screen: the client's line, and the padding. */
 const margins = { height: 68, right: 6, leftShare: 0.046 }
@@ -160,16 +160,30 @@ export interface BoardLayout {
 }
 
 /**
- * Fits the drawing into the board's region. On a wide screen, the region's height decides the scale, and the rows get
- * as long as its width allows.
+ * In a single column, the height that the other regions need, in pixels. It includes the beginning of the current step,
+ * which is a whole note in a scene, and the timeline, which has a lane for each server.
+ */
+const otherRegions = { always: 225, step: 70, note: 125, lane: 11 }
+
+/**
+ * Fits the drawing into the board's region. The height decides the scale, and the rows get as long as the width allows.
+ * @param size  the region's size on a wide screen. In a single column, its width and the window's height
  */
 export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen: boolean): BoardLayout {
+  const servers = serversIn(view.replay.states).length
+  const hasButtons = view.mode === "free play"
+  const forText = view.mode === "scene" ? otherRegions.note : otherRegions.step
+  const forOthers = isWideScreen ? 0 : otherRegions.always + forText + servers * otherRegions.lane
+
   const innerWidth = width * (1 - margins.leftShare) - margins.right
-  const naturalHeight = trafficHeight(serversIn(view.replay.states).length) + indexStrip.height
-  const fitting = Math.min((height - margins.height) / naturalHeight, innerWidth / drawing.minWidth)
-  const scale = isWideScreen
-    ? Math.min(scales.max, Math.max(scales.min, fitting))
-    : Math.min(scales.max, innerWidth / drawing.widthOnPhone)
+  const naturalHeight = trafficHeight(servers) + indexStrip.height
+  const byHeight = (height - forOthers - margins.height) / naturalHeight
+  const byWidth = innerWidth / (isWideScreen ? drawing.minWidth : drawing.widthOnPhone)
+
+  // Buttons that are one above the other need rows of the full height.
+  const inOneColumn = hasButtons ? Math.min(1, byWidth) : scales.minInOneColumn
+  const smallest = isWideScreen ? scales.min : inOneColumn
+  const scale = Math.max(smallest, Math.min(scales.max, byHeight, byWidth))
 
   const drawnWidth = Math.round(innerWidth / scale)
   const left = isWideScreen ? drawing.logX : drawing.logXOnPhone
@@ -179,7 +193,6 @@ export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen
   const forFields = fieldsWidth(String(longestLog + 1).length)
 
   // The logs matter more than the fields, which the current step lists too.
-  const hasButtons = view.mode === "free play"
   const neededForLog = Math.min(longestLog, 4) * drawing.readableEntry
   const showsFields = !hasButtons && drawnWidth - left - forFields >= neededForLog
 
