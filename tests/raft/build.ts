@@ -7,6 +7,7 @@ import type {
   Index,
   Json,
   Log,
+  RaftEvent,
   RaftNode,
   RequestVote,
   RequestVoteResponse,
@@ -181,3 +182,14 @@ export function sentOfType<M extends Envelope, T extends M["type"]>(
       message.type === type && (to === undefined || message.to === to),
   )
 }
+
+/** The types of the events in projects 3 to 7. Project 11 adds others, and so do a few tests. */
+export const raftEvents: ReadonlySet<unknown> = new Set<RaftEvent["type"]>([
+  "AppendEntries",
+  "AppendEntriesResponse",
+  "RequestVote",
+  "RequestVoteResponse",
+  "propose",
+  "heartbeatTimeout",
+  "electionTimeout",
+])

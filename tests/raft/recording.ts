@@ -17,6 +17,7 @@ import {
   setCurrentRun,
   type Run,
 } from "../../workshop/suite/runs.ts"
+import { raftEvents } from "./build.ts"
 import * as shapes from "./shapes.ts"
 
 /** A step as the lab gets it. The type that Zod gives to effects is slightly wider than the contract's. */
@@ -134,17 +135,6 @@ export function recordChange(change: Omit<StepOfTest, "kind">): void {
   const check = (): StepOfTest => ({ ...change, kind: "test", after: shapes.node.safeParse(after).data })
   setCurrentRun(run.withStep({ server: after?.id, after, check }))
 }
-
-/** The events of Raft itself. A few tests invent others, which the lab cannot draw. */
-const raftEvents: ReadonlySet<unknown> = new Set<RaftEvent["type"]>([
-  "AppendEntries",
-  "AppendEntriesResponse",
-  "RequestVote",
-  "RequestVoteResponse",
-  "propose",
-  "heartbeatTimeout",
-  "electionTimeout",
-])
 
 /** Wraps the project under test, so that its calls of `step`, `lead` and `campaign` are recorded. */
 export function recorded<P extends object>(project: P): P {

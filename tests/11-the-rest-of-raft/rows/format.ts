@@ -5,21 +5,12 @@ import { isReplicating } from "../../../projects/11-the-rest-of-raft/given/progr
 import { server } from "../../raft/build.ts"
 import { changedFields, formatBriefly } from "../../raft/changes.ts"
 import type { ObservedStep } from "./configurations.ts"
+import { raftEvents } from "../../raft/build.ts"
 import { formatEvent, formatNode, hasDefaultVoters } from "../../raft/format.ts"
-
-const basicEventTypes = new Set<string>([
-  "AppendEntries",
-  "AppendEntriesResponse",
-  "RequestVote",
-  "RequestVoteResponse",
-  "propose",
-  "heartbeatTimeout",
-  "electionTimeout",
-])
 
 /** Whether this event type also exists in projects 3 to 7. */
 export function isBasicEvent<E extends FullEvent>(event: E): event is E & RaftEvent {
-  return basicEventTypes.has(event.type)
+  return raftEvents.has(event.type)
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Chooses the functions to show for a step: all that acted or, for a mistake, those that implement the broken rule. */
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import type { BrokenRule } from "../../raft/loader/rule-checker.ts"
-import { tableName } from "../../raft/scenes/function-tables.ts"
+import { stepName, tableName, type tables } from "../../raft/scenes/function-tables.ts"
 import type { LocatedFunctions } from "../../raft/scenes/locate-functions.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { serverStepAt } from "../trace/step.ts"
@@ -43,25 +43,29 @@ export function suspectsFor(
   const triggers = inProject.filter((part) => !handlers.includes(part))
 
   // A function that wrongly does nothing is not among those that have acted. Then only its table can be named.
-  if (isAmong(rulesOfGuards)) return [tableName("guards", project)]
-  const allTriggers = [tableName("triggers", project)]
+  const wholeTable = (table: (typeof tables)[number]): string => {
+    const hasNoSuchTable = stepName(project) in located && !(tableName(table, project) in located)
+    return hasNoSuchTable ? stepName(project) : tableName(table, project)
+  }
+
+  if (isAmong(rulesOfGuards)) return [wholeTable("guards")]
 
   if (project === 7 && rules.includes(10)) {
     // Who wins is decided by a handler and a trigger together.
-    return step.hasWon ? inProject : [...handlers, ...allTriggers]
+    return step.hasWon ? inProject : [...handlers, wholeTable("triggers")]
   }
 
   if (isAmong(rulesOfTriggers)) {
     const isAboutApplying = project === 6 && rules.some((rule) => rulesAboutApplying.includes(rule))
     const field = isAboutApplying ? "lastApplied" : "commitIndex"
     const isOmission = project === 6 && step.before[field] === step.after[field]
-    if (isOmission) return allTriggers
+    if (isOmission) return [wholeTable("triggers")]
     if (triggers.length > 0) return isAboutApplying || project === 7 ? triggers.slice(-1) : triggers.slice(0, 1)
   }
 
   if (project === 7 && eventType === "electionTimeout") return ["campaign", ...inProject]
   if (handlers.length > 0) return handlers
-  return inProject.length > 0 ? inProject : [tableName("handlers", project)]
+  return inProject.length > 0 ? inProject : [wholeTable("handlers")]
 }
 
 /** The type of the event that an action passes to `step`. It is also the name of that event's handlers. */

@@ -3,3 +3,6 @@ export const tables = ["guards", "handlers", "triggers"] as const
 
 export const tableName = (table: (typeof tables)[number], project: number): string =>
   `the ${table} of project ${project}`
+
+/** Stands in for a table in code that has none, such as a project in Python or Go. */
+export const stepName = (project: number): string => `the step of project ${project}`

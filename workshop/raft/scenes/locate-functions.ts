@@ -3,7 +3,7 @@ import { logStage, replicationStage, electionStage, raftStages, fullStage, type 
 import type { Location } from "../../lib/location.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { StudentCode, type Line } from "../../run/diagnosis/student-code.ts"
-import { tableName, tables } from "./function-tables.ts"
+import { stepName, tableName, tables } from "./function-tables.ts"
 
 export interface LocatedFunction extends Location {
   readonly project: number
@@ -35,6 +35,7 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
       }
 
       for (const name of new Set([...parts, ...helpers.keys()])) add(name, findLine(name, stage, code))
+      add(stepName(stage.n), code.findTopLevel("step", ""))
       for (const table of tables) {
         const firstLine = code.lines.find((line) => line.table === table)
         add(tableName(table, stage.n), firstLine)

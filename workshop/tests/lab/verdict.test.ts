@@ -126,10 +126,7 @@ function alter(raft: Raft, change: (stepped: ReturnType<Raft["step"]>, before: R
   return { ...raft, step: (node, event) => change(raft.step(node, event), node) as ReturnType<Raft["step"]> }
 }
 
-test.each([
-  { field: "commitIndex", suspects: ["the triggers of project 6"] },
-  { field: "lastApplied", suspects: ["the triggers of project 6"] },
-] as const)("a trigger that never changes $field is looked for among the triggers", ({ field, suspects }) => {
+test.each(["commitIndex", "lastApplied"] as const)("a %s that never changes is blamed on the triggers", (field) => {
   const lazy = alter(reference, ({ state, effects, because }, before) => ({
     state: { ...state, lastApplied: 0, [field]: before[field] },
     effects: effects.filter(({ type }) => type !== "apply"),
@@ -139,7 +136,10 @@ test.each([
   const { states } = new Run(lazy, 3).act("t1 V12 v21 A12 a21 p1 A12 a21")
   const { mistake } = findingsIn(states)
   if (mistake?.kind !== "rule") return expect.fail("no mistake was found")
-  expect(suspectsFor(mistake.broken, states, mistake.at, {})).toEqual(suspects)
+  expect(suspectsFor(mistake.broken, states, mistake.at, {})).toEqual(["the triggers of project 6"])
+
+  const inPython = { "the step of project 6": { project: 6, file: "consensus.py", line: 1 } }
+  expect(suspectsFor(mistake.broken, states, mistake.at, inPython)).toEqual(["the step of project 6"])
 })
 
 const request = { type: "RequestVote", from: "n1", to: "n2", term: 1, lastLogIndex: 0, lastLogTerm: 0 }
