@@ -2,10 +2,9 @@
 import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { isReplicating } from "../../../projects/11-the-rest-of-raft/given/progress.ts"
-import { server } from "../../raft/build.ts"
+import { server, raftEvents } from "../../raft/build.ts"
 import { changedFields, formatBriefly } from "../../raft/changes.ts"
 import type { ObservedStep } from "./configurations.ts"
-import { raftEvents } from "../../raft/build.ts"
 import { formatEvent, formatNode, hasDefaultVoters } from "../../raft/format.ts"
 
 /** Whether this event type also exists in projects 3 to 7. */
