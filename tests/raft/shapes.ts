@@ -4,9 +4,9 @@
  */
 import * as z from "zod"
 import { anything, promiseOf, returns } from "#suite"
-import { effect, natural, node } from "../../workshop/raft/loader/contract-shapes.ts"
+import { effect, natural, node } from "./contract-shapes.ts"
 
-export { entry, id, log, message, natural, node, stepResult } from "../../workshop/raft/loader/contract-shapes.ts"
+export { entry, id, log, message, natural, node, stepResult } from "./contract-shapes.ts"
 
 export const byteArray = z.instanceof(Uint8Array).describe("a Uint8Array")
 

@@ -31,7 +31,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { root, stateFolder } from "../../lib/root.ts"
 import { cachedBundle } from "../../lib/bundle-cache.js"
 import { isSandboxed, bundledByParent } from "../../run/messages.ts"
-import type { RuleChecker } from "./rule-checker.ts"
+import type { ResultShapes, RuleChecker } from "./rule-checker.ts"
 import type { Ticket, TicketName } from "./ticket.ts"
 import { evaluate, studentFrameOf } from "./evaluate.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
@@ -64,6 +64,7 @@ export const allEntries = [
   "testing",
   "simulation",
   "rules",
+  "shapes",
   "tickets",
   "ticketA",
   "crossing",
@@ -109,6 +110,7 @@ const entries: Readonly<Record<EntryName, EntryPoint>> = {
     external: [simulatedProject],
   },
   rules: { stages: [], text: `export { allBrokenRules } from ${JSON.stringify("./tests/raft/broken-rules.ts")}` },
+  shapes: { stages: [], text: `export * from ${JSON.stringify("./tests/raft/contract-shapes.ts")}` },
   tickets: { stages: [], text: `export * from ${JSON.stringify("./tests/09-simulation/tickets.ts")}` },
   ticketA: { stages: stagesOfWholeRaft, text: `export * from ${JSON.stringify("./tests/09-simulation/ticket-a.ts")}` },
   crossing: {
@@ -135,6 +137,7 @@ interface ExportsByEntry {
   readonly testing: ReferenceTesting
   readonly simulation: Simulation & Hunting
   readonly rules: RuleChecker
+  readonly shapes: ResultShapes
   readonly tickets: { readonly tickets: Readonly<Record<TicketName, Ticket>> }
   readonly ticketA: Raft
   readonly crossing: Omit<TrafficLight, "startController">
@@ -195,6 +198,11 @@ export const loadTickets = () => loadEntry(referenceSource, "tickets")
 /** Loads the suites' comparison of a step with the rules of the specs. A kit without suites does not have it. */
 export async function loadRuleChecker(): Promise<RuleChecker | undefined> {
   return kit?.suites === false ? undefined : await loadEntry(referenceSource, "rules")
+}
+
+/** Loads the shapes that the suites require of a step's result. A kit without suites does not have them. */
+export async function loadResultShapes(): Promise<ResultShapes | undefined> {
+  return kit?.suites === false ? undefined : await loadEntry(referenceSource, "shapes")
 }
 
 /** Evaluates a bundled Raft. */

@@ -1,4 +1,8 @@
-/** The types of `tests/raft/broken-rules.ts`, which is loaded as a bundle because a kit has it only in sealed form. */
+/**
+ * The types of `broken-rules.ts` and `contract-shapes.ts` in `tests/raft/`. They are loaded as bundles, because a kit
+ * has them only in sealed form.
+ */
+import type * as z from "zod"
 import type { Effect, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
 
 /** One call of `step`, with its arguments and its result. */
@@ -25,3 +29,5 @@ export interface RuleChecker {
   /** @param project  the project whose `step` was called: 5, 6 or 7 */
   allBrokenRules(step: ObservedStep, project: number): readonly BrokenRule[]
 }
+
+export type ResultShapes = Readonly<Record<"stepResult" | "fullStepResult" | "fullSendEffect", z.ZodType>>

@@ -12,7 +12,7 @@ import { findingsIn } from "../../lab/verdict/findings.ts"
 import { suspectsFor } from "../../lab/verdict/suspects.ts"
 import { describeMistake, describeViolation } from "../../lab/verdict/wording.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
-import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
+import { loadMutantRaft, loadRaft, loadResultShapes, loadTesting } from "../../raft/loader/loader.ts"
 import { withCheckedResults } from "../../raft/scenes/check-results.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
@@ -27,6 +27,7 @@ const counterexamples = z
   .record(z.string(), z.object({ servers: z.number(), actions: z.string() }))
   .parse(JSON.parse(readFileSync(new URL("counterexamples.json", import.meta.url), "utf8")))
 
+const shapes = (await loadResultShapes()) ?? expect.fail()
 const reference = await loadRaft(referenceSource)
 const testing = await loadTesting(referenceSource)
 
@@ -156,7 +157,7 @@ test.each([
     effects: [{ type: "send", message }],
   }))
 
-  const { states } = new Run(withCheckedResults(faulty), 3).act("t1")
+  const { states } = new Run(withCheckedResults(faulty, shapes), 3).act("t1")
   const violation = findingsIn(states).violation ?? expect.fail()
   expect(describeViolation(states, violation)).toBe("n1's step returns an invalid result.")
   expect(violation.what).toMatch(what)
@@ -168,7 +169,7 @@ const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((va
 test.each(variants)(
   "$stage.n $variant.id: a correct Raft is never told that it made a mistake",
   async ({ stage, variant }) => {
-    const raft = withCheckedResults(await loadMutantRaft(stage, variant))
+    const raft = withCheckedResults(await loadMutantRaft(stage, variant), shapes)
     const random = [3, 5].map((servers) => ({
       servers,
       actions: randomActions(new SceneReplayer(testing, raft), { servers, seed: servers, length: 120 }),

@@ -7,7 +7,7 @@ import * as z from "zod"
 export const natural = z.int().nonnegative()
 export const id = z.string()
 export const entry = z.object({ term: natural, command: z.json() })
-export const envelope = { from: id, to: id, term: natural }
+const envelope = { from: id, to: id, term: natural }
 
 export const message = z.discriminatedUnion("type", [
   z.object({
@@ -61,3 +61,14 @@ export const node = z.object({
  * field, and a solution need not use `compose`.
  */
 export const stepResult = z.object({ state: node, effects: z.array(effect) })
+
+const typesOfProject11 = ["InstallSnapshot", "InstallSnapshotResponse", "Confirm", "ConfirmResponse"] as const
+
+/** What the lab needs of project 11's results. That project has further effects, and further messages. */
+export const fullStepResult = z.object({ state: node, effects: z.array(z.object({ type: z.string() })) })
+export const fullSendEffect = z.object({
+  message: z.discriminatedUnion("type", [
+    ...message.options,
+    z.object({ type: z.enum(typesOfProject11), ...envelope }),
+  ]),
+})
