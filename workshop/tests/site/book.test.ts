@@ -137,7 +137,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
 
     await picture.getByRole("button", { name: "Start again" }).click()
     await picture.getByRole("link").click()
-    await page.locator("#board .in-flight", { hasText: /n1 to n3.*x=3/ }).waitFor()
+    await page.locator("#cluster .in-flight", { hasText: /n1 to n3.*x=3/ }).waitFor()
 
     await page.getByRole("link", { name: "Back to the text" }).click()
     await picture.waitFor()
@@ -167,7 +167,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
 
       await page.goto(addressOf("lab/index.html#scene=tour&step=39"))
       await page.getByText("step 39 of").waitFor()
-      expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5term 1")
+      expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5")
 
       await page.getByRole("button", { name: "in flight" }).click()
       await page.getByRole("button", { name: "Deliver: AppendEntries from n2 to n3" }).click()

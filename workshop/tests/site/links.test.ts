@@ -105,8 +105,11 @@ async function visit(path: string): Promise<Page> {
   const page = await context.newPage()
   await page.goto(base + path)
 
-  if (isStandalone(path)) await page.locator(".reveal.ready, #board *").first().waitFor({ state: "attached" })
-  else await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
+  if (isStandalone(path)) {
+    await page.locator(".reveal.ready, #board *, #cluster *").first().waitFor({ state: "attached" })
+  } else {
+    await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
+  }
 
   return page
 }
@@ -128,7 +131,7 @@ async function follow(link: Locator): Promise<Page> {
   await page.waitForURL((url) => fileAt(url.href) === file && url.hash === new URL(address).hash)
 
   const heading = /<h1 id="([^"]+)"/.exec(readFileSync(file, "utf8"))?.[1]
-  const content = page.locator(heading === undefined ? "#controls *, .reveal.ready" : `h1[id="${heading}"]`)
+  const content = page.locator(heading === undefined ? "#controls *, #cluster *, .reveal.ready" : `h1[id="${heading}"]`)
   const missing = page.getByText("PAGE NOT FOUND", { exact: true })
   await content.or(missing).first().waitFor({ state: "attached" })
 
