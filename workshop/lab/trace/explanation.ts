@@ -84,6 +84,7 @@ function remarksOn({ action, stepRecord, sceneAction }: ClusterState, step: Serv
 
   const onOutage = remarksOnOutages[sceneAction?.type ?? ""]
   if (onOutage !== undefined) return [onOutage]
+  if (sceneAction?.type === "repeat") return ["The client has sent this command before, but to Raft it is a new one."]
   if (action?.type === "drop") return ["The network may lose any message, and neither server is told."]
 
   const remarks = action?.type === "duplicate" ? ["A copy of the message stays in flight."] : []

@@ -253,7 +253,10 @@ function reasonsForCommit(leader: RaftNode): readonly Reason[] {
 
   const copies = `${nameCommand(entry.command)} is known to be on ${holdersOf(index).length} of ${voters.length} servers`
   if (onMajority <= commitIndex) return [reason(6, [1], `So far, ${copies}, and a majority is ${majorityOf(leader)}.`)]
-  if (entry.term === currentTerm) return [reason(6, [1], `Now ${copies}, a majority, and it is from ${id}'s own term.`)]
+  if (entry.term === currentTerm) {
+    const later = index < lastIndex(log) ? ` The next entry is known to be on only ${holdersOf(index + 1).length}.` : ""
+    return [reason(6, [1], `Now ${copies}, a majority, and it is from ${id}'s own term.${later}`)]
+  }
 
   const text = `A majority has ${nameCommand(entry.command)}, but that entry is from term ${entry.term}, and ${id} leads term ${currentTerm}. A leader counts only the copies of entries from its own term.`
   return [reason(6, [9], text)]

@@ -81,15 +81,19 @@ export function nameCommand(command: Json): string {
   if (command === null) return "a no-op entry"
   if (typeof command === "object" && "oldVoters" in command) return "a configuration entry"
 
+  // The suites make up commands such as x=2.1 from an entry's index and term. Its index is easier to find.
+  const madeUpFor = typeof command === "string" ? /^x=(\d+)\.\d+$/.exec(command)?.[1] : undefined
+  if (madeUpFor !== undefined) return `entry ${madeUpFor}`
+
   const isPlain = typeof command === "string" && /^[a-z][\w=.]*$/i.test(command)
   return isPlain ? command : truncate(JSON.stringify(command), maxCommandLength)
 }
 
-/** Names entries by their commands, as in "x=1 and x=2", or counts them if there are many. */
+/** Names entries by their commands, as in "x=1 and x=2", or counts them if there are many or some are alike. */
 export function formatEntries(entries: readonly Entry[]): string {
-  return entries.length > maxNamedEntries
-    ? `${entries.length} entries`
-    : formatList(entries.map(({ command }) => nameCommand(command)))
+  const names = entries.map(({ command }) => nameCommand(command))
+  const areDistinct = new Set(names).size === names.length
+  return areDistinct && names.length <= maxNamedEntries ? formatList(names) : `${entries.length} entries`
 }
 
 /**

@@ -161,14 +161,19 @@ export function describeViolation(states: readonly ClusterState[], violation: Vi
   const { target, index, missing } = first ?? {}
   if (index === undefined) return `“${property}” does not hold.`
 
+  // A command that was sent twice doesn't identify an entry.
+  const commands = states.slice(0, at).flatMap(({ action }) => (action?.type === "propose" ? [action.command] : []))
+  const name = (label: string | undefined) =>
+    commands.filter((command) => command === label).length > 1 ? `entry ${index}` : label
+
   const sentences: Readonly<Record<string, string>> = {
-    "Leader Append-Only": `The leader ${target} deletes ${missing?.label}.`,
+    "Leader Append-Only": `The leader ${target} deletes ${name(missing?.label)}.`,
     "Log Matching": `${target} and ${second?.target} share an entry, but differ at index ${index}.`,
-    "Leader Completeness": `${target} leads without ${missing?.label}, which was committed.`,
+    "Leader Completeness": `${target} leads without ${name(missing?.label)}, which was committed.`,
     "State Machine Safety": `Servers apply different entries at index ${index}.`,
-    [freshReads.name]: `${target} answers a read without ${missing?.label}.`,
+    [freshReads.name]: `${target} answers a read without ${name(missing?.label)}.`,
     [countedCopies]: second
-      ? `${target} wrongly believes that ${second.target} has ${second.missing?.label}.`
+      ? `${target} wrongly believes that ${second.target} has ${name(second.missing?.label)}.`
       : `${target}'s matchIndex points beyond its own log.`,
   }
   return sentences[property] ?? `“${property}” does not hold.`

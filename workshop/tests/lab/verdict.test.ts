@@ -122,6 +122,15 @@ test.each([
   expect(suspectsFor(mistake.broken, states, mistake.at, {})).toEqual(expected.suspects)
 })
 
+test("if the client has sent a command twice, its entry is named by its index", async () => {
+  const raft = await loadBug("log-conflict-keeps-tail")
+  const { states } = new Run(raft, 3).act("t2 V23 v32 A21 t1 p2 p2 p2 V13 v31 p1 A13 r1 A12 a21 t3 V32 v23")
+
+  const violation = findingsIn(states).violation ?? expect.fail()
+  expect(describeViolation(states, violation)).toBe("n3 leads without entry 2, which was committed.")
+  expect(explainStep(states, 15).headline).toBe("n1 commits 2 entries.")
+})
+
 /** The reference Raft, except that `change` alters what each step returns. */
 function alter(raft: Raft, change: (stepped: ReturnType<Raft["step"]>, before: RaftNode) => unknown): Raft {
   return { ...raft, step: (node, event) => change(raft.step(node, event), node) as ReturnType<Raft["step"]> }

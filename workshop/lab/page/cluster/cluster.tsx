@@ -1,7 +1,6 @@
 /** The lab's board, with the client's line above it and the controls that lie on its rows. */
 import { useState } from "preact/hooks"
 import { isNewProposal } from "../../../raft/scenes/scene-action.ts"
-import { commandName } from "../../../raft/scenes/scene.ts"
 import { Board, Indexes } from "../../../web/board/board.tsx"
 import { badgeX } from "../../../web/board/draw-row.ts"
 import { timersIn, type Timers } from "../../free-play/timers.ts"
@@ -67,11 +66,7 @@ function Client({ view, session }: LabProps) {
   const { replay, at, now, mode } = view
   const writes = writesIn(replay.states.slice(0, at + 1))
   if (mode === "test") {
-    const hasMadeUpCommands = now.nodes.some(({ log }) => /^x=\d+\.\d+$/.test(commandName(log.entries[0]?.command)))
-    const text = hasMadeUpCommands
-      ? "The tests call the command in entry 2, from term 1, x=2.1."
-      : "The test sends every message and command."
-    return <div class="client soft">{text}</div>
+    return <div class="client soft">The test sends every message, and makes up the commands.</div>
   }
 
   const command = `x=${replay.actions.slice(0, at).filter(isNewProposal).length + 1}`
