@@ -9,7 +9,6 @@ import { formatMoves, parseMoves, renamingsOf, type Move } from "../game/moves.t
 import { offeredMoves } from "../game/offers.ts"
 import { play, type PlayedMove } from "../game/play.ts"
 import type { GameState } from "../game/game-state.ts"
-import { majorityOf } from "../game/reasons.ts"
 import { solve, type Puzzle } from "../game/solve.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
@@ -17,6 +16,7 @@ import { randomHistory, serverIds } from "./history.ts"
 import type { BreakQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { isSame } from "../lib/is-same.ts"
+import { majorityOf } from "../raft/scenes/replay.ts"
 
 export function puzzleForFlaw(flaw: Flaw, examRafts: ExamRafts): Puzzle {
   return {

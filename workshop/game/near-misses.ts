@@ -3,12 +3,11 @@
  * finds near misses, and explains why they are not wins.
  */
 import { formatList } from "../lib/text/list.ts"
-import { entryAt } from "../raft/scenes/replay.ts"
+import { entryAt, majorityOf } from "../raft/scenes/replay.ts"
 import { anyHarmIn, harmIn, hasWrite, leadersIn, type Goal } from "./harm.ts"
 import type { PlayedMove } from "./play.ts"
 import type { Sentence } from "./narration.ts"
 import { writesIn, type GameState } from "./game-state.ts"
-import { majorityOf } from "./reasons.ts"
 
 /**
  * Returns sentences about the near misses that a move has caused. Those that existed before the move have been

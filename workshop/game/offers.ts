@@ -2,9 +2,9 @@
  * The moves that a player can choose from. The page shows exactly these, and a level's shortest win uses only these.
  */
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import { majorityOf } from "../raft/scenes/replay.ts"
 import { holdsMessage, moveTypeOf, type Move, type MoveType } from "./moves.ts"
 import type { GameState } from "./game-state.ts"
-import { majorityOf } from "./reasons.ts"
 
 export function offeredMoves({ nodes, held }: GameState, moveTypes: readonly MoveType[]): readonly Move[] {
   const possible = nodes.flatMap((node) =>

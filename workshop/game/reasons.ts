@@ -6,9 +6,7 @@ import type { Entry, Index, RaftNode } from "../../projects/03-planning/contract
 import { hasProject11 } from "../raft/scenes/reads.ts"
 import { entryName, refusalReasonOf } from "../raft/scenes/replies.ts"
 import type { AnyMessage } from "../raft/scenes/scene.ts"
-
-/** The number of votes or copies that make a majority. */
-export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1
+import { majorityOf } from "../raft/scenes/replay.ts"
 
 /**
  * Says why `node` refuses a request, in a clause such as `n2 refuses to vote: …`. Returns `null` if it only lacks the

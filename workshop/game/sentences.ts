@@ -5,18 +5,11 @@
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { commonPrefixLength } from "../lib/common-prefix.ts"
-import { entryAt } from "../raft/scenes/replay.ts"
+import { entryAt, majorityOf } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
 import type { MoveFailure, PlayedMove, Step } from "./play.ts"
 import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type GameState } from "./game-state.ts"
-import {
-  copiesOf,
-  describeRefusal,
-  describeUncounted,
-  describeUnsaved,
-  describeWaiting,
-  majorityOf,
-} from "./reasons.ts"
+import { copiesOf, describeRefusal, describeUncounted, describeUnsaved, describeWaiting } from "./reasons.ts"
 import { describeMismatch, entryNames } from "../raft/scenes/replies.ts"
 
 /**

@@ -1,10 +1,10 @@
 /** Turns the recorded run of a test into the states of a replay, so that the lab shows both in the same way. */
-import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
+import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import type { BrokenRule, RuleChecker } from "../raft/loader/rule-checker.ts"
 import { checkStep } from "../raft/scenes/check-step.ts"
 import { noOutages } from "../raft/scenes/outages.ts"
-import { emptyStepRecord, type ClusterState } from "../raft/scenes/replay.ts"
+import { emptyStepRecord, withNode, type ClusterState } from "../raft/scenes/replay.ts"
 import type { StepOfCode, StepOfTest, TestRun } from "./test-run.ts"
 
 /** Returns for each step the rule that it breaks. */
@@ -31,9 +31,6 @@ export function statesOfTest(run: TestRun, brokenRules: readonly (BrokenRule | n
   }
   return states
 }
-
-const withNode = (nodes: readonly RaftNode[], changed: RaftNode | null): readonly RaftNode[] =>
-  nodes.map((node) => (node.id === changed?.id ? changed : node))
 
 function afterCode({ nodes, outages }: ClusterState, step: StepOfCode, brokenRule: BrokenRule | null): ClusterState {
   const { server, event, after, effects, because } = step

@@ -2,7 +2,7 @@
 import { createQueue } from "../../lib/concurrency.ts"
 import { isSame } from "../../lib/is-same.ts"
 import { countSharedActions, parseActions } from "../../raft/scenes/notation.ts"
-import { outagesAfter } from "../../raft/scenes/outages.ts"
+import { isOutage, outagesAfter } from "../../raft/scenes/outages.ts"
 import type { SceneAction } from "../../raft/scenes/scene-action.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import type { SearchResult } from "../../raft/scenes/search-again.ts"
@@ -14,6 +14,7 @@ import { firstDifference } from "../replay-difference.ts"
 import { isError } from "../verdict/findings.ts"
 import { emptyReplay, fetchReplay, fetchSearch, fetchTestRun, type FetchedReplay } from "./fetch-replay.ts"
 import { firstWrongStep, modeOf, notesOf, quizOf, type LabState, type LabView } from "./lab-state.ts"
+import { fixedStep, isSameRaft, stepAfterRerun } from "./rerun.ts"
 import { isStop, maxStepsPerPlay, pauseAfterStep, prefersReducedMotion } from "./playback.ts"
 
 /** The part of a session that survives a reload. */
@@ -134,33 +135,19 @@ export class LabSession {
     }
   }
 
-  /**
-   * Runs the same actions again, after a save or on another Raft. If the run now goes wrong or departs from the notes
-   * at another step, the page moves there.
-   */
+  /** Runs the same actions again, after a save or on another Raft. */
   async rerun(raft = this.#state.raft): Promise<void> {
     await this.#enqueue(async () => {
       const before = this.#state
       this.#update({ raft })
       await this.#load(this.#source)
 
-      const { replay, departure, at } = this.#state
-      const wasWrong = firstWrongStep(before.replay)
-      const wrong = firstWrongStep(replay)
+      const after = this.#state
+      const at = before.replay === emptyReplay ? this.#openingStep() : stepAfterRerun(before, after)
+      if (at !== after.at) this.#interrupt()
 
-      // A run that is safe because the reference has taken over says nothing about a fix.
-      const isSameRaft =
-        raft === before.raft && replay.label === before.replay.label && replay.fallbacks === before.replay.fallbacks
-      const fixed = wrong || !isSameRaft ? null : (wasWrong ?? before.fixed)
-      const search = isSameRaft && replay.saves === before.replay.saves ? this.#state.search : null
-
-      let target = at
-      if (before.replay === emptyReplay) target = this.#openingStep()
-      else if (wrong?.at !== wasWrong?.at) target = (wrong ?? wasWrong)?.at ?? at
-      else if (departure !== before.departure) target = departure ?? at
-
-      if (target !== at) this.#interrupt()
-      this.set({ at: target, fixed, search })
+      const isSameCode = isSameRaft(before, after) && after.replay.saves === before.replay.saves
+      this.set({ at, fixed: fixedStep(before, after), search: isSameCode ? after.search : null })
     })
 
     const hasNotStarted = this.#source.length === 0 && this.#state.problem === null
@@ -203,8 +190,7 @@ export class LabSession {
       await this.#append(action)
 
       const { at } = this.#state
-      const asksFirst = this.#state.isPredicting && questionAt(quizOf(this.#state), at) !== null
-      this.set({ at: asksFirst ? at : at + 1 })
+      this.set({ at: asksBeforeNextStep(this.#state, at) ? at : at + 1 })
     })
   }
 
@@ -282,8 +268,7 @@ export class LabSession {
       if (!action) return "idle"
 
       await this.#append(action)
-      const asksFirst = this.#state.isPredicting && questionAt(quizOf(this.#state), at) !== null
-      if (asksFirst || this.#state.problem !== null) return "paused"
+      if (asksBeforeNextStep(this.#state, at) || this.#state.problem !== null) return "paused"
     }
 
     if (isWanted()) this.#update({ at: at + 1 })
@@ -345,11 +330,15 @@ export class LabSession {
   }
 }
 
+/** Whether the reader has chosen "Ask me first", and the step after `at` has a reply to predict. */
+function asksBeforeNextStep(state: LabState, at: number): boolean {
+  return state.isPredicting && questionAt(quizOf(state), at) !== null
+}
+
 /** Whether an action only repeats an outage, as the second half of a double click does. */
 function isInForce(action: SceneAction, { replay, at }: LabState): boolean {
   const outages = replay.states[at]?.outages
-  const isOutage = ["stop", "start", "partition", "reconnect"].includes(action.type)
-  return isOutage && outages !== undefined && isSame(outagesAfter(outages, action), outages)
+  return isOutage(action) && outages !== undefined && isSame(outagesAfter(outages, action), outages)
 }
 
 /** The properties of most components: what to show, and where to send what the reader does. */

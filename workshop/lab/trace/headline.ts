@@ -4,8 +4,9 @@ import { formatList } from "../../lib/text/list.ts"
 import { choiceIn } from "../../raft/program/program-node.ts"
 import { describeRead } from "../../raft/scenes/reads.ts"
 import { serverOf, type ClusterState } from "../../raft/scenes/replay.ts"
-import { requestOf, type SceneAction } from "../../raft/scenes/scene-action.ts"
+import { requestOf, type OutageAction } from "../../raft/scenes/scene-action.ts"
 import { isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
+import { isOutage } from "../../raft/scenes/outages.ts"
 import { formatEntries, messageName, nameCommand, serverStepAt, type ServerStep } from "./step.ts"
 
 export function describeStep(states: readonly ClusterState[], at: number): string {
@@ -14,8 +15,7 @@ export function describeStep(states: readonly ClusterState[], at: number): strin
   if (testAction !== undefined) return `${testAction}.`
   if (!stepRecord.possible) return "Nothing happens."
 
-  const outage = sceneAction && describeOutage(sceneAction)
-  if (outage) return outage
+  if (sceneAction && isOutage(sceneAction)) return describeOutage(sceneAction)
   if (!action) return "Nothing happens."
   if (action.type === "drop") {
     return `${action.message.from}'s ${messageName(action.message)} to ${action.message.to} is lost.`
@@ -39,12 +39,17 @@ function describeStart(state: ClusterState | undefined): string {
   return isNew ? "The servers start as followers, with empty logs." : "The servers begin in the states that are shown."
 }
 
-export function describeOutage(action: SceneAction): string | undefined {
-  if (action.type === "stop") return `${action.server} stops.`
-  if (action.type === "start") return `${action.server} starts again.`
-  if (action.type === "partition") return `A network partition cuts off ${action.server}.`
-  if (action.type === "reconnect") return `${action.server} is reconnected.`
-  return undefined
+function describeOutage({ type, server }: OutageAction): string {
+  switch (type) {
+    case "stop":
+      return `${server} stops.`
+    case "start":
+      return `${server} starts again.`
+    case "partition":
+      return `A network partition cuts off ${server}.`
+    case "reconnect":
+      return `${server} is reconnected.`
+  }
 }
 
 /** What the step has changed, and how the server has replied. Each clause has the server as its subject. */

@@ -14,7 +14,7 @@ import type { Action } from "../../../projects/08-testing/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { ruleForMerging } from "../../raft/scenes/check-step.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
-import { entryAt, lastIndex, lastTerm } from "../../raft/scenes/replay.ts"
+import { entryAt, lastIndex, lastTerm, majorityOf } from "../../raft/scenes/replay.ts"
 import { expectedReply, refusalReasonOf } from "../../raft/scenes/replies.ts"
 import { requestOf } from "../../raft/scenes/scene-action.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
@@ -150,8 +150,6 @@ function reasonForVote(request: RequestVote, node: RaftNode): Reason {
   const vote = `${node.id} has voted for nobody else in term ${request.term}, so it must vote and set votedFor`
   return reason(7, [14, aboutLogs], `${why.replace(/^its/, `${node.id}'s`)}. ${vote}.`)
 }
-
-const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1
 
 function reasonForCounting({ from, voteGranted }: RequestVoteResponse, node: RaftNode): Reason {
   const { id, role, votesGranted, voters, oldVoters } = node

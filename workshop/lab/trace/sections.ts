@@ -4,8 +4,9 @@
  */
 import type { Entry } from "../../../projects/03-planning/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
+import { isOutage } from "../../raft/scenes/outages.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
-import { describeOutage, describeStep } from "./headline.ts"
+import { describeStep } from "./headline.ts"
 import { formatEntries, serverStepAt, type ServerStep } from "./step.ts"
 
 /** The steps from `first` to `last`. */
@@ -17,8 +18,7 @@ export interface Section {
 /** Whether something was done to the cluster from outside: a crash, an outage, or a change that a test has made. */
 function isFault(state: ClusterState | undefined): boolean {
   const { action, sceneAction, testAction } = state ?? {}
-  const isOutage = sceneAction !== undefined && describeOutage(sceneAction) !== undefined
-  return isOutage || action?.type === "crash" || testAction !== undefined
+  return (sceneAction !== undefined && isOutage(sceneAction)) || action?.type === "crash" || testAction !== undefined
 }
 
 /** Whether a step ends a section: it has a new leader, a new command, a leader's commit or a fault. */

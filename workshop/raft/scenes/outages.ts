@@ -3,7 +3,7 @@
  * messages, so a scene adds this: as long as an outage lasts, every message to or from that server is lost.
  */
 import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
-import type { SceneAction } from "./scene-action.ts"
+import type { OutageAction, SceneAction } from "./scene-action.ts"
 
 export interface Outages {
   readonly stopped: readonly ServerId[]
@@ -13,17 +13,25 @@ export interface Outages {
 
 export const noOutages: Outages = { stopped: [], partitioned: [] }
 
+export const isOutage = (action: SceneAction): action is OutageAction =>
+  ["stop", "start", "partition", "reconnect"].includes(action.type)
+
 export function outagesAfter(outages: Outages, action: SceneAction): Outages {
-  if (!("server" in action)) return outages
+  if (!isOutage(action)) return outages
 
   const withServer = (ids: readonly ServerId[]) => [...new Set([...ids, action.server])]
   const withoutServer = (ids: readonly ServerId[]) => ids.filter((id) => id !== action.server)
 
-  if (action.type === "stop") return { ...outages, stopped: withServer(outages.stopped) }
-  if (action.type === "start") return { ...outages, stopped: withoutServer(outages.stopped) }
-  if (action.type === "partition") return { ...outages, partitioned: withServer(outages.partitioned) }
-  if (action.type === "reconnect") return { ...outages, partitioned: withoutServer(outages.partitioned) }
-  return outages
+  switch (action.type) {
+    case "stop":
+      return { ...outages, stopped: withServer(outages.stopped) }
+    case "start":
+      return { ...outages, stopped: withoutServer(outages.stopped) }
+    case "partition":
+      return { ...outages, partitioned: withServer(outages.partitioned) }
+    case "reconnect":
+      return { ...outages, partitioned: withoutServer(outages.partitioned) }
+  }
 }
 
 export const isReachable = (id: ServerId, { stopped, partitioned }: Outages): boolean =>

@@ -91,7 +91,7 @@ export function statesFromRecords(
   for (const [at, stepRecord] of stepRecords.entries()) {
     const sceneAction = actions[at]
     const action = stepRecord.possible ? resolveAction(actions, at, { nodes, inFlight }) : null
-    nodes = nodes.map((node) => (node.id === stepRecord.after?.id ? stepRecord.after : node))
+    nodes = withNode(nodes, stepRecord.after)
     if (sceneAction && stepRecord.possible) outages = outagesAfter(outages, sceneAction)
 
     const remaining = inFlight.filter((_, i) => i !== stepRecord.removed)
@@ -125,3 +125,9 @@ export const lastIndex = ({ base, entries }: Log): number => base.index + entrie
 export const entryAt = ({ base, entries }: Log, index: number): Entry | undefined => entries[index - base.index - 1]
 
 export const lastTerm = ({ base, entries }: Log): number => (entries.at(-1) ?? base).term
+
+/** The number of votes or copies that make a majority. */
+export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1
+
+export const withNode = (nodes: readonly RaftNode[], changed: RaftNode | null): readonly RaftNode[] =>
+  nodes.map((node) => (node.id === changed?.id ? changed : node))
