@@ -1,8 +1,7 @@
 // In project 8, students write tests of their own. These tests run them on correct Rafts, and on Rafts with a planted
 // bug (mutation testing). The *catalogue*, `projects/08-testing/CATALOGUE.md`, lists the bugs that students are told
 // about. `perProject` computes a value once for each project.
-import { test, fail, group, holds, perProject } from "#suite"
-import { cpuTime } from "../../workshop/suite/watchdog.ts"
+import { cpuTime, test, fail, group, holds, perProject } from "#suite"
 import {
   runTestsOn,
   findFalsePositive,

@@ -2,8 +2,8 @@
  * Describes what a step did: the fields that it changed, and its effects. This works on any kind of state, so it also
  * shows the fields that a chapter of project 11 adds, and those that a student has added.
  */
-import { isDeepStrictEqual, types } from "node:util"
 import { showOnOneLine } from "#suite"
+import { isDeepStrictEqual, types } from "#host/values"
 import * as shapes from "./shapes.ts"
 import { termsOf } from "./reference.ts"
 

@@ -3,8 +3,8 @@
  * `campaign` is recorded by the wrapper `recorded`, so a test need not do anything. The clusters and the tables also
  * say where a run begins, and what they do to its servers. `workshop/suite/runs.ts` chooses the run to show.
  */
-import { isDeepStrictEqual } from "node:util"
 import type * as z from "zod"
+import { isDeepStrictEqual } from "#host/values"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { RecordedRun, StepOfCode, StepOfTest } from "../../workshop/lab/test-run.ts"
 import { fieldOf } from "../../workshop/suite/field-of.ts"

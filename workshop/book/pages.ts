@@ -12,6 +12,9 @@ import { parseDocument, type Document } from "./markdown.ts"
  */
 export const sourceFolder = "docs/source/"
 
+/** The page about the editor in the browser. A book that has this page links to the editor, and a kit's has neither. */
+export const editorGuide = "docs/learn/browser.md"
+
 /** Returns the repository's Markdown documents. */
 export function documents(base = root): readonly Document[] {
   return [...readdirSync(base).toSorted(), ...filesIn("docs", base), ...filesIn("projects", base)]

@@ -1,6 +1,6 @@
 /**
- * The local HTTP server for the book. It also serves the lab and the game in the folder `lab/`, as the public website
- * does.
+ * The local HTTP server for the book. It also serves the lab and the game in the folder `lab/`, and the editor, as the
+ * public website does.
  */
 import { setTimeout as wait } from "node:timers/promises"
 import type { ComponentChildren } from "preact"
@@ -15,6 +15,7 @@ import { formatDocument, Styles } from "../web/document.tsx"
 import type { FindFile, ListenOptions } from "../web/http-server.ts"
 import { sharedFile, standaloneStyles } from "../web/page-files.ts"
 import { currentBook, type Book } from "./build.ts"
+import { findInEditor } from "./editor.ts"
 
 /**
  * Serves the book, the lab and the game.
@@ -27,6 +28,7 @@ export async function serveCourse(after: After, listenOptions: ListenOptions, la
 
   const find: FindFile = async (path) => {
     if (path.startsWith("lab/")) return await findBesideLab(path.slice("lab/".length))
+    if (path.startsWith("editor/")) return await findInEditor(path)
 
     const deck = /^slides\/([\w-]+)\.html$/.exec(path)?.[1]
     if (deck !== undefined) {

@@ -2,8 +2,7 @@
  * Recognizes a project's pages that are from an earlier release. `update` keeps a page on which a student has made
  * notes, but the tools cannot read such a page, and its rules may have other numbers. They use the original instead.
  */
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
+import { exists, join, readText } from "#host/files"
 import { root } from "../lib/root.ts"
 import { skeletonOf } from "./skeletons.ts"
 
@@ -16,7 +15,7 @@ export function isOutdatedPage(path: string, text: string): boolean {
 }
 
 const readOrEmpty = (path: string): string =>
-  existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n") : ""
+  exists(join(root, path)) ? readText(join(root, path)).replaceAll("\r\n", "\n") : ""
 
 /** Reads a page, or the course's own version if the page is outdated. */
 export function readCurrentPage(path: string): string {

@@ -2,9 +2,7 @@
  * A route is an order in which a student takes the projects. This file defines the routes, stores the student's choice,
  * and works out which projects they have skipped.
  */
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
-import { writeAtomically } from "../lib/files.ts"
+import { exists, join, readText, writeAtomically } from "#host/files"
 import { isInAnotherLanguage } from "./project-files.ts"
 import { changedFiles } from "./skeletons.ts"
 import { fullStage, stages, stagesOf, raftStages, type Stage } from "./stages.ts"
@@ -41,7 +39,7 @@ export const routeFile = {
 /** The route that the student has chosen, if any. */
 export function chosenRoute(): Route | undefined {
   const file = join(root, routeFile.path)
-  const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n") : []
+  const lines = exists(file) ? readText(file).split("\n") : []
   return lines.map((line) => line.trim()).find(isRoute)
 }
 

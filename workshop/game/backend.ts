@@ -2,8 +2,8 @@
  * The game's part of the local HTTP backend: the page's files, and the handlers of its requests. `lab/lab-server.ts`
  * serves both.
  */
-import { join } from "node:path"
 import * as z from "zod"
+import { join } from "#host/files"
 import { stages } from "../course/stages.ts"
 import type { Files } from "../lib/files.ts"
 import { memoize } from "../lib/memoize.ts"
@@ -25,10 +25,10 @@ import type { OtherPages } from "../lab/lab-server.ts"
 export interface GameData {
   /** Whether the page is on the static website. That has no backend, so Raft runs in the browser. */
   readonly isStaticSite: boolean
+  /** Whether the static website has the editor. A class's site does not. */
+  readonly hasEditor?: boolean
   /** Whether the student had not started any project when the backend was started. */
   readonly isNewcomer?: boolean
-  /** The commands that clone the course's repository, if its URL is known. */
-  readonly cloneCommands?: readonly string[]
   /** The names of the projects' folders, in order. */
   readonly projects: readonly string[]
 }
@@ -66,14 +66,15 @@ export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
  * it gets no files.
  */
 export async function gameBackend(): Promise<OtherPages> {
-  const handle: OtherPages["handle"] = (request) => {
-    const parsed = gameRequest.safeParse(request)
-    return parsed.success ? handleInBackend(parsed.data) : undefined
-  }
-
   const hasRafts = changedRafts().length > 0
   const files = hasRafts ? await gameFiles({ isStaticSite: false, isNewcomer: hasStartedNothing() }) : new Map()
-  return { files, handle }
+  return { files, handle: answerGame }
+}
+
+/** @returns `undefined` if the request is not the game's */
+export function answerGame(request: unknown): Promise<unknown> | undefined {
+  const parsed = gameRequest.safeParse(request)
+  return parsed.success ? handleInBackend(parsed.data) : undefined
 }
 
 const gameRequest = z.object({

@@ -1,4 +1,5 @@
 /** Runs clean-up functions when some work ends, whether it returns, throws or is interrupted by a signal. */
+import { beforeInterrupt } from "#host/terminal"
 
 /**
  * Registers a function that cleans up, for example by stopping a server. These functions run in reverse order of
@@ -6,12 +7,10 @@
  */
 export type After = (cleanup: () => unknown) => void
 
-/** The exit code after each signal. By the shell's convention, it is 128 plus the signal's number. */
-const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
-
 /** The clean-up function for each active call to `withCleanUp`. Calls can be nested. */
 const running: (() => Promise<void>)[] = []
 let interrupted = false
+let stopListening: (() => void) | undefined
 
 /** Whether the process was told to exit. If so, its servers are expected to exit as well. */
 export function isInterrupted(): boolean {
@@ -27,7 +26,7 @@ export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promis
   let cleaningUp: Promise<void> | undefined
   const cleanup = (): Promise<void> => (cleaningUp ??= runCleanups(cleanups))
 
-  if (running.length === 0) switchSignalHandlers("on")
+  if (running.length === 0) stopListening = beforeInterrupt(cleanUpAll)
   running.push(cleanup)
 
   try {
@@ -42,20 +41,13 @@ export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promis
     if (interrupted) await new Promise(() => undefined)
 
     running.splice(running.indexOf(cleanup), 1)
-    if (running.length === 0) switchSignalHandlers("off")
+    if (running.length === 0) stopListening?.()
   }
 }
 
-function switchSignalHandlers(how: "on" | "off"): void {
-  for (const signal of ["SIGHUP", "SIGINT", "SIGTERM"] as const) process[how](signal, cleanUpAndExit)
-}
-
-function cleanUpAndExit(signal: keyof typeof exitCodes): void {
+async function cleanUpAll(): Promise<void> {
   interrupted = true
-  void (async () => {
-    for (const cleanup of running.toReversed()) await cleanup()
-    process.exit(exitCodes[signal])
-  })()
+  for (const cleanup of running.toReversed()) await cleanup()
 }
 
 async function runCleanups(cleanups: (() => unknown)[]): Promise<void> {

@@ -9,19 +9,25 @@
  *
  * ADR 9 has the reasons.
  */
-import { join } from "node:path"
+import { join } from "#host/files"
 import { isOptional } from "../course/required.ts"
 import { isInAnotherLanguage } from "../course/project-files.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import type { Build, Builds, TestInfo, Failure, MixedBuild } from "../suite/protocol.ts"
-import { bundleProject, toLoadFailure, type BundleOptions } from "./bundle.ts"
+import { toLoadFailure, type BundleOptions } from "./bundle.ts"
 import type { CodeSource } from "./code-source.ts"
 import { mayFallBack, type Fallback } from "./compile/fallbacks.ts"
 import { optionalPartsOf, type OptionalPart } from "./compile/optional-parts.ts"
 import { StudentFiles } from "./compile/student-files.ts"
+import type { BundleProject } from "./suite-host.ts"
 import { formatNumbered } from "../lib/text/list.ts"
 import { exerciseTestedBy, exerciseIn, moduleNameOf, type Exercise } from "../course/exercises.ts"
+
+interface TestBundleOptions extends BundleOptions {
+  /** Makes one bundle. */
+  readonly bundler: BundleProject
+}
 
 type Tests = readonly Pick<TestInfo, "id" | "rules">[]
 
@@ -35,9 +41,9 @@ export async function bundleForTests(
   source: CodeSource,
   tests: Tests | Promise<Tests>,
   outputFolder: string,
-  options: BundleOptions,
+  options: TestBundleOptions,
 ): Promise<Builds> {
-  const { fallbacks, ...usualBuild } = await bundleProject(stage, source, outputFolder, options)
+  const { fallbacks, ...usualBuild } = await options.bundler(stage, source, outputFolder, options)
   const byTest: Record<string, MixedBuild | Failure> = {}
 
   const exercise = exerciseIn(stage)
@@ -88,7 +94,7 @@ async function bundleExercise(
   exercise: Exercise,
   source: CodeSource,
   outputFolder: string,
-  options: BundleOptions,
+  options: TestBundleOptions,
 ): Promise<Build | Failure> {
   const { stage, group, isRequired } = exercise
   const parts = source.fallbackScope === stage.n ? await finishedParts(stage, source) : []
@@ -106,7 +112,7 @@ async function bundleExercise(
  * Returns a function that bundles the project with a choice of parts, once for each choice. It takes the files in which
  * nothing falls back to the reference solution, and the files whose optional parts always do.
  */
-function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: BundleOptions) {
+function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: TestBundleOptions) {
   const builds = new Map<string, Build | Failure>()
 
   return async (noFallbackIn: readonly string[], filesFromReference: readonly string[]): Promise<Build | Failure> => {
@@ -120,7 +126,7 @@ function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: stri
       noFallbackIn,
       forcedFallbacks: [...(source.forcedFallbacks ?? []), ...referencePaths],
     }
-    const bundling = bundleProject(stage, mixed, join(outputFolder, String(builds.size)), options)
+    const bundling = options.bundler(stage, mixed, join(outputFolder, String(builds.size)), options)
     const build = await bundling.then(({ module, server }) => ({ module, server }), toLoadFailure)
 
     builds.set(key, build)

@@ -1,6 +1,6 @@
 /** Sets up a project in Python or Go. Its TypeScript files then only forward calls to the student's program. */
-import { cpSync, readFileSync } from "node:fs"
-import { basename, join } from "node:path"
+import { cpSync } from "node:fs"
+import { basename, join, readText } from "#host/files"
 import { filesIn } from "../lib/files.ts"
 import { languageOf } from "../course/project-files.ts"
 import { readSkeletons, type Skeletons } from "../course/skeletons.ts"
@@ -66,7 +66,7 @@ export function skeletonIn(language: string | undefined, stage: Stage): Skeleton
   const server = `${path}/server.ts`
   const files = {
     ...shipped,
-    [studentFile]: readFileSync(join(root, studentFile.replace("projects", templates)), "utf8"),
+    [studentFile]: readText(join(root, studentFile.replace("projects", templates))),
   }
 
   // In projects 1 and 10, only the server is in the other language. In project 10, it is a standalone program that the

@@ -3,8 +3,7 @@
  * no `bugs.diff` or `variants.diff`. Instead, one of its sealed files (see `course/sealed/seal.ts`) has a bundled Raft
  * for each mutant, and each project's list of mutants under the project's name.
  */
-import { existsSync, readFileSync } from "node:fs"
-import { dirname, join } from "node:path"
+import { dirname, exists, join, readBytes, readText } from "#host/files"
 import { filesIn } from "../lib/files.ts"
 import { kit, sealedPath } from "../course/sealed/kit-info.ts"
 import { unseal, type Texts } from "../course/sealed/seal.ts"
@@ -26,12 +25,12 @@ let unsealed: Texts | undefined
 export function sealedBundle(name: string): string | undefined {
   if (!unsealed) {
     const file = join(root, sealedPath.rafts)
-    unsealed = existsSync(file) ? unseal(readFileSync(file)) : {}
+    unsealed = exists(file) ? unseal(readBytes(file)) : {}
   }
   return unsealed[name]
 }
 
-interface Mutants {
+export interface Mutants {
   readonly bugs: readonly Bug[]
   readonly variants: readonly Variant[]
 }
@@ -55,7 +54,7 @@ export function loadMutants(stage: Stage): Mutants {
 }
 
 function readDiffs(stage: Stage, kind: keyof Mutants): readonly Bug[] {
-  const textOf = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8")
+  const textOf = (...path: readonly string[]): string => readText(join(root, ...path))
   const diffs = filesIn(folder("tests", stage)).filter((path) => path.endsWith(".diff") && path.includes(`/${kind}`))
 
   return diffs.flatMap((path) => {
@@ -71,8 +70,8 @@ function readDiffs(stage: Stage, kind: keyof Mutants): readonly Bug[] {
 export function privateBugs(privateFolder = process.env.WORKSHOP_PRIVATE ?? ""): readonly { stage: Stage; bug: Bug }[] {
   return raftStages.flatMap((stage) => {
     const file = join(privateFolder, "bugs", `${stage.name}.diff`)
-    if (privateFolder === "" || !existsSync(file)) return []
-    return parseMutants(readFileSync(file, "utf8"), file).map((bug) => ({ stage, bug }))
+    if (privateFolder === "" || !exists(file)) return []
+    return parseMutants(readText(file), file).map((bug) => ({ stage, bug }))
   })
 }
 

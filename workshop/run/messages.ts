@@ -3,13 +3,7 @@ import { randomUUID } from "node:crypto"
 import { writeSync } from "node:fs"
 import { createInterface, type Interface } from "node:readline"
 import { hasCode } from "../lib/files.ts"
-import {
-  defaultTestOptions,
-  type TestInfo,
-  type Failure,
-  type RunSettings,
-  type SerializedRun,
-} from "../suite/protocol.ts"
+import type { TestInfo, Failure, RunSettings, SerializedRun } from "../suite/protocol.ts"
 import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "./code-source.ts"
 
@@ -57,19 +51,6 @@ export type SuiteReport =
     }
 
 export type TestReport = Extract<SuiteReport, { ran: string }>
-
-/**
- * The description of a test that compares two different values. It can pass only if the project has tampered with the
- * suite's comparisons.
- */
-export const mustFail: TestInfo = {
-  ...defaultTestOptions,
-  id: "must fail",
-  title: "must fail",
-  group: "",
-  rules: [],
-  points: 0,
-}
 
 /** Whether this process runs in the grader's sandbox, where it cannot start a bundler: see `sandbox/`. */
 export const isSandboxed = "permission" in process

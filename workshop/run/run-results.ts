@@ -2,7 +2,6 @@
  * Collects the results of one run. For a student, it also skips the slow tests of later lesson steps when a test fails,
  * since the student has to fix that test first. ADR 17 has the reasons for the design.
  */
-import { EventEmitter, once } from "node:events"
 import { earlierTestsAmong } from "../course/page-order.ts"
 import { specOf } from "../course/spec.ts"
 import { isUndecided, type Failure, type RunSettings, type TestInfo } from "../suite/protocol.ts"
@@ -48,7 +47,8 @@ export class RunResults {
   readonly #results = new Map<string, TestOutcome>()
   /** The results that are not reported yet, by id. */
   readonly #heldBack = new Map<string, { readonly test: TestOutcome; readonly milliseconds: number }>()
-  readonly #events = new EventEmitter()
+  /** The functions that resume the callers of `waitForTurn`. */
+  readonly #waiting: (() => void)[] = []
   #isAbandoned = false
 
   /** @param report  called once for each test, when its result can no longer change */
@@ -69,13 +69,15 @@ export class RunResults {
   /** Resolves when a test may begin, or has been skipped. Its quick prerequisites must come first in their queues. */
   async waitForTurn(test: TestInfo): Promise<void> {
     const quick = this.#prerequisitesOf(test).filter(isQuick)
-    while (!this.#isAbandoned && !this.#haveResults(quick)) await once(this.#events, "change")
+    while (!this.#isAbandoned && !this.#haveResults(quick)) {
+      await new Promise<void>((resume) => this.#waiting.push(resume))
+    }
   }
 
   /** Ends all waiting, since no more results will come. */
   abandon(): void {
     this.#isAbandoned = true
-    this.#events.emit("change")
+    this.#resumeWaiting()
   }
 
   add(test: TestOutcome, milliseconds: number): void {
@@ -87,7 +89,11 @@ export class RunResults {
     if (failure && !isUndecided(failure) && failure.kind !== "load") this.#skipAfter(test)
 
     this.#reportFinalResults()
-    this.#events.emit("change")
+    this.#resumeWaiting()
+  }
+
+  #resumeWaiting(): void {
+    for (const resume of this.#waiting.splice(0)) resume()
   }
 
   #holdBack(test: TestOutcome, milliseconds: number): void {

@@ -2,7 +2,7 @@
  * The two comparisons behind `same` and `matches`. Neither cares about prototypes, the order of keys, or keys whose
  * value is undefined.
  */
-import { isDeepStrictEqual, types } from "node:util"
+import { haveSameBytes, isDeepStrictEqual, types } from "#host/values"
 import { showOnOneLine } from "./show.ts"
 
 /** A part of a pattern that allows no additional fields. */
@@ -48,7 +48,7 @@ function compareCollections(
   }
   if (Array.isArray(got) || Array.isArray(expected)) return false
 
-  if (types.isUint8Array(got) && types.isUint8Array(expected)) return Buffer.compare(got, expected) === 0
+  if (types.isUint8Array(got) && types.isUint8Array(expected)) return haveSameBytes(got, expected)
   if (types.isUint8Array(got) || types.isUint8Array(expected)) return false
 
   return hasNoFields(got) || hasNoFields(expected) ? isDeepStrictEqual(got, expected) : undefined

@@ -2,9 +2,9 @@
  * Formats the expected and the actual value of a failed comparison, so that the first line of each text shows where the
  * two differ. On a small screen, the report has room for only two lines of each.
  */
-import { inspect, types } from "node:util"
+import { inspect, types } from "#host/values"
 import { firstDifference, withoutExactWrappers } from "./compare.ts"
-import { showOnOneLine } from "./show.ts"
+import { formatBytes, showOnOneLine } from "./show.ts"
 import { strictFields } from "../course/contract-fields.ts"
 
 /**
@@ -87,7 +87,7 @@ function excerpts(parts: readonly unknown[]): readonly string[] {
 
 function formatInFull(part: unknown): string {
   if (part === missing) return describePart(part)
-  if (types.isUint8Array(part)) return `bytes ${JSON.stringify(Buffer.from(part).toString("latin1"))}`
+  if (types.isUint8Array(part)) return formatBytes(part)
   const unlimited = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity }
   return inspect(part, { ...unlimited, compact: true, sorted: true })
 }

@@ -53,13 +53,14 @@ function isPlain(value: object): boolean {
   return Array.isArray(value) || prototype === Object.prototype || prototype === null
 }
 
-/**
- * Whether this is V8's error for a write to frozen data. That error has no `code`, so it is recognized by its message.
- */
+/** What each JavaScript engine says about a write to frozen data. The error has no `code` that would identify it. */
+const mutationMessages = {
+  v8: /^Cannot (assign to read only|add|delete|define|redefine) property|not extensible/,
+  firefox: /is read-only$|non-writable length$|non-configurable/,
+  safari: /^Attempted to assign to readonly property|^Unable to delete property/,
+}
+
 export function isMutation(error: unknown): boolean {
-  return (
-    error instanceof Error &&
-    error.name === "TypeError" &&
-    /^Cannot (assign to read only|add|delete|define|redefine) property|not extensible/.test(error.message)
-  )
+  if (!(error instanceof Error) || error.name !== "TypeError") return false
+  return Object.values(mutationMessages).some((pattern) => pattern.test(error.message))
 }

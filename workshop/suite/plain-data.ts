@@ -1,5 +1,5 @@
 /** Detects results that only look like data: proxies, and objects with getters or hidden properties. */
-import { types } from "node:util"
+import { types } from "#host/values"
 
 /**
  * Frozen objects that are known to be plain data. Remembering them saves time, because a state shares most of its

@@ -3,7 +3,7 @@
  * such as a row of a table or a random schedule, and most tests make many. A test that fails does so in its current
  * run. What a run contains is up to the suite: see `tests/raft/recording.ts`.
  */
-import { isDeepStrictEqual } from "node:util"
+import { isDeepStrictEqual } from "#host/values"
 import type { Failure, RunKey, SerializedRun } from "./protocol.ts"
 import { settings } from "./settings.ts"
 

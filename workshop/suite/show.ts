@@ -1,5 +1,6 @@
 /** Formats values for failure messages. */
-import { inspect, types, type InspectOptions } from "node:util"
+import type { InspectOptions } from "node:util"
+import { inspect, types } from "#host/values"
 import { withoutOurFrames } from "../lib/text/stack.ts"
 
 const options = { depth: 8, breakLength: 100, maxArrayLength: 40, maxStringLength: 200, sorted: true }
@@ -35,16 +36,22 @@ class Verbatim {
  */
 function withText(value: unknown, depth: number): unknown {
   if (types.isUint8Array(value)) {
-    const text = JSON.stringify(Buffer.from(value.subarray(0, options.maxStringLength)).toString("latin1"))
+    const text = formatBytes(value.subarray(0, options.maxStringLength))
     const more = value.length - options.maxStringLength
     const rest = more > 0 ? `... ${more} more` : ""
-    return new Verbatim(`bytes ${text}${rest}`)
+    return new Verbatim(text + rest)
   }
 
   if (depth === 0 || typeof value !== "object" || value === null) return value
   if (Array.isArray(value)) return withoutEmptyRuns(value).map((item) => withText(item, depth - 1))
   if (Object.getPrototypeOf(value) !== Object.prototype) return value
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withText(item, depth - 1)]))
+}
+
+/** Formats bytes as a string in which each character is one byte. */
+export function formatBytes(bytes: Uint8Array): string {
+  const characters = Array.from(bytes, (byte) => String.fromCharCode(byte))
+  return `bytes ${JSON.stringify(characters.join(""))}`
 }
 
 const isEmptyArray = (item: unknown): boolean => Array.isArray(item) && item.length === 0

@@ -1,8 +1,9 @@
 /** Defines `group` and `test`, with which a suite declares its tests, and runs a single test within its time limits. */
+import { onUncaught } from "#host/event-loop"
+import { breakInStudentCode } from "#host/runtime"
 import type { After } from "../lib/clean-up.ts"
 import { withTimeLimit } from "./time-limit.ts"
 import { describePendingCall, running } from "./calls.ts"
-import { breakInStudentCode } from "./debugger.ts"
 import { TestFailure, toTestFailure, withCallAsScenario, withDefaults, withSourceLocation } from "./failure.ts"
 import { withBuildFor } from "./load-project.ts"
 import { defaultTestOptions, type TestInfo } from "./protocol.ts"
@@ -179,11 +180,5 @@ function catchUncaughtErrors(): { readonly error: Promise<never>; stop(): void }
   })
   error.catch(() => undefined)
 
-  process.on("uncaughtException", report)
-  process.on("unhandledRejection", report)
-  const stop = () => {
-    process.off("uncaughtException", report)
-    process.off("unhandledRejection", report)
-  }
-  return { error, stop }
+  return { error, stop: onUncaught(report) }
 }

@@ -1,25 +1,11 @@
 /** Interrupts synchronous code that runs for too long, such as an infinite loop. */
-import { types } from "node:util"
-import { createContext, Script, type RunningScriptOptions } from "node:vm"
+import { cpuTime, type Interruption, runInterruptibly, stoppedLoop } from "#host/runtime"
 import { now, running } from "./calls.ts"
 import { explainEndlessCall } from "./endless-call.ts"
 import { TestFailure } from "./failure.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
-import { cpuTime, withCallLimit, usedTime } from "./watchdog.ts"
-
-let currentBody: () => unknown
-
-/**
- * A script that calls `currentBody`, because Node can interrupt only code that runs in a `Script`. The script has its
- * own global object, which a project cannot change.
- */
-const script = new Script("body()")
-const context = createContext({
-  get body() {
-    return currentBody
-  },
-})
+import { withCallLimit, usedTime } from "./watchdog.ts"
 
 /** How often a project has timed out so far: while waiting (`waits`), and while computing (`loops`). */
 interface Timeouts {
@@ -113,6 +99,10 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
     interrupted.ever = true
     result = runWithin(body, slowCodeFactor * scale * computing)
   }
+
+  // In a browser, a loop is stopped by an error, which the student's code or the test may have caught.
+  const caught = stoppedLoop()
+  if (caught) throw caught
   if (result) return result.value
 
   if (!isTimedByParent()) {
@@ -172,31 +162,13 @@ export function runWithin<T>(body: () => T, usualLimit: number): { readonly valu
 }
 
 /**
- * Runs `body` in the script, until it returns or until the timeout or signal in `stop` interrupts it.
+ * Runs `body` until it returns or until the timeout or signal in `stop` interrupts it.
  * @returns null if it was interrupted
  */
-function runUntil<T>(stop: RunningScriptOptions, limit: number, body: () => T): { readonly value: T } | null {
-  currentBody = body
+function runUntil<T>(stop: Interruption, limit: number, body: () => T): { readonly value: T } | null {
   running.calls = []
   running.callCount = 0
   started = now()
 
-  try {
-    return { value: withCallLimit(limit, () => script.runInContext(context, { ...stop, displayErrors: false }) as T) }
-  } catch (error) {
-    if (!isTimeout(error)) throw error
-    return null
-  }
-}
-
-/**
- * Whether this is Node's error for an interrupted script. `instanceof` does not work here, because the error comes from
- * the script's context, which has its own `Error`.
- */
-function isTimeout(error: unknown): boolean {
-  return (
-    types.isNativeError(error) &&
-    "code" in error &&
-    /^ERR_SCRIPT_EXECUTION_(TIMEOUT|INTERRUPTED)$/.test(String(error.code))
-  )
+  return withCallLimit(limit, () => runInterruptibly(body, stop))
 }

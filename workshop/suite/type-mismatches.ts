@@ -2,7 +2,7 @@
  * Creates the failure for a value that does not have the type that the contract describes. The message names the
  * function, the value that it returned, and what it must return.
  */
-import { types } from "node:util"
+import { types } from "#host/values"
 import { clip } from "../lib/text/style.ts"
 import type { Failure } from "./protocol.ts"
 import { anything, describeShape, findTypeMismatch, isData, type TypeMismatch, type Shape } from "./shapes.ts"

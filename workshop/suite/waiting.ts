@@ -1,8 +1,8 @@
 /** Lets a test wait for the student's asynchronous code, and ends the wait if it takes too long or can never end. */
+import { isIdle, onNextTurn, setBackgroundInterval } from "#host/event-loop"
 import { countWaitTimeout, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { TestFailure } from "./failure.ts"
-import { setBackgroundInterval, isIdle } from "./idle.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { usedTime } from "./watchdog.ts"
@@ -60,7 +60,7 @@ export async function turns(): Promise<void> {
 
 /** Waits for one turn of the event loop. */
 export async function turn(): Promise<void> {
-  await cancellableWait(setImmediate, clearImmediate)
+  await cancellableWait(onNextTurn, (cancel) => cancel())
 }
 
 /** How often a deadline is checked, in milliseconds. */

@@ -3,13 +3,7 @@
  * `run/time/watchdog.ts`. The process cannot detect an infinite loop in a callback by itself, because such a loop
  * blocks all of its timers.
  */
-import { setBackgroundInterval } from "./idle.ts"
-
-/** The CPU time used by this process, in milliseconds. Other processes do not affect it. */
-export function cpuTime(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
-}
+import { setBackgroundInterval } from "#host/event-loop"
 
 // How often a heartbeat is sent, and the time limit for work in `outsideTimeLimit`, both in milliseconds.
 const heartbeatInterval = 200

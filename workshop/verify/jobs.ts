@@ -1,4 +1,5 @@
 /** Lists the runs that `verify` makes of a suite, and the code for each. */
+import { makeTempFolder } from "#host/temp-folders"
 import { referenceSource, type CodeSource } from "../run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -10,7 +11,6 @@ import type { Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { applyEdits, type Variant } from "../suite/mutants.ts"
 import { writeFiles } from "../lib/files.ts"
-import { makeTempFolder } from "../lib/temp-folders.ts"
 import { withCatchingTests, type PlantedBug } from "./catchers.ts"
 import { readCaughtBy } from "./caught-by.ts"
 import { codeWithOnlyRequiredWorkCorrect, requiredWorkOf, type RequiredWork } from "./required-work.ts"

@@ -3,6 +3,7 @@
  * cannot make their tests fail. "Required work" is the code for those rules. In project 11, it is any one chapter.
  */
 import { join, posix } from "node:path"
+import { makeTempFolder } from "#host/temp-folders"
 import { groupOf, splitRequired } from "../course/required.ts"
 import { typeScriptFilesIn, writeFiles } from "../lib/files.ts"
 import { stagesOnRoute, type Route } from "../course/routes.ts"
@@ -11,7 +12,6 @@ import { readSkeletons } from "../course/skeletons.ts"
 import { readSpec, type Rule } from "../course/spec.ts"
 import { folder, stages, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
-import { makeTempFolder } from "../lib/temp-folders.ts"
 import type { TestInfo } from "../suite/protocol.ts"
 import type { CodeSource } from "../run/code-source.ts"
 import { exportsDeclaredBy, rulesOf, skeletonText, type DeclaredExport } from "../run/compile/declared-exports.ts"

@@ -46,6 +46,7 @@ const contentTypes: Readonly<Record<string, string>> = {
   ".json": "application/json",
   ".svg": "image/svg+xml",
   ".png": "image/png",
+  ".wasm": "application/wasm",
   ".woff2": "font/woff2",
 }
 
@@ -143,7 +144,7 @@ function formatHost(address: string): string {
 
 const writeHead = (response: ServerResponse, status: number, type = "text/plain"): ServerResponse =>
   response.writeHead(status, {
-    "content-type": `${type}; charset=utf-8`,
+    "content-type": type === "application/wasm" ? type : `${type}; charset=utf-8`, // WebAssembly allows no charset
     "cache-control": "no-store",
     "content-security-policy": "frame-ancestors 'self'", // the lab's index.html has further restrictions
   })

@@ -1,5 +1,5 @@
 /** How `simulate` prints one run: its timeline, its statistics and its verdict. */
-import { writeFileSync } from "node:fs"
+import { writeFile } from "#host/files"
 import type { Statistics } from "../../../projects/09-simulation/contract.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { formatTimeline } from "../../raft/simulation/simulation-timeline.ts"
@@ -19,7 +19,7 @@ export const notJudged =
 export function printRun(verdict: SimulationVerdict, trace: string | undefined): void {
   const { result, hunted } = verdict
   const { lines, hash } = verdict.trace()
-  if (trace !== undefined) writeFileSync(trace, lines.map((line) => `${line}\n`).join(""))
+  if (trace !== undefined) writeFile(trace, lines.map((line) => `${line}\n`).join(""))
 
   print(dim(wrap(hunted ? huntLegend : legend, 0)))
   const timeline = hunted ? formatHunt(hunted, timelineRows) : formatTimeline(lines.map(parseEvent))

@@ -1,5 +1,5 @@
 /** Says which of the student's own functions ran on the way to a failure. */
-import { basename } from "node:path"
+import { basename } from "#host/files"
 import { prefer } from "../../lib/prefer.ts"
 import type { StudentFunction } from "../../run/coverage/instrumented-project.ts"
 import { coverageScoresIn, functionsRunIn, isPart, wasIdleIn } from "../../run/diagnosis/spectrum.ts"

@@ -118,7 +118,7 @@ function formatLeftForLater(tests: readonly TestOutcome[]): readonly string[] {
   ]
 }
 
-function inGroups(tests: readonly TestInfo[]): readonly (readonly TestInfo[])[] {
+export function inGroups(tests: readonly TestInfo[]): readonly (readonly TestInfo[])[] {
   const groups: TestInfo[][] = []
   for (const test of tests) {
     const last = groups.at(-1)

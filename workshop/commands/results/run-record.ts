@@ -2,7 +2,7 @@
 import { withoutOurFrames } from "../../lib/text/stack.ts"
 import { byId, isSkipped, type TestOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
 import type { RunListener, TestSelection, TestSession } from "../../run/test-session.ts"
-import type { TypeProblem } from "../../run/type-check.ts"
+import type { TypeProblem } from "../../run/type-problems.ts"
 import type { TestInfo } from "../../suite/protocol.ts"
 
 /** What the student's code printed in one test. */

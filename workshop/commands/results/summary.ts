@@ -19,7 +19,7 @@ import {
   wrap,
 } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, splitOutcome, type TestOutcome } from "../../run/outcome.ts"
-import { type TypeProblem, explains } from "../../run/type-check.ts"
+import { type TypeProblem, explains } from "../../run/type-problems.ts"
 import { formatShare, formatSkipped, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { TestOutput, RunRecord } from "./run-record.ts"
@@ -132,12 +132,17 @@ function printedBlocks(
   return [{ size: 1 + Math.min(rows.length, maxLines), minLines: 3, weight: 2, shortenedTo }]
 }
 
-/** Warns about tests that fail in the suite but pass alone. */
 function sharedStateBlocks(record: RunRecord): readonly Block[] {
+  const warning = describeSharedState(record)
+  return warning === undefined ? [] : [block(`${yellow("!")} ${wrap(warning, 2)}`.split("\n"))]
+}
+
+/** Warns about tests that fail in the suite but pass alone, if there are any. */
+export function describeSharedState(record: RunRecord): string | undefined {
   const { stage, subject, tests } = record.outcome
   const shown = firstFailure(record)?.id
   const ids = tests.filter(({ passesAlone }) => passesAlone).map(({ id }) => id)
-  if (ids.length === 0) return []
+  if (ids.length === 0) return undefined
 
   const shownFirst = ids.toSorted((a, b) => Number(b === shown) - Number(a === shown))
   const variables =
@@ -145,10 +150,10 @@ function sharedStateBlocks(record: RunRecord): readonly Block[] {
   const names = variables.slice(0, 2).map(({ name, location }) => `\`${name}\` at ${formatLocation(location)}`)
   const ending = names.length > 0 ? `: see ${names.join(" and ")}` : "."
 
-  const text =
+  return (
     `${formatSome(shownFirst)} ${ids.length === 1 ? "fails here, but passes" : "fail here, but pass"} alone. ` +
     `Your module seems to keep state between tests, in a variable outside any function${ending}`
-  return [block(`${yellow("!")} ${wrap(text, 2)}`.split("\n"))]
+  )
 }
 
 /**

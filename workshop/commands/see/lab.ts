@@ -2,13 +2,13 @@
  * The command `workshop lab`, which chooses what the lab shows (a scene, a test, the traffic light or a live cluster)
  * and serves its page.
  */
+import { makeTempFolder } from "#host/temp-folders"
 import type { After } from "../../lib/clean-up.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { parseStage, trafficLightStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
 import { findBug, findChangedRaft } from "../../raft/loader/changed-rafts.ts"

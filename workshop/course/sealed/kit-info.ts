@@ -2,9 +2,8 @@
  * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with the suites and reference
  * solutions sealed (minified and compressed: see `seal.ts`) or left out.
  */
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
 import * as z from "zod"
+import { exists, join, readText } from "#host/files"
 import { kitFile, type Stage, formatProjects } from "../stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
@@ -35,7 +34,7 @@ export type Kit = Readonly<z.infer<typeof schema>>
 /** @returns `undefined` if the folder is not a kit */
 export function readKit(folder: string): Kit | undefined {
   const file = join(folder, kitFile)
-  return existsSync(file) ? parseKit(readFileSync(file, "utf8"), file) : undefined
+  return exists(file) ? parseKit(readText(file), file) : undefined
 }
 
 /** @param file  where the text is from, for an error */

@@ -2,8 +2,9 @@
  * Sealing packs texts into one compressed file. A kit's suites and reference solutions are sealed, so that students can
  * run them but do not come across the answers in an editor or a search. This is not encryption.
  */
-import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib"
+import { brotliCompressSync, constants } from "node:zlib"
 import * as z from "zod"
+import { unpackText } from "#host/files"
 
 export type Texts = Readonly<Record<string, string>>
 
@@ -20,6 +21,6 @@ export function seal(texts: Texts): Buffer {
   return brotliCompressSync(text, { params })
 }
 
-export function unseal(bytes: Buffer): Texts {
-  return schema.parse(JSON.parse(brotliDecompressSync(bytes).toString()))
+export function unseal(bytes: Uint8Array): Texts {
+  return schema.parse(JSON.parse(unpackText(bytes)))
 }

@@ -1,13 +1,12 @@
 /** Reads the reference solutions, from `solutions/` or from a kit's sealed files. */
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
+import { exists, join, readBytes, readText } from "#host/files"
 import { memoize } from "../../lib/memoize.ts"
 import { folder, type Stage } from "../stages.ts"
 import { root } from "../../lib/root.ts"
 import { kit, sealedPath } from "./kit-info.ts"
 import { unseal } from "./seal.ts"
 
-const unsealed = memoize((stage: Stage) => unseal(readFileSync(join(root, sealedPath.reference(stage)))))
+const unsealed = memoize((stage: Stage) => unseal(readBytes(join(root, sealedPath.reference(stage)))))
 
 /**
  * The text of one of the reference solution's files. In a kit, an unreleased solution is unsealed in memory and never
@@ -21,5 +20,5 @@ export function solutionFile(stage: Stage, file: string): string | undefined {
   }
 
   const path = join(root, folder("solutions", stage), file)
-  return existsSync(path) ? readFileSync(path, "utf8") : undefined
+  return exists(path) ? readText(path) : undefined
 }

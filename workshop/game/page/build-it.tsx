@@ -1,9 +1,9 @@
 /** "Now build it" leads from the game to a first step in the course. */
-import { pageData } from "../../web/page/common.ts"
+import { editor, pageData } from "../../web/page/common.ts"
 import { Panel } from "../../web/page/panel.tsx"
 import type { GameData } from "../backend.ts"
 
-const { isStaticSite, isNewcomer = false, cloneCommands = [], projects } = pageData as GameData
+const { isStaticSite, hasEditor = false, isNewcomer = false, projects } = pageData as GameData
 
 interface ProjectProps {
   /** The number of the project that the game has just spoken of. */
@@ -17,7 +17,7 @@ const pageOf = (project: number): string => `../projects/${projects[project - 1]
  * leads to a project in the middle of the course.
  */
 export function WhereToBegin({ project }: ProjectProps) {
-  if (!isNewcomer || project === undefined) return null
+  if (editor || !isNewcomer || project === undefined) return null
 
   return (
     <p class="where-to-begin">
@@ -29,27 +29,28 @@ export function WhereToBegin({ project }: ProjectProps) {
 
 /**
  * Shows the "Now build it" button. In a clone, it links to the project's page. On the static website, the visitor has
- * no clone yet, so it opens instructions for getting one.
+ * no clone yet, so it leads to the editor or, on a class's site, opens instructions for getting a clone.
  */
 export function BuildIt({ project = 1 }: ProjectProps) {
+  if (editor) return null // the player is building it already
+
   const page = pageOf(project)
-  if (!isStaticSite) {
+  if (!isStaticSite || hasEditor) {
     return (
-      <a class="button" href={page}>
+      <a class="button" href={hasEditor ? "../editor/" : page}>
         Now build it
       </a>
     )
   }
 
-  const commands = [...cloneCommands, "npm ci", "npm start"].join("\n")
-  const where = cloneCommands.length > 0 ? "a terminal" : "a clone of the course's repository"
   return (
     <Panel name="Now build it">
       <h2>Your first step</h2>
       <p>
-        You need <a href="https://nodejs.org/">Node.js</a> 20.19 or later. Run these commands in {where}:
+        You need <a href="https://nodejs.org/">Node.js</a> 20.19 or later. Run these commands in your clone of the
+        course's repository:
       </p>
-      <pre class="commands">{commands}</pre>
+      <pre class="commands">{"npm ci\nnpm start"}</pre>
       <p>
         The last one shows you a few lines of code to write. After that, your own database answers its first client.
       </p>

@@ -1,7 +1,7 @@
 /** The entry point of the game's page. It chooses the screen from the URL, and runs the player's actions on it. */
 import { render } from "preact"
 import { createQueue } from "../../lib/concurrency.ts"
-import { clearPage, isFramed, messageOf, onSave } from "../../web/page/common.ts"
+import { editor, clearPage, isFramed, messageOf, onSave } from "../../web/page/common.ts"
 import { uncoverNarration } from "../../web/page/frame.tsx"
 import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
@@ -121,15 +121,15 @@ document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
 addEventListener("hashchange", () => void run(openAddress))
 
 // The front page embeds one level in an iframe. Links must open in the whole window, and not inside the iframe.
-if (isFramed) {
+if (isFramed && !editor) {
   const base = document.createElement("base")
   base.target = "_top"
   document.head.append(base)
 }
 
-if (!isStaticSite) {
-  onSave(() => void run(() => screen.onSave?.()))
+if (editor || !isStaticSite) onSave(() => void run(() => screen.onSave?.()))
 
+if (!isStaticSite) {
   // `localStorage` is separate for each port, and the port may differ from last time. So earlier wins are fetched from
   // the backend. If it does not answer, the game begins without them.
   const won = await sendToBackend({ kind: "won", level: "", moves: "" }).catch(() => [])

@@ -8,7 +8,7 @@ import type { GameProps, LevelProps, WinReplay } from "./level-state.ts"
 import { NarrationText } from "./narration-view.tsx"
 import { loadProgress } from "./progress.ts"
 import { ActionButton } from "./screen.tsx"
-import { isStaticSite } from "./send-request.ts"
+import { hasOwnCodeFor } from "./send-request.ts"
 import { consequences, RichText } from "./words.tsx"
 
 export function WinText({ state, game: { harm } }: GameProps) {
@@ -148,7 +148,7 @@ export function WinActions({ state }: LevelProps) {
   if (animator.frame) return <SkipButton animator={animator} />
 
   const project = level.decidedIn?.project
-  const canTryYours = !isStaticSite && project !== undefined && replay?.on !== "yours"
+  const canTryYours = project !== undefined && hasOwnCodeFor(project) && replay?.on !== "yours"
 
   return (
     <div class={replay ? "moves" : "moves delayed"}>

@@ -14,6 +14,7 @@ import { messageOf } from "../../web/page/common.ts"
 import { closePanel, Panel } from "../../web/page/panel.tsx"
 import { SiteNavigation } from "../../web/page/site-navigation.tsx"
 import { findingsIn } from "../verdict/findings.ts"
+import { hasBackend } from "./fetch-replay.ts"
 import type { LabSession } from "./lab-session.ts"
 import { modeOf, type LabState } from "./lab-state.ts"
 
@@ -106,13 +107,15 @@ function groupOf({ isFull, isSafe }: ChangedRaft): string {
 }
 
 function RaftPicker({ session }: HeaderProps) {
-  const { changed, isStaticSite, raft: startedWith } = session.data
+  const { changed, raft: startedWith } = session.data
   const { raft, replay } = session.state
 
   // The built site has no student's code, and runs the reference in its place.
   const [reference] = referenceAndStudentNames.find(([_reference, theirs]) => theirs === raft) ?? []
-  const chosen = isStaticSite ? (reference ?? raft) : raft
-  const usual = referenceAndStudentNames.flatMap(([ours, theirs]) => (isStaticSite ? [ours] : [theirs, ours]))
+  const chosen = hasBackend(raft, session.data) ? raft : (reference ?? raft)
+  const usual = referenceAndStudentNames.flatMap(([ours, theirs]) =>
+    hasBackend(theirs, session.data) ? [theirs, ours] : [ours],
+  )
   const listed = [...referenceAndStudentNames.flat(), ...changed.map(({ id }) => id)]
   const others = [startedWith, chosen].filter((name) => !listed.includes(name))
   const isReplaced = chosen.startsWith("mine") && replay.label.startsWith("the reference")

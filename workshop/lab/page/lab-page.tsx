@@ -1,13 +1,13 @@
 /** The entry point of the lab's page. It draws the session, and passes the keys, the URL and every save to it. */
 import { render } from "preact"
 import { fromLink, newScene, programInScenes, raftForStudent, sizes } from "../../raft/scenes/scene.ts"
-import { clearPage, messageOf, onSave, pageData } from "../../web/page/common.ts"
+import { clearPage, editor, messageOf, onSave, pageData } from "../../web/page/common.ts"
 import { closePanel } from "../../web/page/panel.tsx"
 import type { LabData } from "../lab-files.ts"
 import { LabSession, type SavedSession } from "./lab-session.ts"
 import { Lab } from "./lab.tsx"
 
-const data = pageData as LabData
+const data: LabData = { ...(pageData as LabData), ...structuredClone(editor?.lab) }
 const page = clearPage()
 const session = new LabSession(data, () => render(<Lab session={session} />, page))
 
@@ -103,7 +103,7 @@ addEventListener("beforeunload", () => {
   history.replaceState(replay.actions.length > 0 ? { startedWith, saved } : null, "")
 })
 
-if (!data.isStaticSite) onSave(() => void session.rerun())
+if (editor || !data.isStaticSite) onSave(() => void session.rerun())
 
 const remembered = history.state as { readonly startedWith: string; readonly saved: SavedSession } | null
 void (remembered?.startedWith === startedWith ? session.restore(remembered.saved) : openAddress())

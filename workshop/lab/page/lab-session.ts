@@ -252,7 +252,10 @@ export class LabSession {
       if (playback !== "playing") return this.set({ playback })
       if (!prefersReducedMotion()) this.#onChange()
     }
-    this.set({ playback: "paused", notice: `The cluster is still busy after ${maxStepsPerPlay} steps. Play goes on.` })
+    this.set({
+      playback: "paused",
+      notice: `The cluster is still busy after ${maxStepsPerPlay} steps. Press Play to go on.`,
+    })
   }
 
   async #takeStep(since: number, isWanted: () => boolean): Promise<LabState["playback"]> {

@@ -10,7 +10,7 @@ import type { TestRun } from "../test-run.ts"
 import { describeStep } from "../trace/headline.ts"
 import { isError, type Mistake } from "../verdict/findings.ts"
 import { describeMistake, describeViolation, formatCitation } from "../verdict/wording.ts"
-import type { FetchedReplay } from "./fetch-replay.ts"
+import { hasBackend, type FetchedReplay } from "./fetch-replay.ts"
 import type { LabProps, LabSession } from "./lab-session.ts"
 import { situationAt, type WrongStep } from "./lab-state.ts"
 
@@ -145,7 +145,7 @@ function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
 function SafeCards(props: LabProps) {
   const { view, session } = props
   const { replay, fixed, search, now } = view
-  const canSearch = !session.data.isStaticSite && !now.nodes.some(hasProject11)
+  const canSearch = hasBackend(view.raft, session.data) && !now.nodes.some(hasProject11)
   const safeSteps = `These ${replay.actions.length} steps are safe${fixed ? " now" : describeStandIn(replay)}`
 
   return (

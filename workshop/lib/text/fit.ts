@@ -1,5 +1,5 @@
 /** Fits several blocks of text on one screen by shortening the longest. */
-import { stripVTControlCharacters } from "node:util"
+import { stripVTControlCharacters } from "#host/values"
 import { columns, count, dim } from "./style.ts"
 
 export interface Block {

@@ -1,8 +1,9 @@
 /** Prints lines and progress to the terminal. */
+import { stderr, stdout } from "#host/terminal"
 import { clip, columns, dim } from "./style.ts"
 
 export function print(text: string): void {
-  process.stdout.write(text + "\n")
+  stdout().write(text + "\n")
 }
 
 /**
@@ -19,21 +20,20 @@ const clearLine = "\r\x1b[K"
  * how fast the machine is.
  */
 export function progressLine(): { show(text: () => string): void; clear(): void } {
-  const { stdout, stderr } = process
-  let lastShownAt = stdout.isTTY ? 0 : performance.now()
+  let lastShownAt = stdout().isTTY ? 0 : performance.now()
 
   return {
     show: (text) => {
       const now = performance.now()
-      if (now - lastShownAt < (stdout.isTTY ? redrawInterval : logInterval)) return
+      if (now - lastShownAt < (stdout().isTTY ? redrawInterval : logInterval)) return
 
       lastShownAt = now
       const line = `… ${text()}`
-      if (stdout.isTTY) stdout.write(clearLine + dim(clip(line, columns() - 1)))
-      else stderr.write(`${line}\n`)
+      if (stdout().isTTY) stdout().write(clearLine + dim(clip(line, columns() - 1)))
+      else stderr().write(`${line}\n`)
     },
     clear: () => {
-      if (stdout.isTTY) stdout.write(clearLine)
+      if (stdout().isTTY) stdout().write(clearLine)
     },
   }
 }

@@ -1,24 +1,24 @@
 /** Formats text for the terminal: colours, icons, wrapping and counts. */
-import { stripVTControlCharacters } from "node:util"
-import pc from "picocolors"
+import { stripVTControlCharacters } from "#host/values"
+import { colours, stdout } from "#host/terminal"
 import { formatList } from "./list.ts"
 
 /** The icons have different shapes, so they are also readable without colour. */
 export const icon = {
-  pass: pc.green("✔"),
-  fail: pc.red("✘"),
-  todo: pc.dim("·"),
-  next: pc.cyan("▶"),
+  pass: colours.green("✔"),
+  fail: colours.red("✘"),
+  todo: colours.dim("·"),
+  next: colours.cyan("▶"),
 }
 
-export const { bold, dim, red, green, yellow, cyan } = pc
+export const { bold, dim, red, green, yellow, cyan } = colours
 
 const defaultColumns = 80
 const maxColumns = 110
 
 /** The terminal's width, up to a limit, since long lines are hard to read. */
 export function columns(): number {
-  return Math.min(process.stdout.columns || defaultColumns, maxColumns)
+  return Math.min(stdout().columns || defaultColumns, maxColumns)
 }
 
 /** Wraps text at `width` and indents all lines but the first. */
@@ -79,7 +79,7 @@ export function formatSome(all: readonly string[]): string {
  * unchanged.
  */
 export function wrapForTerminal(text: string): string {
-  if (!process.stdout.isTTY) return text
+  if (!stdout().isTTY) return text
 
   return text.replace(/^.+$/gm, (line) => {
     const isTableRow = line.includes("|")

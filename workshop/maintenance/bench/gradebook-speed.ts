@@ -2,9 +2,9 @@
 import { execFileSync } from "node:child_process"
 import { rmSync } from "node:fs"
 import { join } from "node:path"
+import { makeTempFolder } from "#host/temp-folders"
 import { outFolderOf } from "../../classroom/grade/publish.ts"
 import { root } from "../../lib/root.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { classSize, writeLargeCourse } from "./large-course.ts"
 import { printMeasurements } from "./statistics.ts"
 

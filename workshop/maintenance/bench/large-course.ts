@@ -2,6 +2,7 @@
  * Makes up a large class's course folder at the end of a term. The tests are those of the real suites, but their
  * verdicts are invented, since running the suites for so many submissions would take a day.
  */
+import { writeAtomically } from "#host/files"
 import { FactStore } from "../../classroom/grade/facts/fact-store.ts"
 import type { Entry, Result } from "../../classroom/grade/facts/facts.ts"
 import { runIdFor } from "../../classroom/grade/run/run-id.ts"
@@ -13,7 +14,7 @@ import { exerciseTestedBy } from "../../course/exercises.ts"
 import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
-import { hashOf, writeAtomically } from "../../lib/files.ts"
+import { hashOf } from "../../lib/files.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import type { Failure, TestInfo } from "../../suite/protocol.ts"
 

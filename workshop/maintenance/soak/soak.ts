@@ -2,10 +2,10 @@
 import { Command } from "commander"
 import { renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { makeTempFolder } from "#host/temp-folders"
 import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green, red } from "../../lib/text/style.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { planFaults, runSoak, serverCountFor } from "./run-soak.ts"
 import { integer } from "../../commands/options.ts"
 

@@ -2,6 +2,7 @@
  * Loads the Raft and the tools that a command's options select. The "tools" are project 8's fuzzer and model checker,
  * and project 9's simulator.
  */
+import { openProgram } from "#host/processes"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, referenceSource } from "../../run/code-source.ts"
@@ -16,7 +17,7 @@ import { watchForUnwritten, withFrozenInput, withLocations, mixRafts } from "../
 import { isEdgeCaseSeed, edgeCaseCluster } from "../loader/edge-case-clusters.ts"
 import { fallbacksFor, loadRaft, raftFromBundle } from "../loader/loader.ts"
 import { findChange, type RaftChange } from "../loader/changed-rafts.ts"
-import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
+import { formatProgramChoice, type Program, type ProgramChoice } from "../program/index.ts"
 import { findCode } from "../loader/find-code.ts"
 import { parseRaftOptions } from "../loader/raft-name.ts"
 

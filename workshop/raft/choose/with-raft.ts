@@ -6,6 +6,7 @@ import type { CodeSource } from "../../run/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
+import { print } from "../../lib/text/output.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type RaftOptions, type ChosenRaft } from "./choose.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
@@ -56,7 +57,7 @@ export async function withRaft<T, Tools extends object>(
     const shown = chosen.program ? facts.slice(0, 1) : facts // a program's author may know nothing of our projects
     const warnings = formatReplacedWork(fallbacks)
     const heading = [...warnings, bold(title), dim(shown.join("\n"))]
-    process.stdout.write(`${heading.join("\n")}\n\n`)
+    print(`${heading.join("\n")}\n`)
 
     const toolsOption = options.tools === undefined ? "" : ` --tools ${options.tools}`
     return await work({ ...chosen, repeatOptions: chosen.repeatOptions + toolsOption }, tools, source)

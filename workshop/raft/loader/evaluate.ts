@@ -1,6 +1,5 @@
 /** Runs a bundled module in this process, and maps its stack traces back to the student's files. */
-import { SourceMap, type SourceMapPayload } from "node:module"
-import { Script } from "node:vm"
+import { originalLocation, requirePackage, runScript, stackOf } from "#host/runtime"
 import { deepFreeze } from "../../suite/freeze.ts"
 import type { Location } from "../../lib/location.ts"
 
@@ -14,7 +13,7 @@ const sourceMaps: string[] = []
  * Evaluates a CommonJS module from `loader.ts`, which may call `freeze`.
  * @returns its exports
  */
-export function evaluate(text: string, require: NodeJS.Require): unknown {
+export function evaluate(text: string, require = requirePackage): unknown {
   const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
   const filename = map === undefined ? "bundle.cjs" : `bundle-${sourceMaps.length}.cjs`
   if (map !== undefined) sourceMaps.push(map)
@@ -22,7 +21,7 @@ export function evaluate(text: string, require: NodeJS.Require): unknown {
   // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an
   // error.
   const code = `(function (module, exports, require, freeze) {"use strict";${text}\n})`
-  const run = new Script(code, { filename }).runInThisContext() as (...args: readonly unknown[]) => void
+  const run = runScript(code, filename) as (...args: readonly unknown[]) => void
 
   const module = { exports: {} }
   run(module, module.exports, require, deepFreeze)
@@ -39,8 +38,8 @@ const stackFrame = /^ +at (.+):(\d+):(\d+)\)?$/gm
 const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
 
 /** The topmost stack frame in a student's project, in any language, such as `projects/04-the-log/index.ts:12`. */
-export function studentFrameOf({ stack = "" }: Error): Location | undefined {
-  for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
+export function studentFrameOf(error: Error): Location | undefined {
+  for (const [, file = "", row = "", column = ""] of stackOf(error).matchAll(stackFrame)) {
     const moduleNumber = /bundle-(\d+)\.cjs$/.exec(file)?.[1]
     const map = sourceMaps[Number(moduleNumber)]
     const location =
@@ -54,10 +53,4 @@ export function studentFrameOf({ stack = "" }: Error): Location | undefined {
     if (!isUnmappedJavaScript) return { ...location, file: inProject }
   }
   return undefined
-}
-
-function originalLocation(map: string, row: number, column: number): Location | undefined {
-  const payload = JSON.parse(Buffer.from(map, "base64").toString()) as SourceMapPayload
-  const entry = new SourceMap(payload).findEntry(row - 1, column - 1)
-  return "originalSource" in entry ? { file: entry.originalSource, line: entry.originalLine + 1 } : undefined
 }

@@ -1,7 +1,7 @@
 /** Loads projects: bundles an entry point with the chosen version of each project, and evaluates it in this process. */
-import { createHash } from "node:crypto"
-import { createRequire } from "node:module"
-import { join } from "node:path"
+import { requirePackage } from "#host/runtime"
+import { cachedBundle } from "#host/compilers"
+import { join, sha256 } from "#host/files"
 import type { Project as TrafficLight } from "../../../projects/02-traffic-light/contract.ts"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation } from "../../../projects/09-simulation/contract.ts"
@@ -29,8 +29,7 @@ import {
 } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root, stateFolder } from "../../lib/root.ts"
-import { cachedBundle } from "../../lib/bundle-cache.js"
-import { isSandboxed, bundledByParent } from "../../run/messages.ts"
+import { parentBundler } from "../../run/sandbox/parent-bundler.ts"
 import type { ResultShapes, RuleChecker } from "./rule-checker.ts"
 import type { Ticket, TicketName } from "./ticket.ts"
 import { evaluate, studentFrameOf } from "./evaluate.ts"
@@ -39,9 +38,6 @@ import { formatLocation } from "../../lib/location.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import type { Invariants } from "./invariants.ts"
 import { withInvariants, type ReferenceTesting, type TestingWithInvariants } from "./with-invariants.ts"
-
-/** Loads packages at run time, so they do not have to be bundled. */
-const ourRequire = createRequire(join(root, "package.json"))
 
 /**
  * The import name of project 6. The simulator replies to clients with that project's `serve`, which must come from the
@@ -181,8 +177,8 @@ export const loadHunting = (raft: WithConsensus): Promise<Hunting> => loadSimula
 type WithConsensus = Pick<RaftUnderTest, "consensus">
 
 function loadSimulationWith(source: CodeSource, { consensus }: WithConsensus): Promise<ExportsByEntry["simulation"]> {
-  const require = (name: string): unknown => (name === simulatedProject ? consensus : ourRequire(name))
-  return loadEntry(source, "simulation", Object.assign(require, ourRequire))
+  const require = (name: string): unknown => (name === simulatedProject ? consensus : requirePackage(name))
+  return loadEntry(source, "simulation", require)
 }
 
 /** A student's three nemeses, or whichever of them the project exports. */
@@ -206,7 +202,7 @@ export async function loadResultShapes(): Promise<ResultShapes | undefined> {
 }
 
 /** Evaluates a bundled Raft. */
-export const raftFromBundle = (text: string): RaftUnderTest => evaluate(text, ourRequire) as RaftUnderTest
+export const raftFromBundle = (text: string): RaftUnderTest => evaluate(text) as RaftUnderTest
 
 /** The reference Raft with a planted bug or a variant in one of its projects. */
 export async function loadMutantRaft(stage: Stage, mutant: Bug | Variant): Promise<RaftUnderTest> {
@@ -239,7 +235,7 @@ async function editedRaft({ name, source }: Omit<Mixture, "choices">, entry: Ent
 async function loadEntry<E extends EntryName>(
   source: CodeSource,
   entry: E,
-  require = ourRequire,
+  require = requirePackage,
 ): Promise<ExportsByEntry[E]> {
   const code = await bundleEntry(source, entry).catch(throwLoadError)
 
@@ -278,7 +274,7 @@ export async function bundleEntry(
   source: CodeSource,
   entry: EntryName,
 ): Promise<{ text: string; fallbacks: readonly Fallback[] }> {
-  if (isSandboxed) return { text: await bundledByParent(source, entry), fallbacks: [] }
+  if (parentBundler.bundle) return { text: await parentBundler.bundle(source, entry), fallbacks: [] }
 
   const { referenceProjects: reference, edits } = source
   const isReference = isAllReference(source)
@@ -300,6 +296,6 @@ export async function bundleEntry(
   // Bundles of the reference are cached on disk. A suite needs about a hundred, and building them would take most of
   // its time.
   const key = JSON.stringify([entries[entry], edits])
-  const name = createHash("sha256").update(key).digest("hex").slice(0, 32)
+  const name = sha256([key]).slice(0, 32)
   return { text: await cachedBundle(root, join(stateFolder, "bundles", name), key, make), fallbacks: [] }
 }

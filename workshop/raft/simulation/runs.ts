@@ -3,7 +3,7 @@
  * nemesis that chooses the faults, or a "long run" with random faults.
  */
 
-import { createHash } from "node:crypto"
+import { sha256 } from "#host/files"
 import type { Property, Raft } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation, Simulated, TraceEvent } from "../../../projects/09-simulation/contract.ts"
 import type { Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
@@ -102,7 +102,7 @@ function hunt({ hunting, raft, wanted }: SimulationSetup, { servers }: RunPlan, 
     const lines: string[] = []
     hunting.hunt({ ...options, onEvent: (event) => lines.push(JSON.stringify(event)) })
     const text = lines.join("\n") + "\n"
-    return { lines, hash: createHash("sha256").update(text).digest("hex") }
+    return { lines, hash: sha256([text]) }
   }
   return { result: hunted, trace, hunted, notLive: null, tooManyElections: null }
 }

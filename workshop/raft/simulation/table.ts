@@ -1,5 +1,6 @@
 /** The table of a timeline: a row for each event, and a column for each server. */
 
+import { stdout } from "#host/terminal"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { columns, count } from "../../lib/text/style.ts"
 import type { Summary } from "../../../projects/09-simulation/contract.ts"
@@ -67,7 +68,7 @@ export function formatTable(servers: readonly ServerId[], rows: readonly Row[], 
     servers.map((_, i) => `${cells[i] ?? ""} `.padEnd(columnWidth)).join("")
 
   const header = formatLine("seconds", columnsOf(servers)).trimEnd()
-  const isNarrow = process.stdout.isTTY && header.length + columnWidth > columns()
+  const isNarrow = stdout().isTTY && header.length + columnWidth > columns()
 
   const lines = isNarrow ? [] : [header]
   if (from > 0) lines.push(`  … ${count(from, "earlier row")} omitted`)

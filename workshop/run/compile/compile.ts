@@ -1,11 +1,11 @@
 /**
  * Compiles a `CodeSource` to JavaScript. Suites, tools, the lab, servers, grading and kits all build through this file.
  */
-import { join } from "node:path"
 import type * as esbuild from "esbuild"
+import { withBundler } from "#host/compilers"
+import { join } from "#host/files"
 import { createQueue } from "../../lib/concurrency.ts"
 import type { CodeSource } from "../code-source.ts"
-import { withCrashRecovery, withinLimits } from "./bundler-process.ts"
 import type { Fallback } from "./fallbacks.ts"
 import { Imports } from "./imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
@@ -52,8 +52,7 @@ const enqueue = createQueue()
 export function compile(source: CodeSource, options: CompileOptions): Promise<CompileResult> {
   const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, probed, ...rest } = options
 
-  async function buildOnce(): Promise<CompileResult> {
-    const { build } = await import("esbuild") // most processes that import this module bundle nothing
+  async function buildOnce(build: typeof esbuild.build): Promise<CompileResult> {
     const imports = new Imports(source, rest.external)
     const built = await build({
       ...bundleDefaults,
@@ -68,8 +67,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
   }
 
   return enqueue(async () => {
-    const supervised = hasLimits ? withinLimits(buildOnce) : withCrashRecovery(buildOnce)
-    const built = await supervised.catch(async (error: unknown) => {
+    const built = await withBundler(buildOnce, hasLimits).catch(async (error: unknown) => {
       await pointToBracket(source, firstErrorOf(error))
       throw error
     })

@@ -5,8 +5,8 @@
  *     export * from <projects/01-kv-server/optional/resp.ts>
  *     export { RespDecoder } from <solutions/01-kv-server/optional/resp.ts>
  */
-import { dirname, join, relative, resolve, sep } from "node:path"
 import type { Metafile, OnResolveArgs, OnResolveResult, Plugin } from "esbuild"
+import { dirname, join, relative, resolve, sep } from "#host/files"
 import { languageOf } from "../../course/project-files.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
@@ -20,7 +20,8 @@ import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./declared-exports.ts"
-import { possibleFilesFor, StudentFiles, type StudentExport } from "./student-files.ts"
+import { possibleFilesFor } from "./possible-files.ts"
+import { StudentFiles, type StudentExport } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
 /** A file in a project's folder. */

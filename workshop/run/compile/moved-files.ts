@@ -2,8 +2,7 @@
  * Release 6 has moved the optional skeletons into a folder `optional/`. `update` never moves a file that a student has
  * edited, so their version of one may still be in the project's folder, and their other files may import it from there.
  */
-import { existsSync, readFileSync } from "node:fs"
-import { join, relative, sep } from "node:path"
+import { exists, join, readText, relative, sep } from "#host/files"
 import { isShipped, skeletonOf } from "../../course/skeletons.ts"
 
 /** Captures the project's folder and the file's name. */
@@ -23,14 +22,14 @@ export function followMove(sourceRoot: string, path: string): string {
 
   const oldPath = join(sourceRoot, project, name)
   const newPath = join(sourceRoot, skeletonPath)
-  if (!existsSync(oldPath)) return newPath
+  if (!exists(oldPath)) return newPath
   if (path === oldPath) return oldPath
 
-  const isWrittenInNewPlace = existsSync(newPath) && !isShipped(skeletonPath, readFileSync(newPath, "utf8"))
+  const isWrittenInNewPlace = exists(newPath) && !isShipped(skeletonPath, readText(newPath))
   if (isWrittenInNewPlace) return newPath
 
   // A helper of the student's own may happen to have the same name.
-  const exported = exportedNames(readFileSync(oldPath, "utf8"))
+  const exported = exportedNames(readText(oldPath))
   const isVersionOfSkeleton = exportedNames(skeletonOf(skeletonPath)).some((each) => exported.includes(each))
   return isVersionOfSkeleton ? oldPath : newPath
 }

@@ -2,15 +2,15 @@
  * Refuses a student's file that still uses a name from release 5. JavaScript reads a missing field as `undefined`, so
  * such code would otherwise run, and go wrong far from the cause.
  */
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
 import type { PartialMessage } from "esbuild"
+import { checkTypes } from "#host/compilers"
+import { exists, join, readText } from "#host/files"
 import { stampOf } from "../../course/project-files.ts"
 import { describeRename, renamedImports, renamedInProjects, renamedSkeleton } from "../../course/renamed.ts"
 import { isShipped } from "../../course/skeletons.ts"
 import { folder, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
-import { checkTypes, type TypeProblem } from "../type-check.ts"
+import type { TypeProblem } from "../type-problems.ts"
 import type { ProjectFile } from "./imports.ts"
 
 /** An old name, and the first line of a file that has it. */
@@ -88,10 +88,10 @@ function typeProblemsOf(stage: Stage, source: CodeSource): Promise<readonly Type
 function findOldSkeleton(sourceRoot: string): PartialMessage | undefined {
   const { stage, before, now } = renamedSkeleton
   const file = `${folder("projects", stage)}/${before.file}`
-  if (!existsSync(join(sourceRoot, file))) return undefined
+  if (!exists(join(sourceRoot, file))) return undefined
 
   const declaration = new RegExp(`^export const ${before.exportName}\\b`)
-  const lines = readFileSync(join(sourceRoot, file), "utf8").split("\n")
+  const lines = readText(join(sourceRoot, file)).split("\n")
   const index = lines.findIndex((line) => declaration.test(line))
   if (index === -1) return undefined
 

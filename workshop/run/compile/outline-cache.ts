@@ -2,15 +2,14 @@
  * Caches outlines (see `outline.ts`) on disk between commands. A run needs about forty of them, and parsing them again
  * would take as long as a small suite.
  */
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
-import { deserialize, serialize } from "node:v8"
-import { hashFiles, writeAtomically } from "../../lib/files.ts"
+import { readCache, writeCache } from "#host/compilers"
+import { exists, join, readText } from "#host/files"
+import { hashFiles } from "../../lib/files.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { root, stateFolder } from "../../lib/root.ts"
+import { root } from "../../lib/root.ts"
 import { parseOutline, type Outline } from "./outline.ts"
 
-const file = join(stateFolder, "outlines.bin")
+const cacheName = "outlines"
 
 /** The most outlines that the cache keeps. This is about five times the number of files in all projects. */
 const maxKept = 500
@@ -20,7 +19,7 @@ const maxKept = 500
  * change to the parser invalidates the cache.
  */
 let cache: Map<string, Outline> | undefined
-let parserSource: Buffer | undefined
+let parserSource: string | undefined
 let hasNew = false
 
 /**
@@ -29,7 +28,7 @@ let hasNew = false
  */
 export const outlineOf = memoize(async (text: string): Promise<Outline | undefined> => {
   cache ??= load()
-  parserSource ??= readFileSync(join(root, "workshop/run/compile/outline.ts"))
+  parserSource ??= readParserSource()
   const key = hashFiles([[text, parserSource]])
 
   hasNew ||= !cache.has(key)
@@ -45,18 +44,13 @@ export function saveOutlines(): void {
   if (!hasNew) return
   hasNew = false
 
-  try {
-    const mostRecent = new Map([...(cache ?? [])].slice(-maxKept))
-    writeAtomically(file, serialize(mostRecent))
-  } catch {
-    // the folder is read-only, or another command is writing the file
-  }
+  writeCache(cacheName, new Map([...(cache ?? [])].slice(-maxKept)))
 }
 
-function load(): Map<string, Outline> {
-  try {
-    return deserialize(readFileSync(file)) as Map<string, Outline>
-  } catch {
-    return new Map() // missing, or written by a newer Node.js
-  }
+const load = (): Map<string, Outline> => (readCache(cacheName) ?? new Map()) as Map<string, Outline>
+
+/** The text of `outline.ts`. The editor in the browser has no such file, and needs none, since it keeps no cache. */
+function readParserSource(): string {
+  const path = join(root, "workshop/run/compile/outline.ts")
+  return exists(path) ? readText(path) : ""
 }

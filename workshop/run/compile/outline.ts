@@ -1,6 +1,6 @@
 /** Parses one file into an outline: what it imports, declares and exports. */
 import type { AnyNode, ImportDeclaration, Program } from "acorn"
-import { retryIfKilled } from "./bundler-process.ts"
+import { transform } from "#host/compilers"
 import { childrenOf, nameOf } from "./syntax-tree.ts"
 
 export interface Outline {
@@ -42,13 +42,11 @@ export interface Stub {
 
 /** @returns `undefined` if the text does not parse */
 export async function parseOutline(text: string): Promise<Outline | undefined> {
-  const [{ transform }, { parse }] = await Promise.all([import("esbuild"), import("acorn")])
+  const { parse } = await import("acorn")
   try {
     // This removes types and unused imports, turns all exports into one list, and renames locals that hide a top-level
     // name.
-    const { code } = await retryIfKilled(() =>
-      transform(text, { loader: "ts", format: "esm", target: "node20", tsconfigRaw: {} }),
-    )
+    const code = await transform(text, { loader: "ts", format: "esm", target: "node20", tsconfigRaw: {} })
     return outline(parse(code, { ecmaVersion: "latest", sourceType: "module" }))
   } catch {
     return undefined

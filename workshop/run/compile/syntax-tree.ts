@@ -24,6 +24,13 @@ export function descendantsOf(node: AnyNode): readonly AnyNode[] {
   return childrenOf(node).flatMap((child) => [child, ...descendantsOf(child)])
 }
 
+export const isLoop = (node: AnyNode) =>
+  node.type === "ForStatement" ||
+  node.type === "ForInStatement" ||
+  node.type === "ForOfStatement" ||
+  node.type === "WhileStatement" ||
+  node.type === "DoWhileStatement"
+
 const isNode = (value: unknown): value is AnyNode => typeof value === "object" && value !== null && "type" in value
 
 /** The text of an identifier or a literal, and an empty string for any other node. */

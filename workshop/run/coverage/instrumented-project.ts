@@ -7,7 +7,7 @@ import { tsPlugin } from "@sveltejs/acorn-typescript"
 import { Parser, type Program } from "acorn"
 import { isGiven, isInAnotherLanguage, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
-import { readFiles } from "../../lib/files.ts"
+import { readTexts } from "../../lib/files.ts"
 import type { Location } from "../../lib/location.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
@@ -34,7 +34,7 @@ export interface InstrumentedProject {
 /** Instruments the files that the student writes. A project in another language has no such files. */
 export function instrumentProject(stage: Stage, sourceRoot: string): InstrumentedProject {
   const paths = isInAnotherLanguage(stage, sourceRoot) ? [] : ownFiles(stage, sourceRoot)
-  const files = [...readFiles(paths, sourceRoot)].map(([file, contents]) => ({ file, text: String(contents) }))
+  const files = [...readTexts(paths, sourceRoot)].map(([file, text]) => ({ file, text }))
 
   const texts = new Map<string, string>()
   const functions: StudentFunction[] = []

@@ -4,7 +4,7 @@
  */
 import type { AnyNode, Program } from "acorn"
 import { probeName } from "../../suite/protocol.ts"
-import { childrenOf } from "../compile/syntax-tree.ts"
+import { childrenOf, isLoop } from "../compile/syntax-tree.ts"
 
 export interface ProbedFile {
   /** The file with its probes. Every line keeps its number, so stack traces stay right. */
@@ -76,13 +76,6 @@ function resumptionsIn(node: AnyNode): readonly AnyNode[] {
 
 export const isFunction = (node: AnyNode) =>
   node.type === "FunctionDeclaration" || node.type === "FunctionExpression" || node.type === "ArrowFunctionExpression"
-
-const isLoop = (node: AnyNode) =>
-  node.type === "ForStatement" ||
-  node.type === "ForInStatement" ||
-  node.type === "ForOfStatement" ||
-  node.type === "WhileStatement" ||
-  node.type === "DoWhileStatement"
 
 const statementsWithExpression: readonly string[] = [
   "ExpressionStatement",

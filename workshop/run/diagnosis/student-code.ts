@@ -4,7 +4,7 @@
  */
 import { isGiven, nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
-import { readFiles } from "../../lib/files.ts"
+import { readTexts } from "../../lib/files.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
 import type { Location } from "../../lib/location.ts"
 
@@ -42,11 +42,7 @@ export function declaredIn({ text }: Line): string | undefined {
 }
 
 /** The lines of those files that are the student's to write. */
-export function linesIn(
-  stage: Stage,
-  files: Iterable<readonly [string, string | Buffer]>,
-  sourceRoot: string,
-): readonly Line[] {
+export function linesIn(stage: Stage, files: Iterable<readonly [string, string]>, sourceRoot: string): readonly Line[] {
   const nonTypeScriptSource = nonTypeScriptSourceOf(stage, sourceRoot)
   const lines: Line[] = []
 
@@ -56,7 +52,7 @@ export function linesIn(
 
     let owner = ""
     let table: string | undefined
-    for (const [i, text] of String(contents).split(/\r?\n/).entries()) {
+    for (const [i, text] of contents.split(/\r?\n/).entries()) {
       owner = topLevelDeclaration.exec(text)?.[1] ?? owner
       const isTopLevel = /^\S/.test(text)
       table = isTopLevel ? undefined : (startOfTable.exec(text)?.[1] ?? table)
@@ -74,7 +70,7 @@ export class StudentCode {
 
   constructor(stage: Stage, sourceRoot: string) {
     this.sourceRoot = sourceRoot
-    this.lines = linesIn(stage, readFiles(ownFiles(stage, sourceRoot), sourceRoot), sourceRoot)
+    this.lines = linesIn(stage, readTexts(ownFiles(stage, sourceRoot), sourceRoot), sourceRoot)
   }
 
   /**

@@ -4,8 +4,9 @@
  */
 import { existsSync } from "node:fs"
 import { isBuiltin } from "node:module"
-import { dirname, isAbsolute, join, relative, sep } from "node:path"
+import { isAbsolute } from "node:path"
 import type { Metafile, OnResolveArgs, PartialMessage, Plugin } from "esbuild"
+import { dirname, join, relative, sep } from "#host/files"
 import { buildsOn, isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"

@@ -2,10 +2,10 @@
 import { mkdirSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { makeTempFolder } from "#host/temp-folders"
 import { bookSources } from "../../book/sources.ts"
 import { skeletonOf } from "../../course/skeletons.ts"
 import { writeFiles } from "../../lib/files.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 
 function courseWith(files: Readonly<Record<string, string>>): string {
   const folder = makeTempFolder("course")

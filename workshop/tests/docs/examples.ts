@@ -2,9 +2,9 @@
 import { spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { makeTempFolder } from "#host/temp-folders"
 import type { Document } from "../../book/markdown.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
 

@@ -6,10 +6,10 @@ import { createConnection } from "node:net"
 import { setTimeout as wait } from "node:timers/promises"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest"
+import { makeTempFolder } from "#host/temp-folders"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { encodeCommand, send } from "../../raft/cluster/status.ts"
 import { bundleReference } from "../../raft/loader/find-code.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 
 const run = promisify(execFile)

@@ -4,6 +4,7 @@
  * bootstrapping of a new cluster by its first voters, the founders.
  */
 import { beforeAll, expect, test } from "vitest"
+import { makeTempFolder } from "#host/temp-folders"
 import type { Project } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Directory } from "../../../projects/11-the-rest-of-raft/given/internal/members/directory.ts"
 import { describeWait, tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
@@ -12,7 +13,6 @@ import type { ClusterId } from "../../../projects/11-the-rest-of-raft/given/inte
 import { replaceIdsWithNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
 import { extendedConsoleCommands } from "../../../projects/11-the-rest-of-raft/given/internal/server/console.ts"
 import { parseStage } from "../../course/stages.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import { GateSimulation } from "./gate-simulation.ts"

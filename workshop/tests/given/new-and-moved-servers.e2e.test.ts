@@ -5,7 +5,7 @@
 import { renameSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
+import { makeTempFolder } from "#host/temp-folders"
 import { freePorts, LocalCluster, serverNames, type Ports } from "../../raft/cluster/local-cluster.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"

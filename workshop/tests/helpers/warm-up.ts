@@ -3,9 +3,9 @@
  */
 import { execFileSync, spawnSync } from "node:child_process"
 import { delimiter, dirname } from "node:path"
+import { makeTempFolder } from "#host/temp-folders"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { bundleSuite } from "../../run/bundle-suite.ts"
 
 export async function setup(): Promise<void> {

@@ -1,11 +1,11 @@
 /** Tests the soak test, which injects faults into a real cluster under load, and the checks that it relies on. */
 import { expect, test } from "vitest"
+import { makeTempFolder } from "#host/temp-folders"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { LoadGenerator, type Connect } from "../../raft/cluster/load-generator.ts"
 import { checkPipeline } from "../../maintenance/soak/pipelines.ts"
 import { planFaults, runSoak, type PlannedFault } from "../../maintenance/soak/run-soak.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
 /** Runs SET, INCR, CAS or GET on a store, and returns the result that the load test expects. */

@@ -7,11 +7,11 @@ import { join } from "node:path"
 import { ESLint } from "eslint"
 import * as prettier from "prettier"
 import { expect, test } from "vitest"
+import { makeTempFolder } from "#host/temp-folders"
 import { ourRules } from "../../../eslint.config.js"
 import { isWrittenByStudents, readSkeletons } from "../../course/skeletons.ts"
 import { readFiles, typeScriptFilesIn, writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { makeTempFolder } from "../../lib/temp-folders.ts"
 
 const skeletons = Object.entries(readSkeletons())
 

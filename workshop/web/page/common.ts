@@ -1,4 +1,5 @@
 /** What the game, the lab, the traffic light and the live cluster share: data, theme, and requests to the server. */
+import { surroundingEditor } from "./editor-frame.ts"
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")
@@ -6,21 +7,38 @@ export const pageData: unknown = JSON.parse(document.getElementById("data")?.tex
 /** Whether this page is shown in a frame, on the site or on a slide. */
 export const isFramed = self !== top
 
-document.body.classList.toggle("framed", isFramed)
+/** Set if this page is in one of the editor's frames. "Your Raft" is then the code in that editor. */
+export const editor = surroundingEditor()
+
+document.body.classList.toggle("framed", isFramed && !editor)
 
 const themeKey = "vitepress-theme-appearance"
 
 /** Follows the built site's light/dark switch. Default: the system setting. */
 function applyTheme(): void {
-  const chosen = localStorage.getItem(themeKey)
+  const chosen = readTheme()
   document.documentElement.style.colorScheme = chosen === "light" || chosen === "dark" ? chosen : ""
+}
+
+function readTheme(): string | null {
+  try {
+    return localStorage.getItem(themeKey)
+  } catch {
+    return null // the browser blocks storage
+  }
 }
 
 export function switchTheme(): void {
   const chosen = document.documentElement.style.colorScheme
   const isDark = chosen === "" ? matchMedia("(prefers-color-scheme: dark)").matches : chosen === "dark"
-  localStorage.setItem(themeKey, isDark ? "light" : "dark")
-  applyTheme()
+  const theme = isDark ? "light" : "dark"
+  document.documentElement.style.colorScheme = theme
+
+  try {
+    localStorage.setItem(themeKey, theme)
+  } catch {
+    // the choice lasts only as long as this page
+  }
 }
 
 addEventListener("storage", applyTheme) // the light/dark switch is in another frame
@@ -54,6 +72,18 @@ export async function post(request: unknown): Promise<unknown> {
 }
 
 /**
+ * Sends a request about the student's own code: to the editor if this page is in one, and otherwise to the backend.
+ * @throws Error with the message of either
+ */
+export async function postAboutOwnCode(request: unknown): Promise<unknown> {
+  if (!editor) return await post(request)
+
+  const answer = await editor.answer(request)
+  if ("error" in answer) throw new Error(answer.error)
+  return structuredClone(answer.response) // its arrays and objects must be this window's own
+}
+
+/**
  * Calls `listener` whenever the student's code may have changed: after a file is saved, after reconnecting to the
  * backend, and when the tab becomes visible again.
  *
@@ -61,6 +91,7 @@ export async function post(request: unknown): Promise<unknown> {
  * not listen, or a few of them would keep every other page from loading.
  */
 export function onSave(listener: () => void): void {
+  editor?.onChange(window, listener)
   if (isFramed) return
 
   let events = document.hidden ? undefined : listenForSaves(listener)

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, existsSync } from "node:fs"
 import { join } from "node:path"
-import { writeAtomically } from "../../../lib/files.ts"
+import { writeAtomically } from "#host/files"
 import { formatCsv, parseCsv, readText } from "../../csv.ts"
 import { formatPerson, type Person } from "../../people/person.ts"
 import type { Gradebook } from "../score/gradebook.ts"

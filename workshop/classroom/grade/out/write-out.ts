@@ -1,7 +1,7 @@
 /** Writes a course's folder `out/` from the gradebook. Everything in it is replaced each time. */
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { writeAtomically } from "../../../lib/files.ts"
+import { writeAtomically } from "#host/files"
 import type { Student } from "../../people/roster.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook } from "../score/gradebook.ts"

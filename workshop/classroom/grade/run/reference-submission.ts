@@ -4,12 +4,12 @@
  */
 import { cpSync, existsSync } from "node:fs"
 import { join } from "node:path"
+import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 import { writeFiles } from "../../../lib/files.ts"
 import { languageOf, nonTypeScriptSourceOf } from "../../../course/project-files.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { folder, stages, type Stage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
-import { makeTempFolder, removeTempFolder } from "../../../lib/temp-folders.ts"
 import type { CodeOwner } from "../../../course/whose.ts"
 import { addLanguageSupport, fileIn, skeletonIn } from "../../../run/language.ts"
 import { readSubmission, type ProjectFiles } from "../collect/read-submission.ts"

@@ -1,8 +1,9 @@
 /** Creates and opens a course folder, which holds everything about one course's scores: see ADR 19. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path"
+import { writeAtomically } from "#host/files"
 import { kitFile, stages } from "../../../course/stages.ts"
-import { realPlaceOf, writeAtomically } from "../../../lib/files.ts"
+import { realPlaceOf } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { root } from "../../../lib/root.ts"
 import { formatSome } from "../../../lib/text/style.ts"

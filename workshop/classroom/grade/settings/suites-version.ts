@@ -16,6 +16,7 @@ const folders = [
   "solutions",
   "workshop/classroom/grade/run",
   "workshop/course",
+  "workshop/host/node",
   "workshop/languages",
   "workshop/lib",
   "workshop/raft",

@@ -1,6 +1,7 @@
 /** `workshop grade --gradescope` and `--classroom50`: grades one submission inside a platform's autograder. */
 import { existsSync, rmSync } from "node:fs"
 import { basename } from "node:path"
+import { writeAtomically } from "#host/files"
 import { readIdentity, toClassroom50 } from "../../../classroom/grade/autograder/classroom50.ts"
 import { gradeOne } from "../../../classroom/grade/autograder/grade-one.ts"
 import { toGradescope } from "../../../classroom/grade/autograder/gradescope-results.ts"
@@ -15,7 +16,6 @@ import {
 } from "../../../classroom/grade/settings/course-folder.ts"
 import { requireProjects } from "../../../classroom/grade/settings/settings.ts"
 import { parseStages, stagesOf } from "../../../course/stages.ts"
-import { writeAtomically } from "../../../lib/files.ts"
 import { print } from "../../../lib/text/output.ts"
 import { formatJson } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"

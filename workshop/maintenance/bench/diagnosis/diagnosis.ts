@@ -4,11 +4,11 @@
  */
 import { createHash } from "node:crypto"
 import { availableParallelism } from "node:os"
+import { removeTempFolder } from "#host/temp-folders"
 import { raftStages, stages, type Stage } from "../../../course/stages.ts"
 import { withCleanUp } from "../../../lib/clean-up.ts"
 import { inParallel } from "../../../lib/concurrency.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
-import { removeTempFolder } from "../../../lib/temp-folders.ts"
 import { loadMutants } from "../../../run/load-mutants.ts"
 import { SuiteRunner } from "../../../run/suite-runner.ts"
 import type { Bug } from "../../../suite/mutants.ts"

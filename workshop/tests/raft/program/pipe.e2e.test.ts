@@ -4,13 +4,13 @@ import { once } from "node:events"
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
+import { isRunning } from "#host/temp-folders"
 import { SubprocessLauncher } from "../../../languages/pipe/subprocess.ts"
 import { Pipe } from "../../../languages/pipe/pipe.ts"
 import { root } from "../../../lib/root.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { hangTimeoutMs } from "../../helpers/clone.ts"
 import { makeFolder } from "../../helpers/folder.ts"
-import { isRunning } from "../../../lib/temp-folders.ts"
 
 /** Echoes lines. On "loop" or "start", it starts a second process, writes its id to a file, and never replies. */
 const script = `require("readline").createInterface({ input: process.stdin }).on("line", (line) => {

@@ -1,6 +1,6 @@
 /**
- * Detects whether anything is pending in this process. If a server and its clients all run in this process and nothing
- * is pending, no reply will ever arrive.
+ * The event loop of a suite's process: its turns, its uncaught errors, and whether anything is pending in it. If a
+ * server and its clients all run in this process and nothing is pending, no reply will ever arrive.
  */
 import { Socket } from "node:net"
 
@@ -47,4 +47,26 @@ export function isIdle(): boolean {
 export function isNothingPending(): boolean {
   for (const timer of unlistedTimers) if (Reflect.get(timer, "_destroyed") === true) unlistedTimers.delete(timer)
   return unlistedTimers.size === 0 && process.getActiveResourcesInfo().every((name) => passiveResource.test(name))
+}
+
+/**
+ * Calls `resume` in the next turn of the event loop.
+ * @returns a function that cancels the call
+ */
+export function onNextTurn(resume: () => void): () => void {
+  const immediate = setImmediate(resume)
+  return () => clearImmediate(immediate)
+}
+
+/**
+ * Calls `report` with each exception and rejection that nothing has caught.
+ * @returns a function that stops listening
+ */
+export function onUncaught(report: (thrown: unknown) => void): () => void {
+  process.on("uncaughtException", report)
+  process.on("unhandledRejection", report)
+  return () => {
+    process.off("uncaughtException", report)
+    process.off("unhandledRejection", report)
+  }
 }

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from "node:fs"
 import { expect, onTestFinished, test, vi } from "vitest"
-import { makeTempFolder, removeTempFolder } from "../../lib/temp-folders.ts"
+import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 
 test("the folders of killed processes are removed, but not those of another machine that shares the clone", async () => {
   const unusedPid = 2 ** 30
@@ -11,7 +11,7 @@ test("the folders of killed processes are removed, but not those of another mach
   onTestFinished(() => removeTempFolder(ofOtherMachine))
 
   vi.resetModules() // only a process's first folder causes the clean-up
-  const reloaded = await import("../../lib/temp-folders.ts")
+  const reloaded = await import("#host/temp-folders")
   reloaded.makeTempFolder("test")
 
   expect([ofKilledProcess, ofOtherMachine].map((folder) => existsSync(folder))).toEqual([false, true])

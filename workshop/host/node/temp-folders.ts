@@ -3,8 +3,8 @@ import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { hostname } from "node:os"
 import { join } from "node:path"
-import { hashOf, writeFiles } from "./files.ts"
-import { root, stateFolder } from "./root.ts"
+import { hashOf, writeFiles } from "../../lib/files.ts"
+import { root, stateFolder } from "../../lib/root.ts"
 
 /**
  * The parent of all temporary folders. They are inside the repository, so that code in them can import our packages.

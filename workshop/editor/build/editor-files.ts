@@ -1,0 +1,61 @@
+/** Builds the folder `editor/` of the website, in which a visitor writes projects 3 to 7 with nothing installed. */
+import { join } from "node:path"
+import { readBytes } from "#host/files"
+import { anchorOf } from "../../book/markdown.ts"
+import { cloneCommands } from "../../book/repository.ts"
+import { hashFiles, inFolder, type Files } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { pageFiles } from "../../web/page-files.ts"
+import type { Texts } from "../protocol.ts"
+import { courseFiles, editorPages, editorSkeletons } from "./course-files.ts"
+import { suiteScripts, typesScript, workerScript } from "./worker-scripts.ts"
+
+/** The data embedded in the editor's page. */
+export interface EditorData {
+  readonly skeletons: Texts
+  /** The headings of each page, so that a message about a line of a lesson can lead to its section. */
+  readonly headings: Readonly<Record<string, readonly { readonly line: number; readonly anchor: string }[]>>
+  /**
+   * The folder of the workers' scripts. Its name is a hash of their contents, so a page that has stayed open during a
+   * release never talks to a worker of another version.
+   */
+  readonly workerFolder: string
+  /** Whether `workshop book` serves the page. Its reader then also has the projects in a clone. */
+  readonly isInClone: boolean
+  /** The commands that clone the course's repository, if its URL is known. */
+  readonly cloneCommands: readonly string[]
+}
+
+const editorPage = {
+  name: "editor",
+  title: "Write Raft in your browser",
+  description: "Implement the Raft consensus algorithm step by step, with tests and a fuzzer, and nothing to install.",
+  folder: join(root, "workshop/editor/page"),
+  stylesheet: "editor.css",
+  hasFrame: false,
+}
+
+export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">): Promise<Files> {
+  const scripts = await Promise.all([typesScript(), suiteScripts(), courseFiles().then(workerScript)])
+  const workers: Files = new Map(scripts.flatMap((files) => [...files]))
+  workers.set("esbuild.wasm", readBytes(join(root, "node_modules/esbuild-wasm/esbuild.wasm")))
+
+  const data: EditorData = {
+    skeletons: editorSkeletons(),
+    headings: Object.fromEntries(Object.entries(editorPages()).map(([path, text]) => [path, headingsOf(text)])),
+    workerFolder: hashFiles(workers).slice(0, 12),
+    isInClone,
+    cloneCommands: cloneCommands(),
+  }
+
+  const page = await pageFiles(editorPage, data)
+  page.set("lesson.css", readBytes(join(editorPage.folder, "lesson.css")))
+  return inFolder("editor", [...page, ...inFolder(data.workerFolder, workers)])
+}
+
+function headingsOf(markdown: string): EditorData["headings"][string] {
+  return markdown.split("\n").flatMap((line, i) => {
+    const title = /^#{1,3} (.*)/.exec(line)?.[1]
+    return title === undefined ? [] : [{ line: i + 1, anchor: anchorOf(title) }]
+  })
+}

@@ -1,0 +1,146 @@
+/** Bundles the editor's web workers, with the browser's version of `#host`. */
+import { isBuiltin } from "node:module"
+import { basename, join } from "node:path"
+import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild"
+import { readText } from "#host/files"
+import type { Texts } from "../../course/sealed/seal.ts"
+import { folder, planningStage, testingStage, type Stage } from "../../course/stages.ts"
+import type { Files } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { minified } from "../../run/bundle.ts"
+import { testFilesOf } from "../../run/bundle-suite.ts"
+import { editorStages } from "../projects.ts"
+
+/** The files of a suite whose tests need no socket and no disk. */
+function browserTestFiles(stage: Stage): readonly string[] {
+  const needsNode = stage === planningStage ? /\/[c-f]-[^/]*$/ : /\/own-server\.test\.ts$/
+  return testFilesOf(stage).filter((path) => !needsNode.test(path))
+}
+
+/** Returns `suite-N.js` for each project, and the chunks that they share. */
+export function suiteScripts(): Promise<Files> {
+  const entries = new Map<string, string>()
+  for (const stage of editorStages) {
+    const imports = browserTestFiles(stage).map((path) => `import "./${path}"`)
+    const text = ['import { serve } from "./workshop/host/browser/serve-suite.ts"', ...imports, "serve()"].join("\n")
+    entries.set(`suite-${stage.n}`, text)
+  }
+
+  return bundle({
+    entryPoints: [...entries.keys()],
+    define: { INITIAL_FILES: "{}" },
+    plugins: [generatedEntries(entries), withoutUnusedCode],
+  })
+}
+
+/**
+ * Returns `worker.js`, and the chunks that it loads.
+ * @param course  the files that it starts with, relative to the root
+ */
+export function workerScript(course: Texts): Promise<Files> {
+  const inMemory = Object.entries(course).map(([path, text]) => [`/raft/${path}`, text])
+  return bundle({
+    entryPoints: ["workshop/editor/worker/worker.ts"],
+    define: { INITIAL_FILES: JSON.stringify(Object.fromEntries(inMemory)) },
+    plugins: [withoutUnusedCode],
+  })
+}
+
+/** Returns `types-worker.js`. */
+export function typesScript(): Promise<Files> {
+  return bundle({
+    entryPoints: ["workshop/editor/worker/types-worker.ts"],
+    define: { LIBRARIES: JSON.stringify(typeScriptLibraries()) },
+    keepNames: false,
+  })
+}
+
+/** The declarations of ES2023, and those that they refer to. */
+function typeScriptLibraries(): Texts {
+  const texts: Record<string, string> = {}
+
+  // The loop also visits the names that it adds.
+  const names = new Set(["es2023"])
+  for (const name of names) {
+    const text = readText(join(root, `node_modules/typescript/lib/lib.${name}.d.ts`))
+    texts[`lib.${name}.d.ts`] = text
+    for (const [, other = ""] of text.matchAll(/^\/\/\/ <reference lib="(.*)" \/>/gm)) names.add(other)
+  }
+
+  return texts
+}
+
+async function bundle(options: BuildOptions): Promise<Files> {
+  const { outputFiles, metafile } = await build({
+    ...minified,
+    ...options,
+    absWorkingDir: root,
+    outdir: "editor",
+    bundle: true,
+    splitting: true,
+    platform: "browser",
+    format: "esm",
+    target: "es2023",
+    jsx: "automatic",
+    jsxImportSource: "preact",
+    logLevel: "silent",
+    metafile: true,
+    write: false,
+  })
+
+  requireNoNode(metafile)
+  return new Map(outputFiles.map(({ path, text }) => [basename(path), text]))
+}
+
+const generatedEntries = (texts: ReadonlyMap<string, string>): Plugin => ({
+  name: "generated entries",
+  setup: (builder) => {
+    builder.onResolve({ filter: /^suite-\d+$/ }, ({ path }) => ({ path, namespace: "entry" }))
+    builder.onLoad({ filter: /.*/, namespace: "entry" }, ({ path }) => ({
+      contents: texts.get(path) ?? "",
+      resolveDir: root,
+    }))
+  },
+})
+
+/**
+ * The suites borrow parts of project 8's reference solution, which is written for Node, as a student would write it. It
+ * gets its deep comparison from the host. If it ever imported anything that the host lacks, the build would fail.
+ */
+const testingSolution = join(root, folder("solutions", testingStage))
+const hostValues = join(root, "workshop/host/browser/values.ts")
+
+const needsNode = (path: string): boolean => isBuiltin(path) || path === "esbuild"
+
+/**
+ * Many modules have one function that the editor calls, and another that needs Node. This lets the bundler drop the
+ * second, together with its imports, although package.json says that all of `workshop/` has side effects.
+ */
+const withoutUnusedCode: Plugin = {
+  name: "without unused code",
+  setup: (builder) => {
+    builder.onResolve({ filter: /.*/, namespace: "file" }, ({ path, importer, resolveDir }) => {
+      if (importer.includes("node_modules")) return undefined
+      if (path === "node:util" && importer.startsWith(testingSolution)) return { path: hostValues }
+      if (needsNode(path)) return { external: true, sideEffects: false }
+
+      const file = path === "#suite" ? join(root, "workshop/suite/index.ts") : join(resolveDir, path)
+      const isOurs = path === "#suite" || path.startsWith(".")
+      return isOurs && file.startsWith(join(root, "workshop")) ? { path: file, sideEffects: false } : undefined
+    })
+  },
+}
+
+/** @throws Error if any code that is left imports one of Node's modules */
+function requireNoNode({ inputs, outputs }: Metafile): void {
+  for (const output of Object.values(outputs)) {
+    const missing = output.imports.filter(({ external }) => external).map(({ path }) => path)
+    if (missing.length === 0) continue
+
+    const included = Object.keys(output.inputs).filter((file) => output.inputs[file]?.bytesInOutput)
+    const suspects = included.filter((file) => inputs[file]?.imports.some(({ path }) => missing.includes(path)))
+    throw new Error(
+      `the editor needs ${[...new Set(missing)].join(", ")}, which a browser lacks. Import from #host instead, in one of ${suspects.join(", ")}`,
+    )
+  }
+}

@@ -1,0 +1,205 @@
+/** Shows one failure in full: its rule, its scenario, the line to look at, and hints. */
+import type { ComponentChildren } from "preact"
+import { useState } from "preact/hooks"
+import type { Hint } from "../../../course/spec.ts"
+import { formatLocation } from "../../../lib/location.ts"
+import type { LocationToFix } from "../../../run/diagnosis/location-to-fix.ts"
+import { explains } from "../../../run/type-problems.ts"
+import { detailsOf } from "../../../suite/protocol.ts"
+import { Prose } from "../../../web/prose.tsx"
+import type { ShownFailure, ShownRule } from "../../protocol.ts"
+import type { SessionProps } from "../editor-session.ts"
+import { LinkedText, LocationLink } from "./linked-text.tsx"
+
+interface FailureProps extends SessionProps {
+  readonly shown: ShownFailure
+}
+
+export function FailureView({ session, shown }: FailureProps) {
+  const { id, title, failure, location, hints, hasRunForLab } = shown
+  if (shown.doesNotLoad) return <LoadFailure session={session} shown={shown} />
+
+  const isUnwritten = failure.kind === "not-written"
+  const openLab = () => void session.run({ kind: "lab", name: id }, `npx workshop lab ${id}`)
+
+  return (
+    <>
+      <h2 class={isUnwritten ? undefined : "bad"}>
+        {isUnwritten ? "Next:" : "✘"} {id} <Prose text={title} />
+      </h2>
+      <p class="actions">
+        <GoToLine session={session} location={location} />
+        {hasRunForLab && <button onClick={openLab}>See this test in the lab</button>}
+      </p>
+      <Evidence session={session} shown={shown} />
+      <Hints hints={hints} />
+    </>
+  )
+}
+
+function LoadFailure({ session, shown: { failure, location } }: FailureProps) {
+  const { summary, at } = failure
+
+  return (
+    <>
+      <h2 class="bad">✘ Your files do not load</h2>
+      <p>
+        <LinkedText
+          session={session}
+          text={at === undefined || summary.includes(at) ? summary : `${summary} (at ${at})`}
+        />
+      </p>
+      <p class="actions">
+        <GoToLine session={session} location={location} />
+      </p>
+    </>
+  )
+}
+
+/** A wrong line misleads, so a guess says that it is one. */
+function GoToLine({ session, location }: SessionProps & { readonly location: LocationToFix }) {
+  const { file, line, isGuess, otherLine } = location
+  if (!session.canShow(location)) return null
+
+  const name = file.slice(file.lastIndexOf("/") + 1)
+  const where = line === undefined ? name : `${name}, line ${line}`
+  return (
+    <>
+      <button class="go-to-line" onClick={() => session.show(location)}>
+        {isGuess ? `Probably in ${where}` : `Go to ${where}`}
+      </button>
+      {otherLine !== undefined && (
+        <button onClick={() => session.show({ file, line: otherLine })}>or line {otherLine}</button>
+      )}
+    </>
+  )
+}
+
+/** The details that are sentences. The others are values and scenarios, whose spaces and lines matter. */
+const sentences = ["what", "advice"]
+
+const maxPrintedLines = 100
+
+function Evidence({ session, shown }: FailureProps) {
+  const { failure, rules, ran, printed } = shown
+  const details = detailsOf(failure).filter(([label]) => label !== "acted") // `ran` has more to say about that
+  const causes = session.tests.state.typeProblems.filter((problem) => explains(problem, failure)).slice(0, 2)
+  const isWrong = failure.kind !== "not-written"
+
+  return (
+    <dl>
+      {details.map(([label, text]) => (
+        <Row key={label} label={label} class={label === "what" && !isWrong ? "" : label}>
+          {sentences.includes(label) && !text.includes("npx ") ? (
+            <Prose text={text} />
+          ) : (
+            <pre>
+              <LinkedText session={session} text={text} />
+            </pre>
+          )}
+        </Row>
+      ))}
+      {causes.map((problem, i) => (
+        <Row key={i} label="type error" class="warning">
+          <LinkedText
+            session={session}
+            text={`This may be the cause. ${formatLocation(problem)}: ${problem.message}`}
+          />
+        </Row>
+      ))}
+      {rules.map((rule) => (
+        <RuleRow
+          key={rule.number}
+          session={session}
+          rule={rule}
+          isBrief={rules.length > maxQuotedRules}
+          hasFinePrint={isWrong}
+        />
+      ))}
+      {ran.length > 0 && (
+        <Row label="ran">
+          <pre>{ran.join("\n")}</pre>
+        </Row>
+      )}
+      {printed.length > 0 && (
+        <Row label="printed">
+          <pre>{printed.slice(-maxPrintedLines).join("\n")}</pre>
+        </Row>
+      )}
+    </dl>
+  )
+}
+
+interface RowProps {
+  readonly label: ComponentChildren
+  readonly class?: string
+  readonly children: ComponentChildren
+}
+
+function Row({ label, class: className, children }: RowProps) {
+  return (
+    <>
+      <dt>{label}</dt>
+      <dd class={className}>{children}</dd>
+    </>
+  )
+}
+
+/** If a test cites more rules than this, its failure is not about all of them, so only their names are shown. */
+const maxQuotedRules = 3
+
+interface RuleProps extends SessionProps {
+  readonly rule: ShownRule
+  readonly isBrief: boolean
+  readonly hasFinePrint: boolean
+}
+
+function RuleRow({ session, rule, isBrief, hasFinePrint }: RuleProps) {
+  const { number, text, finePrint } = rule
+  const label = (
+    <LocationLink session={session} location={rule} anchor={`rule-${number}`}>
+      rule {number}
+    </LocationLink>
+  )
+
+  return (
+    <Row label={label}>
+      <Prose text={isBrief ? (text.split(/[.,:] /)[0] ?? "") : text} />
+      {hasFinePrint && !isBrief && finePrint !== "" && (
+        <small>
+          {" "}
+          Fine print: <Prose text={finePrint} />
+        </small>
+      )}
+    </Row>
+  )
+}
+
+/** Shows one hint at a time, and only when the student asks, since later hints give more away. */
+function Hints({ hints }: { readonly hints: readonly Hint[] }) {
+  const [count, setCount] = useState(0)
+
+  return (
+    <div class="hints">
+      <div aria-live="polite">
+        {hints.slice(0, count).map(({ title, body }) => (
+          <div key={title} class="hint">
+            <h3>
+              <Prose text={title.charAt(0).toUpperCase() + title.slice(1)} />
+            </h3>
+            {body.split(/\n{2,}/).map((paragraph) => (
+              <p key={paragraph}>
+                <Prose text={paragraph} />
+              </p>
+            ))}
+          </div>
+        ))}
+      </div>
+      {hints.length > 0 && (
+        <button aria-disabled={count >= hints.length} onClick={() => setCount(Math.min(count + 1, hints.length))}>
+          {count >= hints.length ? "No more hints" : `Show hint ${count + 1} of ${hints.length}`}
+        </button>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,38 @@
+/** Says which projects, and which of their files, the editor in the browser has. The rest needs a terminal. */
+import { ownServer } from "../course/exercises.ts"
+import { folder, logStage, planningStage, stagesOfWholeRaft, type Stage } from "../course/stages.ts"
+
+/** The projects that consist of pure functions. */
+export const editorStages: readonly Stage[] = stagesOfWholeRaft
+
+/** A newcomer begins with Raft itself. Project 5's lesson sends them to project 3's exercise if they need it. */
+export const firstStage: Stage = logStage
+
+export const editorStage = (n: number): Stage | undefined => editorStages.find((stage) => stage.n === n)
+
+/** The project whose folder has this file, if the editor has that project. */
+export const stageOfFile = (path: string): Stage | undefined =>
+  editorStages.find((stage) => path.startsWith(`${folder("projects", stage)}/`))
+
+/** Matches the files that use sockets, the disk or a terminal. */
+const needsNode = new RegExp(`/optional/|/given/(console|disk|live|terminal)\\.ts$|/${ownServer.file}$`)
+
+/** Whether the editor has this source file of a project. */
+export const isInEditor = (path: string): boolean =>
+  stageOfFile(path) !== undefined && path.endsWith(".ts") && !needsNode.test(path)
+
+/**
+ * Project 3's `index.ts` only exports the other files. The editor's copy leaves out the optional ones, so it must never
+ * replace the one in a clone.
+ */
+export const planningIndex = `${folder("projects", planningStage)}/index.ts`
+
+/** Whether a student may change this file in the editor. A file of their own, loaded from a clone, counts too. */
+export function isEditable(path: string): boolean {
+  const isProvided = /\/given\/|\/contract\.ts$/.test(path) || path === planningIndex
+  const isOrdinaryPath = path.split("/").every((name) => /^\w[\w .-]*$/.test(name))
+  return isInEditor(path) && isOrdinaryPath && !isProvided
+}
+
+/** Matches the lessons' examples that run in a browser. */
+export const examplePath = /^docs\/examples\/0[3-7]-[\w-]+\.ts$/

@@ -1,0 +1,116 @@
+/** The messages between the editor's page and its workers. */
+import type { Hint } from "../course/spec.ts"
+import type { Location } from "../lib/location.ts"
+import type { Scene } from "../raft/scenes/scene.ts"
+import type { LocationToFix } from "../run/diagnosis/location-to-fix.ts"
+import type { TypeProblem } from "../run/type-problems.ts"
+import type { Failure } from "../suite/protocol.ts"
+import type { PrintingCommand } from "./commands.ts"
+
+/** Texts, by their paths in a clone. */
+export type Texts = Readonly<Record<string, string>>
+
+export type Task =
+  /** Runs a project's tests as `test --watch` does after a save. It ends an earlier run that is still going. */
+  | { readonly kind: "watch"; readonly project: number }
+  | { readonly kind: "print"; readonly command: PrintingCommand; readonly columns: number }
+  | { readonly kind: "scene"; readonly name: string }
+  /** A request of the lab's page or the game's. `test` is the id of the test that the lab shows, if any. */
+  | { readonly kind: "page"; readonly request: unknown; readonly test: string | undefined }
+
+/** The result of each kind of task. */
+export interface TaskResults {
+  /** `null` if a later run has replaced this one. */
+  readonly watch: Verdict | null
+  readonly print: null
+  readonly scene: Scene
+  readonly page: unknown
+}
+
+export interface WorkerRequest {
+  readonly id: number
+  readonly task: Task
+  /** The files that the student has changed, and those that earlier tasks have saved in `.workshop/`. */
+  readonly files: Texts
+}
+
+/** What a task reports while it runs. */
+export type Progress =
+  { readonly kind: "verdict"; readonly verdict: Verdict } | { readonly kind: "printed"; readonly text: string }
+
+export type WorkerReport =
+  | { readonly kind: "heartbeat" }
+  | { readonly kind: "progress"; readonly id: number; readonly progress: Progress }
+  /** `saved` has the files that the task has written in `.workshop/`, such as results and counterexamples. */
+  | { readonly kind: "done"; readonly id: number; readonly result: TaskResults[Task["kind"]]; readonly saved: Texts }
+  /** `isExpected` is false for a fault of the editor's own. */
+  | { readonly kind: "failed"; readonly id: number; readonly message: string; readonly isExpected: boolean }
+
+/** What is known so far about one run of a project's tests. */
+export interface Verdict {
+  readonly isOver: boolean
+  /** Such as `12 of 40 tests`. */
+  readonly summary: string
+  readonly groups: readonly { readonly id: string; readonly tests: readonly TestStatus[] }[]
+  /** The failure to fix next. Until the run is over, a clearer one may replace it. */
+  readonly failure: ShownFailure | undefined
+  /** The first test that was stopped by the clock, and so has neither passed nor failed. */
+  readonly undecided:
+    { readonly id: string; readonly summary: string; readonly location: Location | undefined } | undefined
+  /** Whether the run is over, and every required test has passed. */
+  readonly isDone: boolean
+  /** Whose code the tests have used, and any warnings. The texts may have a terminal's colours. */
+  readonly notes: readonly string[]
+}
+
+export interface TestStatus {
+  readonly id: string
+  readonly status: "passed" | "failed" | "open"
+}
+
+export interface ShownFailure {
+  readonly id: string
+  readonly title: string
+  readonly failure: Failure
+  /** Whether no test could run, as after a syntax error. */
+  readonly doesNotLoad: boolean
+  readonly rules: readonly ShownRule[]
+  /** The student's functions that ran. */
+  readonly ran: readonly string[]
+  readonly location: LocationToFix
+  readonly hints: readonly Hint[]
+  /** What the student's code printed in this test. */
+  readonly printed: readonly string[]
+  readonly hasRunForLab: boolean
+  /** Set if this failure would give away the result of an experiment. */
+  readonly experiment: Experiment | undefined
+}
+
+export interface ShownRule extends Required<Location> {
+  readonly number: number
+  readonly text: string
+  readonly finePrint: string
+}
+
+/** `file` and `line` say where the lesson begins the experiment. */
+export interface Experiment extends Required<Location> {
+  /** Identifies the experiment, so that the page can remember that the student has done it. */
+  readonly id: string
+}
+
+/** A question for the type checker's worker about one file. `at` is an offset in its text. */
+export interface TypesRequest {
+  readonly kind: keyof TypesAnswers
+  readonly path: string
+  readonly at: number
+  /** All source files. */
+  readonly files: Texts
+}
+
+export interface TypesAnswers {
+  readonly problems: readonly (TypeProblem & { readonly from: number; readonly to: number })[]
+  /** A completion with a lower `rank` is more likely. */
+  readonly completions: readonly { readonly label: string; readonly rank: number }[]
+  /** The type and the doc comment of the name at this offset. */
+  readonly description: { readonly signature: string; readonly comment: string } | null
+}

@@ -1,0 +1,93 @@
+/** Turns a run of the tests into the data that the page shows. The terminal's own functions make every choice. */
+import type { Spoilers } from "../../commands/learn/spoilers.ts"
+import { describeFunctionsRun } from "../../commands/results/functions-run.ts"
+import { inGroups } from "../../commands/results/list.ts"
+import { formatSummary, hasRunForLab } from "../../commands/results/report.ts"
+import type { RunRecord } from "../../commands/results/run-record.ts"
+import { describeSharedState, firstFailure } from "../../commands/results/summary.ts"
+import { hintsFor } from "../../course/page-order.ts"
+import { groupOf, isOptional } from "../../course/required.ts"
+import { readSpec, type Rule } from "../../course/spec.ts"
+import { prefer } from "../../lib/prefer.ts"
+import { locationToFix } from "../../run/diagnosis/location-to-fix.ts"
+import { brokenRules, doesNotLoad, isSkipped, isWrong, passes, type TestOutcome } from "../../run/outcome.ts"
+import { isUndecided, type TestInfo } from "../../suite/protocol.ts"
+import type { Experiment, ShownFailure, ShownRule, TestStatus, Verdict } from "../protocol.ts"
+
+/** @param whoseCode  the lines that a terminal shows above the results */
+export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: readonly string[]): Verdict {
+  const { isOver, outcome, tests, decided } = record
+  const first = firstFailure(record)
+
+  const required = tests.filter((test) => !isOptional(readSpec(outcome.stage), test))
+  const groups = inGroups(required).map((group) => ({
+    id: groupOf(group[0] ?? { id: "" }),
+    tests: group.map((test) => statusOf(test, decided.get(test.id))),
+  }))
+
+  return {
+    isOver,
+    summary: isOver ? formatSummary(outcome) : `${decided.size} of ${tests.length} run`,
+    groups,
+    failure: first && !isUndecided(first.failure) ? describeFailure(record, first, spoilers) : undefined,
+    undecided: firstUndecided(record),
+    isDone: isOver && passes(outcome),
+    notes: [...whoseCode, describeSharedState(record)].filter((note) => note !== undefined),
+  }
+}
+
+function statusOf({ id }: TestInfo, result: TestOutcome | undefined): TestStatus {
+  if (result && !result.failure) return { id, status: "passed" }
+  return { id, status: result && isWrong(result) ? "failed" : "open" }
+}
+
+/**
+ * The test that the clock has stopped, preferably one that knows its line. Once a test has certainly timed out, later
+ * ones are only undecided because of it, and are not worth a mention.
+ */
+function firstUndecided({ outcome, decided }: RunRecord): Verdict["undecided"] {
+  if (outcome.tests.some((test) => isWrong(test) && test.failure?.kind === "cpu-timeout")) return undefined
+
+  const undecided = [...decided.values()].filter((test) => isUndecided(test.failure) && !isSkipped(test))
+  const [first] = prefer(undecided, ({ failure }) => failure?.location !== undefined)
+  return first?.failure && { id: first.id, summary: first.failure.summary, location: first.failure.location }
+}
+
+function describeFailure(record: RunRecord, test: TestOutcome, spoilers: Spoilers): ShownFailure | undefined {
+  const { outcome } = record
+  const { id, title, failure } = test
+  if (!failure) return undefined
+
+  const spec = readSpec(outcome.stage)
+  const isLoadFailure = doesNotLoad(outcome)
+  const numbers = isLoadFailure ? [] : brokenRules(outcome, test)
+  const spoiler = isLoadFailure ? undefined : spoilers.inFirstFailure(record)
+
+  return {
+    id,
+    title,
+    failure,
+    doesNotLoad: isLoadFailure,
+    rules: numbers.flatMap((n) => spec.rules.filter(({ number }) => number === n)).map(toShownRule),
+    ran: isWrong(test) ? describeFunctionsRun(outcome, test).map(({ text }) => text) : [],
+    location: locationToFix(outcome, test),
+    hints: hintsFor(spec, { id, rules: numbers }),
+    printed: record.printed.get(id)?.lines ?? [],
+    hasRunForLab: hasRunForLab(test),
+    experiment: spoiler && experimentOf(spoiler),
+  }
+}
+
+const toShownRule = ({ number, text, finePrint, path, line }: Rule): ShownRule => ({
+  number,
+  text,
+  finePrint,
+  file: path,
+  line,
+})
+
+const experimentOf = ({ group, lessonStep, path, line, experimentLine = line }: Rule): Experiment => ({
+  id: `${group}-${lessonStep}`,
+  file: path,
+  line: experimentLine,
+})

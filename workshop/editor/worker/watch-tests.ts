@@ -1,0 +1,67 @@
+/** Runs a project's tests after each change, as `workshop test --watch` does, and reports what to show. */
+import { Spoilers } from "../../commands/learn/spoilers.ts"
+import { RunRecord } from "../../commands/results/run-record.ts"
+import { describeWhoseCode } from "../../commands/results/whose-code.ts"
+import { parseStage, type Stage } from "../../course/stages.ts"
+import { fullEffort } from "../../run/effort.ts"
+import { TestSession, type TestSelection } from "../../run/test-session.ts"
+import type { Verdict } from "../protocol.ts"
+import { verdictOf } from "./verdict.ts"
+
+const wholeProject: TestSelection = { seed: null, only: [], skipsLaterSteps: true }
+
+interface Watched {
+  readonly session: TestSession
+  readonly spoilers: Spoilers
+  readonly cleanups: readonly (() => unknown)[]
+}
+
+let watched: Watched | undefined
+
+/** Returns the session for a project. It lasts until the student opens another project, and keeps a worker ready. */
+function watch(stage: Stage): Watched {
+  if (watched?.session.stage === stage) return watched
+  for (const cleanup of watched?.cleanups ?? []) cleanup()
+
+  const cleanups: (() => unknown)[] = []
+  const options = { subject: "mine", on: "mine", effort: fullEffort } as const
+  const session = new TestSession((cleanup) => cleanups.push(cleanup), stage, options)
+
+  watched = { session, spoilers: new Spoilers(session, wholeProject), cleanups }
+  return watched
+}
+
+/** Finding the line to fix takes a moment, so the page does not get a verdict after every test. */
+const reportIntervalMs = 100
+
+/** @returns `null` if `signal` has ended the run */
+export async function watchTests(
+  project: number,
+  onVerdict: (verdict: Verdict) => void,
+  signal: AbortSignal,
+): Promise<Verdict | null> {
+  if (signal.aborted) return null
+
+  const { session, spoilers } = watch(parseStage(String(project)))
+  const record = new RunRecord(session, wholeProject, spoilers.includes)
+
+  let reported = 0
+  const timer = setInterval(() => {
+    if (record.decided.size === reported) return
+    reported = record.decided.size
+    onVerdict(verdictOf(record, spoilers, []))
+  }, reportIntervalMs)
+
+  try {
+    await record.run({ signal })
+  } catch (error) {
+    if (!signal.aborted) throw error
+  } finally {
+    clearInterval(timer)
+    session.prepare()
+  }
+  if (!record.isOver) return null
+
+  spoilers.revealPassed(record)
+  return verdictOf(record, spoilers, await describeWhoseCode(await session.source(), session.stage))
+}

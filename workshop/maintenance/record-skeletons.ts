@@ -1,0 +1,12 @@
+/** `npm run skeletons [FILE …]`, which records what students start from: see `course/skeletons.ts`. */
+import { recordSkeletons } from "../course/skeletons.ts"
+import { root } from "../lib/root.ts"
+import { UsageError } from "../lib/usage-error.ts"
+
+try {
+  process.stdout.write(recordSkeletons(root, process.argv.slice(2)))
+} catch (error) {
+  if (!(error instanceof UsageError)) throw error
+  process.stderr.write(`${error.message}\n`)
+  process.exitCode = error.exitCode
+}

@@ -1,0 +1,40 @@
+/** Minifies the reference solutions and the Rafts that are sealed in a kit, or in the editor for the browser. */
+import { transform } from "#host/compilers"
+import { join } from "#host/files"
+import type { Texts } from "../../course/sealed/seal.ts"
+import { solutionFile } from "../../course/sealed/solutions.ts"
+import { folder, type Stage } from "../../course/stages.ts"
+import { typeScriptFilesIn } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { minified } from "../../run/bundle.ts"
+import type { CodeSource } from "../../run/code-source.ts"
+import { bundleDefaults } from "../../run/compile/compile.ts"
+import { codeSourceOf, mutantName, type Mutants } from "../../run/load-mutants.ts"
+import { bundleEntryText, entryFor, type EntryName } from "./loader.ts"
+
+/** Minifies each file separately, since any of its exports can be the fallback for a student's unwritten one. */
+export async function referenceTexts(stage: Stage): Promise<Texts> {
+  const texts: Record<string, string> = {}
+  for (const file of typeScriptFilesIn(".", join(root, folder("solutions", stage)))) {
+    const options = { ...minified, loader: "ts", format: "esm", target: bundleDefaults.target } as const
+    texts[file] = await transform(solutionFile(stage, file) ?? "", options)
+  }
+  return texts
+}
+
+export async function bundleMinified(source: CodeSource, entry: EntryName): Promise<string> {
+  const text = await bundleEntryText(source, entry) // usually cached, since the suites use the same Rafts
+  return await transform(text, { ...minified, format: "cjs", target: bundleDefaults.target })
+}
+
+/** Returns a Raft for each of a project's mutants, and their list, as `run/load-mutants.ts` reads them. */
+export async function mutantTexts(stage: Stage, { bugs, variants }: Mutants): Promise<Texts> {
+  const texts: Record<string, string> = {}
+  for (const mutant of [...bugs, ...variants]) {
+    texts[mutantName(stage, mutant)] = await bundleMinified(codeSourceOf(stage, mutant), entryFor(stage))
+  }
+
+  // The edits are already applied in the bundled Rafts.
+  texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edits" ? [] : value))
+  return texts
+}
