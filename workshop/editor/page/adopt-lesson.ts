@@ -2,9 +2,10 @@
  * Adapts a page of the book that is shown beside the code. Its commands become buttons, and its links to source files,
  * the lab and the game stay in the editor. So a lesson has one text, whether or not its reader has a terminal.
  */
+import type { Stage } from "../../course/stages.ts"
 import { looksLikeCommand, parseCommand } from "../commands.ts"
 import { stageOfFile } from "../projects.ts"
-import type { EditorSession } from "./editor-session.ts"
+import { bookmarkPath, type EditorSession } from "./editor-session.ts"
 
 /** The front page's URL. */
 export const siteRoot = new URL("../", location.href).href
@@ -22,6 +23,26 @@ export function adoptLesson(page: Document, session: EditorSession): void {
   // The book's router leaves a link alone if it has a target. A picture creates its link later, so it already has one.
   for (const link of content.querySelectorAll<HTMLAnchorElement>('a:not([href^="#"])')) link.target = "_blank"
   content.onclick = (event) => followLink(event, session)
+  page.onscroll = () => saveBookmark(page, session)
+}
+
+/** Remembers the section that the student is reading, so that the lesson opens there next time. */
+function saveBookmark(page: Document, { work }: EditorSession): void {
+  const path = page.location.href.slice(siteRoot.length).replace(/#.*/, "")
+  const stage = lessonStageOf(path)
+  if (!stage) return
+
+  const headings = [...page.querySelectorAll(".vp-doc :is(h2, h3)")]
+  const middle = page.documentElement.clientHeight / 2
+  const current = headings.findLast((heading) => heading.getBoundingClientRect().top < middle)
+
+  const bookmark = `${path}#${current?.id ?? ""}`
+  if (work.text(bookmarkPath(stage)) !== bookmark) work.write(bookmarkPath(stage), bookmark)
+}
+
+/** The project whose lesson this page is. A project's other pages, such as its hints, are not lessons. */
+function lessonStageOf(path: string): Stage | undefined {
+  return /^projects\/[^/]+\/(index\.html|roll-call\.html)?$/.test(path) ? stageOfFile(path) : undefined
 }
 
 function addStylesheet(page: Document): void {
@@ -95,7 +116,7 @@ function followLink(event: MouseEvent, session: EditorSession): void {
 export function showInEditor(address: string, session: EditorSession): boolean {
   const [path = ""] = address.split("#")
   const source = /^docs\/source\/(.*)\.html$/.exec(path)?.[1]
-  const lessonStage = /^projects\/[^/]+\/(index\.html|roll-call\.html)?$/.test(path) ? stageOfFile(path) : undefined
+  const lessonStage = lessonStageOf(path)
 
   if (source !== undefined && session.canShow({ file: source })) session.show({ file: source })
   else if (path === "lab/index.html") session.showPage("lab", address)

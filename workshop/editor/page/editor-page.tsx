@@ -15,6 +15,7 @@ window.workshopEditor = {
   },
   answer: (request) => session.answer(request),
   onChange: (frame, listener) => session.onChange(frame, listener),
+  show: (target) => session.show(target),
   adoptLesson: (lesson) => adoptLesson(lesson, session),
 }
 

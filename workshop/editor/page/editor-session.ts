@@ -48,6 +48,7 @@ export interface SessionProps {
 const pauseMs = 400
 
 export const lastProjectPath = ".workshop/last-project"
+export const bookmarkPath = ({ n }: Stage): string => `.workshop/bookmarks/${n}`
 const experimentPath = ({ id }: Experiment): string => `.workshop/experiments/${id}`
 
 export class EditorSession {
@@ -77,8 +78,8 @@ export class EditorSession {
     this.#draw()
   }
 
-  /** @param lesson  the page to show, if it is not the project's first */
-  openProject(stage: Stage, lesson = `${folder("projects", stage)}/`): void {
+  /** @param lesson  the page to show. Default: the section that the student was reading last */
+  openProject(stage: Stage, lesson = this.work.text(bookmarkPath(stage)) ?? `${folder("projects", stage)}/`): void {
     const [file = ""] = this.filesOf(stage)
     this.set({ stage, shown: { file }, panel: "tests", isCodeInFront: false, areResultsLarge: false })
     this.showPage("lesson", lesson)
@@ -138,7 +139,7 @@ export class EditorSession {
   #onCodeChanged(): void {
     this.tests.invalidate()
     this.commands.markOutdated()
-    this.set({ panel: "tests" })
+    this.#showTests()
 
     clearTimeout(this.#pause)
     this.#pause = setTimeout(() => {
@@ -172,7 +173,7 @@ export class EditorSession {
         await this.#openLab(command.name)
         return
       default:
-        this.set({ panel: "output", isCodeInFront: true })
+        this.set({ panel: "output", isCodeInFront: true, areResultsLarge: true })
         await this.commands.run(command, text)
     }
   }
@@ -182,7 +183,14 @@ export class EditorSession {
     if (stage === this.state.stage) void this.tests.run(stage)
     else this.openProject(stage)
 
-    this.set({ panel: "tests", isCodeInFront: true })
+    this.#showTests()
+    this.set({ isCodeInFront: true })
+  }
+
+  /** A command's output has needed more room than the tests do. */
+  #showTests(): void {
+    const { panel, areResultsLarge } = this.state
+    this.set({ panel: "tests", areResultsLarge: areResultsLarge && panel === "tests" })
   }
 
   #goOn(): void {

@@ -1,5 +1,6 @@
 /** Runs the open project's tests whenever the student pauses, and keeps what is known about the latest run. */
 import type { Stage } from "../../course/stages.ts"
+import { formatLocation } from "../../lib/location.ts"
 import type { TypeProblem } from "../../run/type-problems.ts"
 import { messageOf } from "../../web/page/common.ts"
 import { isEditable, stageOfFile } from "../projects.ts"
@@ -87,7 +88,10 @@ export class TestWatcher {
   async #typeProblemsIn(stage: Stage): Promise<readonly TypeProblem[]> {
     const paths = Object.keys(this.#work.changedFiles).filter((path) => stageOfFile(path) === stage && isEditable(path))
     const byFile = await Promise.all(paths.map((path) => this.#types.ask("problems", path)))
-    return byFile.flat()
+
+    // A mistake that a line makes twice is listed once.
+    const byText = byFile.flat().map((problem) => [`${formatLocation(problem)} ${problem.message}`, problem] as const)
+    return [...new Map(byText).values()]
   }
 
   #set(changes: Partial<TestsState>): void {

@@ -45,10 +45,10 @@ function statusOf({ id }: TestInfo, result: TestOutcome | undefined): TestStatus
  * The test that the clock has stopped, preferably one that knows its line. Once a test has certainly timed out, later
  * ones are only undecided because of it, and are not worth a mention.
  */
-function firstUndecided({ outcome, decided }: RunRecord): Verdict["undecided"] {
+function firstUndecided({ outcome }: RunRecord): Verdict["undecided"] {
   if (outcome.tests.some((test) => isWrong(test) && test.failure?.kind === "cpu-timeout")) return undefined
 
-  const undecided = [...decided.values()].filter((test) => isUndecided(test.failure) && !isSkipped(test))
+  const undecided = outcome.tests.filter((test) => isUndecided(test.failure) && !isSkipped(test))
   const [first] = prefer(undecided, ({ failure }) => failure?.location !== undefined)
   return first?.failure && { id: first.id, summary: first.failure.summary, location: first.failure.location }
 }

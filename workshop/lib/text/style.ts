@@ -84,6 +84,6 @@ export function wrapForTerminal(text: string): string {
   return text.replace(/^.+$/gm, (line) => {
     const isTableRow = line.includes("|")
     const firstWordWithSpaces = /^\s*\S*\s*/.exec(line)?.[0] ?? ""
-    return isTableRow ? line : wrap(line, firstWordWithSpaces.length)
+    return isTableRow ? line : wrap(line, visibleLength(firstWordWithSpaces))
   })
 }

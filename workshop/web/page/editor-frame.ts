@@ -2,6 +2,7 @@
  * The editor shows a lesson, the lab and the game in frames. This is how such a page reaches the editor around it, so
  * that it needs none of the editor's code.
  */
+import type { Location } from "../../lib/location.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 
 export interface EditorForFrames {
@@ -11,6 +12,8 @@ export interface EditorForFrames {
   answer(request: unknown): Promise<{ readonly response: unknown } | { readonly error: string }>
   /** Calls `listener` whenever the student pauses after a change, for as long as `frame` exists. */
   onChange(frame: Window, listener: () => void): void
+  /** Moves the editor's cursor to this line. */
+  show(location: Location): void
   /** Turns the commands and links of a lesson into the editor's own. */
   adoptLesson(page: Document): void
 }

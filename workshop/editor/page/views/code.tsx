@@ -76,5 +76,5 @@ function CodeMirror({ session }: SessionProps) {
     if (isCodeInFront && matchMedia("(pointer: fine)").matches) view.focus()
   }, [shown])
 
-  return <div ref={holder} class="codemirror" />
+  return <div ref={holder} class="codemirror" onPointerUp={() => session.set({ areResultsLarge: false })} />
 }

@@ -38,7 +38,8 @@ export function FailureView({ session, shown }: FailureProps) {
 }
 
 function LoadFailure({ session, shown: { failure, location } }: FailureProps) {
-  const { summary, at } = failure
+  const { at } = failure
+  const summary = failure.summary.replace("your files do not load: ", "") // the heading says that
 
   return (
     <>

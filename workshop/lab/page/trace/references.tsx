@@ -1,5 +1,6 @@
 /** Where to read on from a step: the functions that decided it, and the rules of the specs. */
 import { formatLocation } from "../../../lib/location.ts"
+import { editor } from "../../../web/page/common.ts"
 import { Prose } from "../../../web/prose.tsx"
 import type { Citation } from "../../trace/reasons.ts"
 import { formatCitation } from "../../verdict/wording.ts"
@@ -11,11 +12,18 @@ export function Functions({ view, names }: Pick<LabProps, "view"> & { readonly n
   return [...new Set(names)].map((name) => {
     const located = view.replay.functions[name]
     const location = located && formatLocation(located)
-    return (
+    const label = (
       <code key={name} title={location}>
         {name}
         {isMistake && location !== undefined && <span class="soft"> {location}</span>}
       </code>
+    )
+    if (!editor || !located || view.raft !== "mine") return label
+
+    return (
+      <button key={name} class="function" onClick={() => editor?.show(located)}>
+        {label}
+      </button>
     )
   })
 }

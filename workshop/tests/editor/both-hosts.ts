@@ -1,0 +1,98 @@
+/**
+ * Runs a project's tests on the same files in Node and in the editor's worker, so that the verdicts can be compared.
+ */
+import type { Page } from "playwright-core"
+import { groupOf, isOptional } from "../../course/required.ts"
+import { readSkeletons } from "../../course/skeletons.ts"
+import { readSpec } from "../../course/spec.ts"
+import type { Stage } from "../../course/stages.ts"
+import type { TestStatus, Texts, Verdict, WorkerRequest } from "../../editor/protocol.ts"
+import { withCleanUp } from "../../lib/clean-up.ts"
+import { subjectFromFiles } from "../../run/code-source.ts"
+import { formatLocationToFix, locationToFix } from "../../run/diagnosis/location-to-fix.ts"
+import { fullEffort } from "../../run/effort.ts"
+import { brokenRules, doesNotLoad, isWrong, passes, type TestOutcome } from "../../run/outcome.ts"
+import { TestSession } from "../../run/test-session.ts"
+import { detailsOf } from "../../suite/protocol.ts"
+
+/** What a student learns from a run. */
+export interface ComparedVerdict {
+  readonly isDone: boolean
+  /** The status of each required test, by its id. */
+  readonly statuses: Readonly<Record<string, TestStatus["status"]>>
+  readonly firstFailure:
+    | {
+        readonly id: string
+        readonly rules: readonly number[]
+        readonly location: string
+        readonly details: ReturnType<typeof detailsOf>
+      }
+    | undefined
+}
+
+/** The provided codec needs `Buffer`, so the editor does not run its tests. They need no code of the student's. */
+const groupOfCodec = "3d"
+
+export async function verdictInNode(stage: Stage, work: Texts): Promise<ComparedVerdict> {
+  const { sourceRoot } = subjectFromFiles("mine", stage, new Map(Object.entries({ ...readSkeletons(), ...work })))
+
+  return await withCleanUp(async (after) => {
+    const session = new TestSession(after, stage, { subject: sourceRoot, on: "mine", effort: fullEffort })
+    const outcome = await session.run({}, { seed: null, only: [], skipsLaterSteps: true })
+
+    const required = outcome.tests.filter(
+      (test) => !isOptional(readSpec(stage), test) && groupOf(test) !== groupOfCodec,
+    )
+    const next = session.whatIsNext(outcome, [])
+    const first = next.kind === "fix" ? next.test : undefined
+
+    return {
+      isDone: passes(outcome),
+      statuses: Object.fromEntries(required.map((test) => [test.id, statusOf(test)])),
+      firstFailure: first?.failure && {
+        id: first.id,
+        rules: doesNotLoad(outcome) ? [] : brokenRules(outcome, first),
+        location: formatLocationToFix(locationToFix(outcome, first, session.subject.sourceRoot)),
+        details: detailsOf(first.failure),
+      },
+    }
+  })
+}
+
+function statusOf(test: TestOutcome): TestStatus["status"] {
+  if (!test.failure) return "passed"
+  return isWrong(test) ? "failed" : "open"
+}
+
+/** A script for a page. It gives a request to the worker at this URL, which it starts only once, and awaits the end. */
+const askWorkerScript = (url: string, request: WorkerRequest): string => `new Promise((resolve, reject) => {
+  globalThis.worker ??= new Worker(${JSON.stringify(url)}, { type: "module" })
+  worker.onerror = () => reject(new Error("the worker does not load"))
+  worker.onmessage = ({ data }) => {
+    if (data.kind === "done") resolve(data.result)
+    if (data.kind === "failed") reject(new Error(data.message))
+  }
+  worker.postMessage(${JSON.stringify(request)})
+})`
+
+/** @param page  any page of the site that has the worker at `workerUrl` */
+export async function verdictInBrowser(
+  page: Page,
+  workerUrl: string,
+  stage: Stage,
+  work: Texts,
+): Promise<ComparedVerdict> {
+  const request: WorkerRequest = { id: 1, task: { kind: "watch", project: stage.n }, files: work }
+  const { isDone, groups, failure: first } = await page.evaluate<Verdict>(askWorkerScript(workerUrl, request))
+
+  return {
+    isDone,
+    statuses: Object.fromEntries(groups.flatMap(({ tests }) => tests).map(({ id, status }) => [id, status])),
+    firstFailure: first && {
+      id: first.id,
+      rules: first.rules.map(({ number }) => number),
+      location: formatLocationToFix(first.location),
+      details: detailsOf(first.failure),
+    },
+  }
+}

@@ -1,0 +1,36 @@
+/** The files that a student might have typed into the editor. */
+import { readText } from "#host/files"
+import { skeletonOf } from "../../course/skeletons.ts"
+import { folder, type Stage } from "../../course/stages.ts"
+import { isEditable } from "../../editor/projects.ts"
+import type { Texts } from "../../editor/protocol.ts"
+import { typeScriptFilesIn } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { applyEdits, type Bug } from "../../suite/mutants.ts"
+import { changesInDiff, experimentsDiff } from "../../verify/changes.ts"
+
+/** A project's reference solution as a student's work, perhaps with a planted bug or a variant. */
+export function solved(stage: Stage, { edits }: Pick<Bug, "edits"> = { edits: [] }): Texts {
+  const solution = folder("solutions", stage)
+
+  const files = typeScriptFilesIn(solution).map((path) => {
+    const inFile = edits.filter(({ file = "index.ts" }) => path === `${solution}/${file}`)
+    const text = applyEdits(readText(`${root}/${path}`), inFile, path)
+    return [path.replace("solutions/", "projects/"), text.replaceAll("../projects/", "")] as const
+  })
+  return Object.fromEntries(files.filter(([path]) => isEditable(path)))
+}
+
+/** @param id  an entry of `tests/experiments.diff`. The project's entries before it are applied too */
+export function atExperiment(id: string): Texts {
+  const all = changesInDiff(root, experimentsDiff)
+  const experiment = all.find((change) => change.id === id)
+  if (!experiment) throw new Error(`${experimentsDiff} has no entry ${id}`)
+
+  const files: Record<string, string> = {}
+  const written = all.slice(0, all.indexOf(experiment) + 1).filter(({ stage }) => stage === experiment.stage)
+  for (const [path, edits] of written.flatMap((change) => [...change.edits])) {
+    files[path] = applyEdits(files[path] ?? skeletonOf(path), edits, path)
+  }
+  return files
+}
