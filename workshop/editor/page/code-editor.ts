@@ -15,6 +15,7 @@ import { Annotation, EditorState, type Extension } from "@codemirror/state"
 import { EditorView, highlightActiveLine, hoverTooltip, keymap, lineNumbers } from "@codemirror/view"
 import { tags } from "@lezer/highlight"
 import { isEditable } from "../projects.ts"
+import { data } from "./data.ts"
 import type { TypeChecker } from "./type-checker.ts"
 
 /** The colours are the site's, so they follow its switch between light and dark. */
@@ -92,7 +93,10 @@ export function goToLine(view: EditorView, number: number): void {
 }
 
 function typeErrors(path: string, types: TypeChecker): Extension {
-  return linter(async () => {
+  return linter(async ({ state }) => {
+    // A skeleton has no errors. So a new visitor's first verdict does not have to wait while TypeScript loads.
+    if (state.doc.toString() === data.skeletons[path]) return []
+
     const problems = await types.ask("problems", path)
     return problems.map(({ from, to, message }) => ({ from, to, message, severity: "error" }))
   })

@@ -5,8 +5,6 @@ import { TaskRunner } from "./task-runner.ts"
 import type { Work } from "./work.ts"
 
 export interface CommandOutput {
-  /** Counts the commands. */
-  readonly id: number
   readonly parsed: PrintingCommand
   /** The command as the student has seen it. */
   readonly command: string
@@ -36,9 +34,7 @@ export class CommandRunner {
   async run(command: PrintingCommand, commandText: string): Promise<void> {
     if (this.#runner.isBusy) this.stop()
 
-    const id = (this.output?.id ?? 0) + 1
     const output: CommandOutput = {
-      id,
       parsed: command,
       command: commandText,
       text: "",

@@ -24,6 +24,10 @@ export interface FramedPage {
   readonly address: string
 }
 
+type LabSetup = EditorForFrames["lab"] & { readonly test: string | undefined }
+
+const freePlay: LabSetup = { scene: newScene(3), raft: "mine", hasTest: false, test: undefined }
+
 export interface EditorState {
   readonly stage: Stage
   /** The file in the editor, and the line to show. Like a `FramedPage`, it is a new object for each request. */
@@ -32,7 +36,7 @@ export interface EditorState {
   /** A narrow screen has room for either the pane or the code. */
   readonly isCodeInFront: boolean
   readonly frames: Readonly<Partial<Record<Pane, FramedPage>>>
-  readonly lab: (EditorForFrames["lab"] & { readonly test: string | undefined }) | undefined
+  readonly lab: LabSetup
   readonly panel: "tests" | "output"
   /** Whether the results get most of the room that they share with the code. */
   readonly areResultsLarge: boolean
@@ -62,6 +66,7 @@ export class EditorSession {
   /** Answers the lab and the game. */
   readonly #pages = new TaskRunner(this.work)
   readonly #changeListeners = new Map<Window, () => void>()
+  #areFramesOutdated = false
   #pause: ReturnType<typeof setTimeout> | undefined
 
   constructor(stage: Stage, draw: () => void) {
@@ -69,7 +74,7 @@ export class EditorSession {
     this.tests = new TestWatcher(this.work, this.types, draw)
     this.commands = new CommandRunner(this.work, draw)
 
-    const nothingOpen = { frames: {}, areResultsLarge: false, lab: undefined, notice: undefined }
+    const nothingOpen = { frames: {}, areResultsLarge: false, lab: freePlay, notice: undefined }
     this.state = { stage, shown: { file: "" }, pane: "lesson", isCodeInFront: false, panel: "tests", ...nothingOpen }
   }
 
@@ -101,6 +106,8 @@ export class EditorSession {
   showPane(pane: Pane): void {
     if (this.state.frames[pane]) this.set({ pane, isCodeInFront: false })
     else this.showPage(pane, pane === "lab" ? "lab/index.html" : "lab/play.html")
+
+    this.#updateFrames()
   }
 
   /** Brings the code to the front, and gives it the focus. */
@@ -108,7 +115,7 @@ export class EditorSession {
     this.show({ file: this.state.shown.file })
   }
 
-  showPage(pane: Pane, address: string, lab?: EditorState["lab"]): void {
+  showPage(pane: Pane, address: string, lab = freePlay): void {
     const frames = { ...this.state.frames, [pane]: { address } }
     this.set({ pane, frames, isCodeInFront: false, ...(pane === "lab" && { lab }) })
   }
@@ -144,7 +151,8 @@ export class EditorSession {
     clearTimeout(this.#pause)
     this.#pause = setTimeout(() => {
       void this.tests.run(this.state.stage)
-      this.#notifyFrames()
+      this.#areFramesOutdated = true
+      this.#updateFrames()
     }, pauseMs)
   }
 
@@ -203,13 +211,13 @@ export class EditorSession {
     const address = "lab/index.html"
     const isTest = /^\d+[a-z]\.\d+$/.test(name ?? "")
     if (name === undefined || isTest) {
-      this.showPage("lab", address, { scene: newScene(3), raft: "mine", hasTest: isTest, test: name })
+      this.showPage("lab", address, { ...freePlay, hasTest: isTest, test: name })
       return
     }
 
     try {
       const scene = await this.#pages.run({ kind: "scene", name })
-      this.showPage("lab", address, { scene, raft: raftForStudent(scene), hasTest: false, test: undefined })
+      this.showPage("lab", address, { ...freePlay, scene, raft: raftForStudent(scene) })
     } catch (error) {
       this.set({ notice: messageOf(error) })
     }
@@ -218,7 +226,7 @@ export class EditorSession {
   /** What the lab and the game need from the editor: see `web/page/editor-frame.ts`. */
   async answer(request: unknown): ReturnType<EditorForFrames["answer"]> {
     try {
-      return { response: await this.#pages.run({ kind: "page", request, test: this.state.lab?.test }) }
+      return { response: await this.#pages.run({ kind: "page", request, test: this.state.lab.test }) }
     } catch (error) {
       return { error: messageOf(error) }
     }
@@ -229,7 +237,11 @@ export class EditorSession {
     frame.addEventListener("pagehide", () => this.#changeListeners.delete(frame))
   }
 
-  #notifyFrames(): void {
+  /** The lab and the game run the changed code only when one of them is in view, so they don't slow down the tests. */
+  #updateFrames(): void {
+    if (!this.#areFramesOutdated || this.state.pane === "lesson") return
+
+    this.#areFramesOutdated = false
     for (const listener of this.#changeListeners.values()) listener()
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Keeps the student's work in `localStorage`, with one item for each file that differs from its skeleton. An item is
+ * Keeps the student's work in `localStorage`, with one item for each file that they have edited. An item is
  * only a path and a text, so every later release can read it.
  */
 import type { Texts } from "../protocol.ts"
 
 const keyPrefix = "raft-workshop:"
 
-export const isProjectFile = (path: string): boolean => path.startsWith("projects/")
+const isProjectFile = (path: string): boolean => path.startsWith("projects/")
 
 export class Work {
   readonly #skeletons: Texts
@@ -43,7 +43,7 @@ export class Work {
   }
 
   get changedFiles(): Texts {
-    const changed = [...this.#texts].filter(([path]) => isProjectFile(path))
+    const changed = [...this.#texts].filter(([path, text]) => isProjectFile(path) && text !== this.#skeletons[path])
     return Object.fromEntries(changed.toSorted(([a], [b]) => a.localeCompare(b)))
   }
 
@@ -57,28 +57,21 @@ export class Work {
   }
 
   write(path: string, text: string): void {
-    if (text === this.#skeletons[path]) this.#texts.delete(path)
-    else this.#texts.set(path, text)
-
+    this.#texts.set(path, text)
     this.#unsaved.add(path)
     for (const each of this.#unsaved) this.#store(each)
   }
 
   #store(path: string): void {
-    const text = this.#texts.get(path)
     try {
-      if (text === undefined) localStorage.removeItem(keyPrefix + path)
-      else localStorage.setItem(keyPrefix + path, text)
+      localStorage.setItem(keyPrefix + path, this.#texts.get(path) ?? "")
       this.#unsaved.delete(path)
     } catch {
       // the storage is full or blocked, and `isSaved` says so
     }
   }
 
-  /**
-   * Takes over what is stored. A file that has vanished from the storage is one that another tab has reset, unless the
-   * whole storage was cleared. This tab then has the only copy, and stores it again.
-   */
+  /** Takes over what is stored. No item is ever removed, so if one has vanished, this tab has the only copy. */
   #read(): void {
     let stored: ReadonlyMap<string, string>
     try {
@@ -94,10 +87,7 @@ export class Work {
     }
 
     for (const [path, text] of this.#texts) {
-      if (stored.has(path) || this.#unsaved.has(path)) continue
-
-      if (stored.size === 0) this.write(path, text)
-      else this.#texts.delete(path)
+      if (!stored.has(path)) this.write(path, text)
     }
   }
 }

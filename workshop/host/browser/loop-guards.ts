@@ -21,6 +21,10 @@ const limits = {
 const iterationsPerCheck = 256
 const checkName = "workshopCheckLoop"
 
+/** The code that goes before a loop, and at the start of its body. */
+const counter = "let workshopCount = 0, workshopSince;"
+const guard = `if (++workshopCount % ${iterationsPerCheck} === 0) workshopSince = ${checkName}(workshopCount, workshopSince);`
+
 let stopped: StoppedLoop | undefined
 
 /** The first loop that has been stopped since `forgetStoppedLoop`, even if some code has caught its error. */
@@ -60,8 +64,8 @@ export function withLoopGuards(code: string): string {
     const needsCounter = isLoop(withoutLabels(node)) && parent?.type !== "LabeledStatement"
     const isLoopBody = parent !== undefined && isLoop(parent) && parent.body === node
 
-    if (isLoopBody) insert(node.start, `{if(++$count%${iterationsPerCheck}===0)$since=${checkName}($count,$since);`)
-    if (needsCounter) insert(node.start, "{let $count=0,$since;")
+    if (isLoopBody) insert(node.start, `{${guard}`)
+    if (needsCounter) insert(node.start, `{${counter}`)
 
     for (const child of childrenOf(node).toSorted((a, b) => a.start - b.start)) visit(child, node)
 

@@ -9,7 +9,6 @@ import { isGiven, isInAnotherLanguage, ownFiles } from "../../course/project-fil
 import type { Stage } from "../../course/stages.ts"
 import { readTexts } from "../../lib/files.ts"
 import type { Location } from "../../lib/location.ts"
-import { memoize } from "../../lib/memoize.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
 import { descendantsOf, nameOf } from "../compile/syntax-tree.ts"
 import { namedFunctionsIn, type NamedFunction } from "./named-functions.ts"
@@ -85,10 +84,10 @@ function isMentioned(name: string, namesInFile: readonly string[], otherTexts: r
 const parser = Parser.extend(tsPlugin())
 
 /** @returns `undefined` if the text does not parse. The bundler reports the syntax error */
-const parse = memoize((text: string): Program | undefined => {
+function parse(text: string): Program | undefined {
   try {
     return parser.parse(text, { ecmaVersion: "latest", sourceType: "module", locations: true })
   } catch {
     return undefined
   }
-})
+}

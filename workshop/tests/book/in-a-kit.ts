@@ -35,6 +35,8 @@ export async function expectBookToWork(student: Repository): Promise<void> {
     "private/key.html",
     "kit.json",
     "lab/raft-reference.js",
+    "editor/index.html",
+    "docs/learn/browser.html",
   ])
   if (hasBrowser) await browse(address)
   await first.end()

@@ -1,7 +1,7 @@
 /** A helper for `kit.e2e.test.ts`. */
 import { existsSync, readFileSync } from "node:fs"
 import { isBuiltin } from "node:module"
-import { dirname, join } from "node:path"
+import { basename, dirname, join } from "node:path"
 import { expect } from "vitest"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 
@@ -16,6 +16,7 @@ export function expectImportsToExist(kitFolder: string): void {
 
   function canImport(name: string, from: string): boolean {
     if (name.startsWith(".")) return existsSync(join(kitFolder, dirname(from), name))
+    if (name.startsWith("#host/")) return existsSync(join(kitFolder, `workshop/host/node/${basename(name)}.ts`))
     if (isBuiltin(name) || name === "#suite") return true
     return packages.some((installed) => name === installed || name.startsWith(`${installed}/`))
   }

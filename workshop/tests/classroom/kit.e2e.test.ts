@@ -108,7 +108,7 @@ describe("a kit", () => {
 
   test("contains no line from a solution or a suite", () => {
     expect(
-      files.filter((path) => /^(solutions|tests|workshop\/(classroom|verify|maintenance|tests))\//.test(path)),
+      files.filter((path) => /^(solutions|tests|workshop\/(classroom|editor|verify|maintenance|tests))\//.test(path)),
     ).toEqual([])
     expect(filesIn("workshop/commands/teach", kitFolder)).toEqual(["workshop/commands/teach/index.ts"])
 

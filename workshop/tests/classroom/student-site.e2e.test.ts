@@ -7,6 +7,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import MarkdownIt from "markdown-it"
 import { afterAll, beforeAll, expect, test } from "vitest"
+import { suiteScripts } from "../../editor/build/worker-scripts.ts"
 import { filesIn, readFiles } from "../../lib/files.ts"
 import { SharedClone } from "../helpers/clone.ts"
 import { addPrivateFiles, findCopies, findLines, findPrivate, type PublishedTexts } from "./leaks.ts"
@@ -47,6 +48,16 @@ test("the students' site has nothing from a solution or a suite", () => {
   expect(findLines(texts, inContract), "the search can read the site's listings").not.toEqual([])
 
   expect(findCopies(texts)).toEqual([])
+})
+
+test("the students' site has no editor, whose suites that search would find", async () => {
+  const scripts = new Map([...(await suiteScripts())].map(([path, text]) => [path, String(text)]))
+  const leakedSuites = findCopies(scripts).map(({ source }) => source.split("/")[1])
+  expect(leakedSuites).toEqual(expect.arrayContaining(["05-log-replication", "06-consensus", "07-leader-election"]))
+
+  expect([...files.keys()].filter((path) => path.startsWith("editor/"))).toEqual([])
+  const linksToEditor = [...files].filter(([path, text]) => path.endsWith(".html") && /href="[./]*editor\//.test(text))
+  expect(linksToEditor.map(([path]) => path)).toEqual([])
 })
 
 test("the students' site has none of the instructor's files, and no page for instructors", () => {

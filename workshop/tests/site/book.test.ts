@@ -17,6 +17,7 @@ import { freePort } from "../../lib/ports.ts"
 import { stateFolder } from "../../lib/root.ts"
 import { expectOnlyBookServed } from "../book/only-book-served.ts"
 import { addPrivateFiles } from "../classroom/leaks.ts"
+import { EditorPage } from "../editor/editor-page.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
 
@@ -276,4 +277,19 @@ browserTest("the search puts pages for students first, and still finds those for
 browserTest("the front page has its game", async () => {
   const page = await visit("", { viewport: laptop })
   await page.frameLocator("iframe").locator("#controls .next").waitFor()
+})
+
+browserTest("the editor runs its own copy of a project, and says that it leaves the clone's files alone", async () => {
+  const before = clone.read("projects/04-the-log/index.ts")
+  const page = await visit("projects/04-the-log/", { viewport: laptop })
+  await page.getByRole("link", { name: "Write this project in your browser" }).click()
+  await page.getByText("It does not read or change the files of your clone.").waitFor()
+
+  // The clone has a solution to this project.
+  const editor = new EditorPage(page)
+  expect(await editor.verdict()).toContain("is not written yet")
+
+  await editor.write("// typed in the browser")
+  await editor.verdict()
+  expect(clone.read("projects/04-the-log/index.ts")).toBe(before)
 })

@@ -19,8 +19,8 @@ const base = "http://site.example/some/folder/"
 
 const read = (path: string): string => readFileSync(join(site, path), "utf8")
 
-/** The lab, the game and the slides are not pages of VitePress. */
-const isStandalone = (path: string): boolean => /^(lab|slides)\//.test(path)
+/** The lab, the game, the editor and the slides are not pages of VitePress. */
+const isStandalone = (path: string): boolean => /^(lab|editor|slides)\//.test(path)
 
 /** The file that a web server would send. */
 function fileAt(address: string): string | undefined {
@@ -43,7 +43,7 @@ interface Link {
 function describeDestination(href: string, address: string): string {
   if (href.startsWith("#")) return "heading"
 
-  const specialPlace = /\/(lab\/[\w-]+|slides\/(?<!days\/slides\/)|source)/
+  const specialPlace = /\/(lab\/[\w-]+|editor\/|slides\/(?<!days\/slides\/)|source)/
   const place = specialPlace.exec(address)?.[1] ?? "page"
   return href.includes("#") ? `part of ${place}` : place
 }
@@ -106,7 +106,7 @@ async function visit(path: string): Promise<Page> {
   await page.goto(base + path)
 
   if (isStandalone(path)) {
-    await page.locator(".reveal.ready, #board *, #cluster *").first().waitFor({ state: "attached" })
+    await page.locator(".reveal.ready, #board *, #cluster *, #editor").first().waitFor({ state: "attached" })
   } else {
     await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
   }
@@ -131,7 +131,9 @@ async function follow(link: Locator): Promise<Page> {
   await page.waitForURL((url) => fileAt(url.href) === file && url.hash === new URL(address).hash)
 
   const heading = /<h1 id="([^"]+)"/.exec(readFileSync(file, "utf8"))?.[1]
-  const content = page.locator(heading === undefined ? "#controls *, #cluster *, .reveal.ready" : `h1[id="${heading}"]`)
+  const content = page.locator(
+    heading === undefined ? "#controls *, #cluster *, .reveal.ready, #editor" : `h1[id="${heading}"]`,
+  )
   const missing = page.getByText("PAGE NOT FOUND", { exact: true })
   await content.or(missing).first().waitFor({ state: "attached" })
 
@@ -217,9 +219,7 @@ browserTest.for([phone, laptop])(
     for (const selector of ["#controls .next", ".suggested", "#controls .next"]) await game.locator(selector).click()
     await game.locator(".missing").waitFor()
 
-    await game.getByRole("button", { name: "Now build it" }).click()
-    expect(await game.getByRole("dialog").innerText()).toMatch(/npm ci\nnpm start[^]*read project 6/)
-    await page.keyboard.press("Escape")
+    expect(await game.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../editor/")
 
     await game.getByRole("link", { name: "Play level 2" }).click()
     await page.getByRole("heading", { name: "Level 2 of" }).waitFor()

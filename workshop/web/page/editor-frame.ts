@@ -7,7 +7,7 @@ import type { Scene } from "../../raft/scenes/scene.ts"
 
 export interface EditorForFrames {
   /** What the lab is to show, in place of what its page was built with. */
-  readonly lab: { readonly scene: Scene; readonly raft: string; readonly hasTest: boolean } | undefined
+  readonly lab: { readonly scene: Scene; readonly raft: string; readonly hasTest: boolean }
   /** Answers a request of the lab or the game with the code in the editor. */
   answer(request: unknown): Promise<{ readonly response: unknown } | { readonly error: string }>
   /** Calls `listener` whenever the student pauses after a change, for as long as `frame` exists. */

@@ -6,6 +6,9 @@ import { LinkedText } from "./linked-text.tsx"
 /** With fewer columns, a command's tables fall apart. A phone scrolls sideways instead. */
 const minColumns = 44
 
+const isAtEnd = ({ scrollTop, clientHeight, scrollHeight }: Element): boolean =>
+  scrollTop + clientHeight >= scrollHeight - 2
+
 export function Output({ session }: SessionProps) {
   const { commands } = session
   const ruler = useRef<HTMLSpanElement>(null)
@@ -19,9 +22,16 @@ export function Output({ session }: SessionProps) {
     }
   }, [])
 
+  // As in a terminal, the end of the output stays in view, unless the student has scrolled away from it.
   const { output } = commands
+  const panel = useRef<HTMLDivElement>(null)
+  const wasAtEnd = !panel.current || isAtEnd(panel.current)
+  useLayoutEffect(() => {
+    if (wasAtEnd) panel.current?.scrollTo(0, panel.current.scrollHeight)
+  }, [output?.text])
+
   return (
-    <div id="output" class="panel" tabindex={0} role="region" aria-label="Output" key={output?.id}>
+    <div ref={panel} id="output" class="panel" tabindex={0} role="region" aria-label="Output">
       <p class="status" role="status">
         <code>{output?.command}</code> {output?.isRunning ? "is running." : "has finished."}{" "}
         {output?.isOutdated && <b class="warning">You have changed your code since it began.</b>}{" "}

@@ -1,0 +1,56 @@
+/** Drives the editor's page as a student would. */
+import type { BrowserContext, FrameLocator, Page } from "playwright-core"
+import type { Texts } from "../../editor/protocol.ts"
+
+export class EditorPage {
+  readonly page: Page
+
+  constructor(page: Page) {
+    this.page = page
+  }
+
+  /** Opens the editor. `work` is put where an earlier visit would have left it. */
+  static async open(context: BrowserContext, address: string, work: Texts = {}): Promise<EditorPage> {
+    const page = await context.newPage()
+    await page.goto(new URL("lesson.css", address).href)
+
+    for (const [path, text] of Object.entries(work)) {
+      await page.evaluate(`localStorage.setItem(${JSON.stringify(`raft-workshop:${path}`)}, ${JSON.stringify(text)})`)
+    }
+
+    await page.goto(address)
+    return new EditorPage(page)
+  }
+
+  frame(title: "The lesson" | "The lab" | "The game"): FrameLocator {
+    return this.page.frameLocator(`iframe[title="${title}"]`)
+  }
+
+  async press(name: string | RegExp): Promise<void> {
+    await this.page.getByRole("button", { name, exact: true }).first().click()
+  }
+
+  /** Replaces the text of the file that is shown. */
+  async write(text: string): Promise<void> {
+    await this.page.locator(".cm-content").focus()
+    await this.page.keyboard.press("ControlOrMeta+a")
+    await this.page.keyboard.insertText(text)
+  }
+
+  async waitForCode(text: string): Promise<void> {
+    await this.page.locator(".cm-line", { hasText: text }).waitFor()
+  }
+
+  /** Waits until the tests have run on the code as it is now, and returns what the page says about them. */
+  async verdict(): Promise<string> {
+    await this.page.locator('#tests[data-over="true"], #tests [role=alert]').waitFor()
+    return await this.page.locator("#tests").innerText()
+  }
+
+  /** Runs one of the lesson's commands, and returns what it has printed. */
+  async runCommand(name: string): Promise<string> {
+    await this.frame("The lesson").getByRole("button", { name, exact: true }).first().click()
+    await this.page.locator("#output .status", { hasText: "has finished" }).waitFor()
+    return await this.page.locator("#output pre").innerText()
+  }
+}

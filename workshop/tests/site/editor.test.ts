@@ -1,0 +1,235 @@
+/** Tests the editor on the site that `npm run docs` has built, served as static files. */
+import { execFileSync } from "node:child_process"
+import { join } from "node:path"
+import type { Browser, BrowserContext, BrowserContextOptions } from "playwright-core"
+import { afterAll, beforeAll, describe, expect, onTestFinished } from "vitest"
+import { logStage } from "../../course/stages.ts"
+import { findLevel } from "../../game/levels/index.ts"
+import { EditorPage } from "../editor/editor-page.ts"
+import { hostSite } from "../editor/hosted-site.ts"
+import { atExperiment, solved } from "../editor/student-work.ts"
+import { accessibilityProblems, browserTest, hasBrowser, laptop, launchBrowser, phone } from "../helpers/browser.ts"
+import { hangTimeoutMs, SharedClone } from "../helpers/clone.ts"
+
+const site = await hostSite(afterAll)
+const clone = new SharedClone()
+let browser: Browser
+
+beforeAll(async () => {
+  if (hasBrowser) browser = await launchBrowser()
+})
+
+afterAll(async () => {
+  if (hasBrowser) await browser.close()
+})
+
+/** A visitor's browser. The test fails if a page asks another server for anything. */
+async function newVisitor(options: BrowserContextOptions = {}): Promise<BrowserContext> {
+  const context = await browser.newContext({ viewport: laptop, reducedMotion: "reduce", ...options })
+  context.setDefaultTimeout(hangTimeoutMs)
+
+  const elsewhere: string[] = []
+  context.on("request", (request) => {
+    if (!request.url().replace("blob:", "").startsWith(new URL(site).origin)) elsewhere.push(request.url())
+  })
+  onTestFinished(async () => {
+    await context.close()
+    expect(elsewhere).toEqual([])
+  })
+  return context
+}
+
+const logFile = "projects/04-the-log/index.ts"
+const solution = solved(logStage)[logFile] ?? ""
+const firstAttempt = atExperiment("4/replace-the-rest")[logFile] ?? ""
+
+/** The solution with one more line in `lastIndex`, and the number of that line. */
+const withLine = (code: string): string => solution.replace(/^export function lastIndex.*\n/m, `$&  ${code}\n`)
+const addedLine = withLine("HERE").split("\n").indexOf("  HERE") + 1
+
+browserTest("a visitor goes from the front page through an experiment to a finished project", async () => {
+  const page = await (await newVisitor()).newPage()
+  await page.goto(site)
+  await page.getByRole("link", { name: "Write Raft in your browser", exact: true }).first().click()
+
+  const editor = new EditorPage(page)
+  expect(await editor.verdict()).toMatch(/0 of \d+ tests pass[^]*4a\.1[^]*`?lastIndex`? is not written yet[^]*rule 1/)
+  await editor.press(/^Show hint 1/)
+  await page.getByText("is the last entry, or").waitFor()
+
+  // The rule stays hidden until the student says that they have done the experiment.
+  await editor.write(firstAttempt)
+  expect(await editor.verdict()).toMatch(/Time for an experiment(?![^]*rule \d)/)
+  expect(await editor.runCommand("Run search")).toContain("leaders count only what followers have: broken after")
+
+  await editor.press(/^npx workshop lab/)
+  await editor.frame("The lab").getByText("n3 removes x=1, although nothing conflicts.").first().waitFor()
+
+  await editor.press("Tests")
+  await editor.press("I've done it, so show the test")
+  expect(await editor.verdict()).toMatch(/4e\.\d[^]*rule 1\d/)
+
+  await editor.write(solution)
+  expect(await editor.verdict()).toContain("Project 4 is done")
+  await editor.frame("The lab").getByText("n3 now obeys project 4").waitFor()
+
+  await editor.press("Lesson")
+  const level = findLevel("late-post")
+  await editor.frame("The lesson").getByRole("link", { name: "npx workshop play late-post" }).click()
+  await editor.frame("The game").locator(".board").waitFor()
+  await editor
+    .frame("The game")
+    .locator("body")
+    .evaluate(`location.hash = ${JSON.stringify(`late-post/${level?.solution ?? ""}`)}`)
+  await editor.frame("The game").locator("#reveal").click()
+  await editor.frame("The game").locator("#yours").click()
+  await editor.frame("The game").getByText("Yours holds").waitFor()
+})
+
+browserTest(
+  "project 7's lesson runs the simulator, opens a failing test in the lab, and marks what needs a terminal",
+  async () => {
+    const editor = await EditorPage.open(await newVisitor(), `${site}editor/#7`, atExperiment("7/keep-the-vote"))
+
+    const output = await editor.runCommand("Run simulate --servers 3 --seconds 5 --faults none")
+    expect(output).toContain("the leader changes more often than the faults can explain")
+    await editor.frame("The lesson").getByText("This needs a terminal.").first().waitFor()
+
+    await editor.press("Tests")
+    await editor.press("I've done it, so show the test")
+    await editor.press("See this test in the lab")
+    await editor.frame("The lab").getByText("Test 7f.1 fails").waitFor()
+  },
+)
+
+browserTest("bad code gets its line, and never a pass", async () => {
+  const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)
+  const atAddedLine = `index.ts:${addedLine}`
+
+  const cases = [
+    [withLine("const = 3"), "a syntax error", atAddedLine],
+    [withLine("if (base) {"), "seems to lack its }", atAddedLine],
+    [`import { isQuorom } from "#03-planning"\n${withLine("isQuorom()")}`, 'for import "isQuorom"', "index.ts:1"],
+    [`import fs from "node:fs"\n${withLine("fs.rmSync()")}`, 'cannot import "node:fs"', "index.ts:1"],
+    [withLine("while (base) {}"), "did not return: an infinite loop", atAddedLine],
+    [withLine("try { while (base) {} } catch {}"), "did not return: an infinite loop", atAddedLine],
+    [`for (;;) {}\n${solution}`, "this loop does not end", "index.ts:1"],
+    [withLine("base.entriez.length"), "Cannot read properties of undefined", atAddedLine],
+    // Each iteration is slower than the last, so only the clock can stop this loop.
+    [withLine("for (let all = [base]; ; ) all = [...all, base]"), "is undecided", atAddedLine],
+  ] as const
+
+  for (const [code, problem, location] of cases) {
+    await editor.write(code)
+    const verdict = await editor.verdict()
+
+    expect(verdict).toContain(problem)
+    expect(verdict).toContain(location)
+    expect(verdict).not.toContain("is done")
+  }
+})
+
+browserTest("if the compiler cannot be downloaded, the page does not blame the code", async () => {
+  const visitor = await newVisitor()
+  await visitor.route("**/worker.js", (route) => route.abort())
+  const editor = await EditorPage.open(visitor, `${site}editor/#4`, { [logFile]: solution })
+
+  expect(await editor.verdict()).toContain("This is not a mistake in your code")
+
+  await visitor.unrouteAll()
+  await editor.press("Run the tests again")
+  expect(await editor.verdict()).toContain("Project 4 is done")
+})
+
+describe("work is never lost", () => {
+  browserTest("it survives a reload and a second tab, passes in a clone, and comes back from there", async () => {
+    const visitor = await newVisitor()
+    const first = await EditorPage.open(visitor, `${site}editor/#4`)
+    await first.write("// from the first tab")
+    await first.page.reload()
+    await first.waitForCode("from the first tab")
+
+    const second = await EditorPage.open(visitor, `${site}editor/`)
+    await second.write(`// from the second tab\n${solution}`)
+    await first.waitForCode("from the second tab")
+    await second.page.close()
+
+    await first.press("Download")
+    const [download] = await Promise.all([first.page.waitForEvent("download"), first.press("Download raft-work.tar")])
+    await download.saveAs(join(clone.path, "raft-work.tar"))
+    execFileSync("tar", ["-xf", "raft-work.tar"], { cwd: clone.path })
+    await clone.expectSuccess("test 4", "Project 4 is done")
+
+    clone.write(logFile, `// from the clone\n${solution}`)
+    execFileSync("tar", ["-cf", "raft-work.tar", "projects"], { cwd: clone.path })
+
+    // Loading it would replace other work, so the page asks first.
+    const question = first.page.waitForEvent("dialog")
+    const chosen = first.page.locator("input[type=file]").setInputFiles(join(clone.path, "raft-work.tar"))
+    expect((await question).message()).toContain(logFile)
+    await (await question).accept()
+    await chosen
+
+    await first.page.getByText("Loaded 1 file from raft-work.tar").waitFor()
+    await first.waitForCode("from the clone")
+  })
+
+  const brokenStorage = {
+    full: `Storage.prototype.setItem = () => { throw new DOMException("full", "QuotaExceededError") }`,
+    blocked: `for (const name of ["localStorage", "sessionStorage"]) {
+      Object.defineProperty(window, name, { get() { throw new DOMException("denied", "SecurityError") } })
+    }`,
+  }
+
+  browserTest.each(["full", "blocked"] as const)(
+    "if the storage is %s, the page says so and still works",
+    async (how) => {
+      const visitor = await newVisitor()
+      await visitor.addInitScript(brokenStorage[how])
+      const editor = await EditorPage.open(visitor, `${site}editor/#4`)
+
+      await editor.write(withLine("throw new Error('typed here')"))
+      await editor.page.getByRole("alert").getByText("can't store your work").waitFor()
+      expect(await editor.verdict()).toContain("typed here")
+      await editor.frame("The lesson").getByRole("button", { name: "Run search" }).first().waitFor()
+    },
+  )
+})
+
+browserTest.each([
+  { viewport: laptop, colorScheme: "light" },
+  { viewport: phone, colorScheme: "dark" },
+] as const)("it works by keyboard, at a width of $viewport.width in $colorScheme", async (options) => {
+  const work = { [logFile]: withLine("return entries.length") }
+  const editor = await EditorPage.open(await newVisitor(options), `${site}editor/#4`, work)
+  const { page } = editor
+  if (options.viewport === phone) await page.getByRole("button", { name: "Code" }).press("Enter")
+
+  await editor.verdict()
+  expect(await accessibilityProblems(page)).toEqual([])
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(options.viewport.width)
+
+  // The button puts the cursor in the code, where TypeScript offers the fields of a log.
+  await page.locator(".go-to-line").press("Enter")
+  await page.keyboard.press("ControlOrMeta+End")
+  await page.keyboard.type("\nemptyLog.")
+  await page.getByRole("option", { name: "entries" }).waitFor()
+
+  // The first Escape closes the completions, and the second frees the Tab key.
+  for (const key of ["Escape", "Escape", "Tab"]) await page.keyboard.press(key)
+  expect(await page.evaluate("document.activeElement.textContent")).toBe("Tests")
+})
+
+browserTest("other pages load nothing of the editor, even for a visitor who has used it", async () => {
+  const visitor = await newVisitor()
+  const { page } = await EditorPage.open(visitor, `${site}editor/lesson.css`, { [logFile]: solution })
+
+  const requested: string[] = []
+  visitor.on("request", (request) => requested.push(request.url()))
+  for (const path of ["", "projects/04-the-log/", "lab/index.html", "lab/play.html"]) {
+    await page.goto(site + path)
+    await page.locator(".vp-doc, .board").first().waitFor()
+  }
+
+  expect(requested.filter((url) => url.includes("/editor/"))).toEqual([])
+})
