@@ -1,12 +1,33 @@
 /** Says which projects, and which of their files, the editor in the browser has. The rest needs a terminal. */
 import { ownServer } from "../course/exercises.ts"
-import { folder, logStage, planningStage, stagesOfWholeRaft, type Stage } from "../course/stages.ts"
+import {
+  consensusStage,
+  electionStage,
+  folder,
+  logStage,
+  planningStage,
+  raftStages,
+  replicationStage,
+  stagesOfWholeRaft,
+  type Stage,
+} from "../course/stages.ts"
 
 /** The projects that consist of pure functions. */
 export const editorStages: readonly Stage[] = stagesOfWholeRaft
 
-/** A newcomer begins with Raft itself. Project 5's lesson sends them to project 3's exercise if they need it. */
 export const firstStage: Stage = logStage
+
+/**
+ * The order in which the editor suggests the projects. A newcomer begins with Raft itself, and practises the style of
+ * `step` in project 3 just before project 5 needs it.
+ */
+const route: readonly Stage[] = [firstStage, planningStage, replicationStage, consensusStage, electionStage]
+
+/** The project to suggest after this one: the next that is not done, or else an earlier part of Raft that is not. */
+export function stageAfter(current: Stage, done: readonly number[]): Stage | undefined {
+  const later = route.slice(route.indexOf(current) + 1)
+  return [...later, ...raftStages].find((stage) => stage !== current && !done.includes(stage.n))
+}
 
 export const editorStage = (n: number): Stage | undefined => editorStages.find((stage) => stage.n === n)
 
@@ -27,12 +48,14 @@ export const isInEditor = (path: string): boolean =>
  */
 export const planningIndex = `${folder("projects", planningStage)}/index.ts`
 
+/** Matches the lessons' examples that run in a browser. */
+export const examplePath = /^docs\/examples\/0[3-7]-[\w-]+\.ts$/
+
 /** Whether a student may change this file in the editor. A file of their own, loaded from a clone, counts too. */
 export function isEditable(path: string): boolean {
+  if (examplePath.test(path)) return true
+
   const isProvided = /\/given\/|\/contract\.ts$/.test(path) || path === planningIndex
   const isOrdinaryPath = path.split("/").every((name) => /^\w[\w .-]*$/.test(name))
   return isInEditor(path) && isOrdinaryPath && !isProvided
 }
-
-/** Matches the lessons' examples that run in a browser. */
-export const examplePath = /^docs\/examples\/0[3-7]-[\w-]+\.ts$/

@@ -59,6 +59,8 @@ export interface Verdict {
     { readonly id: string; readonly summary: string; readonly location: Location | undefined } | undefined
   /** Whether the run is over, and every required test has passed. */
   readonly isDone: boolean
+  /** The projects whose required tests have passed on their present files. Empty until the run is over. */
+  readonly doneProjects: readonly number[]
   /** Whose code the tests have used, and any warnings. The texts may have a terminal's colours. */
   readonly notes: readonly string[]
 }

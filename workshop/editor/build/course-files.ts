@@ -37,18 +37,22 @@ export function editorPages(): Texts {
   )
 }
 
+export function editorExamples(): Texts {
+  return Object.fromEntries(readTexts(filesIn("docs/examples").filter((path) => examplePath.test(path))))
+}
+
 /** @returns the texts, by their paths relative to the root */
 export async function courseFiles(): Promise<Texts> {
   const skeletons = { ...editorSkeletons(), ...editorPages() }
   const recordLines = Object.entries(skeletons).map(([path, text]) => `${path} ${encodeURIComponent(text)}\n`)
-  const examples = filesIn("docs/examples").filter((path) => examplePath.test(path))
 
   return {
     [kitFile]: JSON.stringify(kitInfo()),
     [recordPath]: recordLines.join(""),
     "projects/not-implemented.ts": readText(`${root}/projects/not-implemented.ts`),
     "projects/tsconfig.json": "",
-    ...Object.fromEntries(readTexts([...examples, ...filesIn("docs/scenes")])),
+    ...editorExamples(),
+    ...Object.fromEntries(readTexts(filesIn("docs/scenes"))),
     ...suiteVersions(),
     ...(await sealedReferences()),
     [sealedPath.rafts]: JSON.stringify(await sealedRafts()),

@@ -7,14 +7,21 @@ import { hashFiles, inFolder, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { pageFiles } from "../../web/page-files.ts"
 import type { Texts } from "../protocol.ts"
-import { courseFiles, editorPages, editorSkeletons } from "./course-files.ts"
+import { courseFiles, editorExamples, editorPages, editorSkeletons } from "./course-files.ts"
 import { suiteScripts, typesScript, workerScript } from "./worker-scripts.ts"
+
+export interface Heading {
+  readonly title: string
+  readonly line: number
+  readonly anchor: string
+}
 
 /** The data embedded in the editor's page. */
 export interface EditorData {
+  /** The source files as they are shipped: those of the projects, and the lessons' examples. */
   readonly skeletons: Texts
   /** The headings of each page, so that a message about a line of a lesson can lead to its section. */
-  readonly headings: Readonly<Record<string, readonly { readonly line: number; readonly anchor: string }[]>>
+  readonly headings: Readonly<Record<string, readonly Heading[]>>
   /**
    * The folder of the workers' scripts. Its name is a hash of their contents, so a page that has stayed open during a
    * release never talks to a worker of another version.
@@ -41,7 +48,7 @@ export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">):
   workers.set("esbuild.wasm", readBytes(join(root, "node_modules/esbuild-wasm/esbuild.wasm")))
 
   const data: EditorData = {
-    skeletons: editorSkeletons(),
+    skeletons: { ...editorSkeletons(), ...editorExamples() },
     headings: Object.fromEntries(Object.entries(editorPages()).map(([path, text]) => [path, headingsOf(text)])),
     workerFolder: hashFiles(workers).slice(0, 12),
     isInClone,
@@ -53,9 +60,9 @@ export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">):
   return inFolder("editor", [...page, ...inFolder(data.workerFolder, workers)])
 }
 
-function headingsOf(markdown: string): EditorData["headings"][string] {
+function headingsOf(markdown: string): readonly Heading[] {
   return markdown.split("\n").flatMap((line, i) => {
     const title = /^#{1,3} (.*)/.exec(line)?.[1]
-    return title === undefined ? [] : [{ line: i + 1, anchor: anchorOf(title) }]
+    return title === undefined ? [] : [{ title, line: i + 1, anchor: anchorOf(title) }]
   })
 }

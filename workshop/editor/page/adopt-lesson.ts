@@ -10,12 +10,18 @@ import { bookmarkPath, type EditorSession } from "./editor-session.ts"
 /** The front page's URL. */
 export const siteRoot = new URL("../", location.href).href
 
+/** This takes the place of the page's link to the editor. */
+const howToRead =
+  "Here, your code is saved and tested as you type. Where the lesson gives a command with a ▶, click it to run it."
+
 export function adoptLesson(page: Document, session: EditorSession): void {
   addStylesheet(page)
 
   const content = page.querySelector<HTMLElement>(".vp-doc")
   if (!content || content.dataset["adopted"] === page.location.pathname) return
   content.dataset["adopted"] = page.location.pathname
+
+  content.querySelector(".editor-link")?.replaceChildren(howToRead)
 
   for (const block of content.querySelectorAll("div.language-console")) addButtonsAbove(block, session)
   for (const code of content.querySelectorAll(":not(pre, a) > code")) adoptInlineCommand(code, session)
@@ -75,7 +81,7 @@ function addButtonsAbove(block: Element, session: EditorSession): void {
   const bar = Object.assign(page.createElement("div"), { className: "command-bar" })
   for (const text of commands) {
     const button = createButton(page, text, session)
-    if (button) button.textContent = parseCommand(text)?.kind === "watch" ? "Show the tests" : `Run ${shorten(text)}`
+    if (button) button.textContent = labelFor(text)
     if (button) bar.append(button)
   }
 
@@ -85,7 +91,12 @@ function addButtonsAbove(block: Element, session: EditorSession): void {
   block.before(bar)
 }
 
-const shorten = (command: string): string => command.replace("npx workshop ", "")
+function labelFor(commandText: string): string {
+  const { kind } = parseCommand(commandText) ?? {}
+  if (kind === "watch") return "Show the tests"
+  if (kind === "example") return "Run this example"
+  return commandText.replace("npx workshop", "Run")
+}
 
 function adoptInlineCommand(code: Element, session: EditorSession): void {
   const text = code.textContent

@@ -11,7 +11,7 @@ import { javascript } from "@codemirror/lang-javascript"
 import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting, syntaxTree } from "@codemirror/language"
 import { linter, lintKeymap } from "@codemirror/lint"
 import { searchKeymap } from "@codemirror/search"
-import { Annotation, EditorState, type Extension } from "@codemirror/state"
+import { Annotation, EditorState, Prec, type Extension } from "@codemirror/state"
 import { EditorView, highlightActiveLine, hoverTooltip, keymap, lineNumbers } from "@codemirror/view"
 import { tags } from "@lezer/highlight"
 import { isEditable } from "../projects.ts"
@@ -27,6 +27,18 @@ const colours = HighlightStyle.define([
   { tag: tags.typeName, color: "var(--t6)" },
   { tag: [tags.function(tags.variableName), tags.function(tags.propertyName)], color: "var(--t1)" },
 ])
+
+/**
+ * After Escape, Tab moves the focus. CodeMirror does that by itself, but only if Escape had no selection to remove and
+ * nothing to close, and only for two seconds. Any other key ends this mode.
+ */
+const escapeFreesTab = Prec.highest(
+  EditorView.domEventHandlers({
+    keydown({ key }, view) {
+      if (key === "Escape") view.setTabFocusMode(60_000)
+    },
+  }),
+)
 
 const keys = keymap.of([
   ...closeBracketsKeymap,
@@ -64,7 +76,7 @@ export function createFileState({ path, text, types, onEdit }: FileOptions): Edi
   return EditorState.create({
     doc: text,
     extensions: [
-      [lineNumbers(), highlightActiveLine(), bracketMatching(), EditorView.lineWrapping, keys],
+      [lineNumbers(), highlightActiveLine(), bracketMatching(), EditorView.lineWrapping, escapeFreesTab, keys],
       [javascript({ typescript: true }), syntaxHighlighting(colours), descriptions(path, types)],
       EditorView.contentAttributes.of({ "aria-label": path, "aria-describedby": "editor-keys", tabindex: "0" }),
       isEditable(path) ? editing : EditorState.readOnly.of(true),

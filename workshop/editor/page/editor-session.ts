@@ -5,10 +5,10 @@ import { newScene, raftForStudent } from "../../raft/scenes/scene.ts"
 import { messageOf } from "../../web/page/common.ts"
 import type { EditorForFrames } from "../../web/page/editor-frame.ts"
 import type { Command } from "../commands.ts"
-import { editorStage, isEditable, stageOfFile } from "../projects.ts"
+import { editorStage, isEditable, stageAfter, stageOfFile } from "../projects.ts"
 import type { Experiment, Texts } from "../protocol.ts"
 import { CommandRunner } from "./command-runner.ts"
-import { data } from "./data.ts"
+import { data, sectionAt } from "./data.ts"
 import { TaskRunner } from "./task-runner.ts"
 import { TestWatcher } from "./test-watcher.ts"
 import { TypeChecker } from "./type-checker.ts"
@@ -126,15 +126,15 @@ export class EditorSession {
   }
 
   /** Shows a line of a source file in the editor, or the section of a lesson that has this line. */
-  show({ file, line }: Location, anchor?: string): void {
-    const headings = data.headings[file]
-    if (!headings) {
-      this.set({ shown: line === undefined ? { file } : { file, line }, isCodeInFront: true, areResultsLarge: false })
+  show(location: Location, anchor?: string): void {
+    const { file } = location
+    if (!Object.hasOwn(data.headings, file)) {
+      this.set({ shown: { ...location }, isCodeInFront: true, areResultsLarge: false })
       return
     }
 
     const page = file.replace(/README\.md$/, "").replace(/\.md$/, ".html")
-    const section = anchor ?? headings.findLast((heading) => heading.line <= (line ?? 1))?.anchor ?? ""
+    const section = anchor ?? sectionAt(location)?.anchor ?? ""
     this.showPage("lesson", `${page}#${section}`)
   }
 
@@ -202,7 +202,7 @@ export class EditorSession {
   }
 
   #goOn(): void {
-    const next = editorStage(this.state.stage.n + 1)
+    const next = stageAfter(this.state.stage, this.tests.state.doneProjects)
     if (next) this.openProject(next)
     else document.getElementById("download")?.showPopover()
   }

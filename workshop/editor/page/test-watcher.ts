@@ -17,6 +17,8 @@ export interface TestsState {
   /** Why the tests could not run. */
   readonly problem: string | undefined
   readonly typeProblems: readonly TypeProblem[]
+  /** The projects that were done at the end of the last run. */
+  readonly doneProjects: readonly number[]
   /** Whether the tests have run at all since the page was loaded. The first run has to download the compiler. */
   readonly hasRun: boolean
 }
@@ -28,7 +30,7 @@ const crashedLastTime =
   "This page closed while the tests were running, perhaps because your code used up all the memory. Your work is saved. The tests will run again when you change it."
 
 export class TestWatcher {
-  state: TestsState = { ...noResults, hasRun: false }
+  state: TestsState = { ...noResults, doneProjects: [], hasRun: false }
 
   readonly #work: Work
   readonly #runner: TaskRunner
@@ -75,7 +77,8 @@ export class TestWatcher {
       const verdict = await this.#runner.run({ kind: "watch", project: stage.n }, (progress) => {
         if (progress.kind === "verdict") setIfCurrent({ verdict: progress.verdict, hasRun: true })
       })
-      if (verdict) setIfCurrent({ verdict, earlierFailure: undefined, hasRun: true })
+      if (verdict)
+        setIfCurrent({ verdict, earlierFailure: undefined, doneProjects: verdict.doneProjects, hasRun: true })
     } catch (error) {
       setIfCurrent({ ...noResults, problem: messageOf(error) })
     } finally {

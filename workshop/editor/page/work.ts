@@ -6,7 +6,7 @@ import type { Texts } from "../protocol.ts"
 
 const keyPrefix = "raft-workshop:"
 
-const isProjectFile = (path: string): boolean => path.startsWith("projects/")
+const isSourceFile = (path: string): boolean => !path.startsWith(".workshop/")
 
 export class Work {
   readonly #skeletons: Texts
@@ -15,7 +15,7 @@ export class Work {
   readonly #unsaved = new Set<string>()
   #canRead = true
 
-  /** @param onForeignChange  called after another tab has changed a project */
+  /** @param onForeignChange  called after another tab has changed the code */
   constructor(skeletons: Texts, onForeignChange: () => void) {
     this.#skeletons = skeletons
     this.#read()
@@ -32,18 +32,18 @@ export class Work {
     document.addEventListener("visibilitychange", catchUp)
   }
 
-  /** Whether the browser has stored every change to the projects, and can store the next. */
+  /** Whether the browser has stored every change to the code, and can store the next. */
   get isSaved(): boolean {
-    return this.#canRead && ![...this.#unsaved].some(isProjectFile)
+    return this.#canRead && ![...this.#unsaved].some(isSourceFile)
   }
 
-  /** The changed files of the projects, and the files in `.workshop/`. */
+  /** The edited source files, and the files in `.workshop/`. */
   get allFiles(): Texts {
     return Object.fromEntries(this.#texts)
   }
 
   get changedFiles(): Texts {
-    const changed = [...this.#texts].filter(([path, text]) => isProjectFile(path) && text !== this.#skeletons[path])
+    const changed = [...this.#texts].filter(([path, text]) => isSourceFile(path) && text !== this.#skeletons[path])
     return Object.fromEntries(changed.toSorted(([a], [b]) => a.localeCompare(b)))
   }
 

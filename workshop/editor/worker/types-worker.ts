@@ -8,6 +8,7 @@ declare const LIBRARIES: Texts
 /** What a project may use besides the language itself. */
 const globals = `
 declare const console: Record<"log" | "info" | "debug" | "warn" | "error", (...values: unknown[]) => void>
+declare function setTimeout(callback: (...values: never[]) => void, milliseconds?: number): unknown
 declare function structuredClone<T>(value: T): T`
 
 /** As in `projects/tsconfig.json`. */

@@ -11,7 +11,9 @@ import { readSpec, type Rule } from "../../course/spec.ts"
 import { prefer } from "../../lib/prefer.ts"
 import { locationToFix } from "../../run/diagnosis/location-to-fix.ts"
 import { brokenRules, doesNotLoad, isSkipped, isWrong, passes, type TestOutcome } from "../../run/outcome.ts"
+import { isDone } from "../../run/progress.ts"
 import { isUndecided, type TestInfo } from "../../suite/protocol.ts"
+import { editorStages } from "../projects.ts"
 import type { Experiment, ShownFailure, ShownRule, TestStatus, Verdict } from "../protocol.ts"
 
 /** @param whoseCode  the lines that a terminal shows above the results */
@@ -32,6 +34,7 @@ export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: read
     failure: first && !isUndecided(first.failure) ? describeFailure(record, first, spoilers) : undefined,
     undecided: firstUndecided(record),
     isDone: isOver && passes(outcome),
+    doneProjects: isOver ? editorStages.filter(isDone).map(({ n }) => n) : [],
     notes: [...whoseCode, describeSharedState(record)].filter((note) => note !== undefined),
   }
 }

@@ -5,7 +5,7 @@
 import type { Document, TextWithLine } from "../../book/markdown.ts"
 
 /** Programs that exist on Windows, macOS and Linux. */
-const programs = ["npx", "npm", "node", "git", "cd", "java", "docker", "python", "python3", "go"]
+const programs = ["npx", "npm", "node", "git", "cd", "tar", "java", "docker", "python", "python3", "go"]
 
 /** `grade` does not run on Windows, so the pages about it may use these too. */
 const gradingPrograms = ["sh", "sbatch"]

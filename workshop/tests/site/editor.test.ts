@@ -215,8 +215,7 @@ browserTest.each([
   await page.keyboard.type("\nemptyLog.")
   await page.getByRole("option", { name: "entries" }).waitFor()
 
-  // The first Escape closes the completions, and the second frees the Tab key.
-  for (const key of ["Escape", "Escape", "Tab"]) await page.keyboard.press(key)
+  for (const key of ["Shift+ArrowLeft", "Escape", "Tab"]) await page.keyboard.press(key)
   expect(await page.evaluate("document.activeElement.textContent")).toBe("Tests")
 })
 

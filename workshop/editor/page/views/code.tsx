@@ -11,7 +11,8 @@ import type { SessionProps } from "../editor-session.ts"
 export function Code({ session }: SessionProps) {
   const { stage, shown } = session.state
   const files = [...new Set([...session.filesOf(stage), shown.file])]
-  const nameOf = (path: string): string => path.replace(`${folder("projects", stage)}/`, "").replace("projects/", "")
+  const nameOf = (path: string): string =>
+    path.replace(`${folder("projects", stage)}/`, "").replace(/^(projects|docs)\//, "")
 
   return (
     <section id="code" aria-label="Code">

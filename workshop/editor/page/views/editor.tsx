@@ -53,6 +53,7 @@ function ProjectPicker({ session }: SessionProps) {
       {editorStages.map((stage) => (
         <option key={stage.n} value={stage.n}>
           {titleOf(stage)}
+          {session.tests.state.doneProjects.includes(stage.n) && " ✓"}
         </option>
       ))}
     </select>

@@ -17,6 +17,8 @@ interface FailureProps extends SessionProps {
 
 export function FailureView({ session, shown }: FailureProps) {
   const { id, title, failure, location, hints, hasRunForLab } = shown
+  // Hints come one at a time, and only when the student asks, since later hints give more away.
+  const [hintCount, setHintCount] = useState(0)
   if (shown.doesNotLoad) return <LoadFailure session={session} shown={shown} />
 
   const isUnwritten = failure.kind === "not-written"
@@ -30,9 +32,18 @@ export function FailureView({ session, shown }: FailureProps) {
       <p class="actions">
         <GoToLine session={session} location={location} />
         {hasRunForLab && <button onClick={openLab}>See this test in the lab</button>}
+        {hints.length > 0 && (
+          <button aria-disabled={hintCount >= hints.length} onClick={() => setHintCount(hintCount + 1)}>
+            {hintCount >= hints.length ? "No more hints" : `Show hint ${hintCount + 1} of ${hints.length}`}
+          </button>
+        )}
       </p>
+      <div aria-live="polite">
+        {hints.slice(0, hintCount).map((hint) => (
+          <HintView key={hint.title} {...hint} />
+        ))}
+      </div>
       <Evidence session={session} shown={shown} />
-      <Hints hints={hints} />
     </>
   )
 }
@@ -176,31 +187,17 @@ function RuleRow({ session, rule, isBrief, hasFinePrint }: RuleProps) {
   )
 }
 
-/** Shows one hint at a time, and only when the student asks, since later hints give more away. */
-function Hints({ hints }: { readonly hints: readonly Hint[] }) {
-  const [count, setCount] = useState(0)
-
+function HintView({ title, body }: Hint) {
   return (
-    <div class="hints">
-      <div aria-live="polite">
-        {hints.slice(0, count).map(({ title, body }) => (
-          <div key={title} class="hint">
-            <h3>
-              <Prose text={title.charAt(0).toUpperCase() + title.slice(1)} />
-            </h3>
-            {body.split(/\n{2,}/).map((paragraph) => (
-              <p key={paragraph}>
-                <Prose text={paragraph} />
-              </p>
-            ))}
-          </div>
-        ))}
-      </div>
-      {hints.length > 0 && (
-        <button aria-disabled={count >= hints.length} onClick={() => setCount(Math.min(count + 1, hints.length))}>
-          {count >= hints.length ? "No more hints" : `Show hint ${count + 1} of ${hints.length}`}
-        </button>
-      )}
+    <div class="hint">
+      <h3>
+        <Prose text={title.charAt(0).toUpperCase() + title.slice(1)} />
+      </h3>
+      {body.split(/\n{2,}/).map((paragraph) => (
+        <p key={paragraph}>
+          <Prose text={paragraph} />
+        </p>
+      ))}
     </div>
   )
 }

@@ -17,7 +17,7 @@ export function Output({ session }: SessionProps) {
     commands.measureColumns = () => {
       const characterWidth = ruler.current?.getBoundingClientRect().width ?? 0
       const width = ruler.current?.parentElement?.clientWidth ?? 0
-      const scrollBarColumns = 3
+      const scrollBarColumns = 1
       return Math.max(minColumns, Math.floor(width / characterWidth) - scrollBarColumns || 0)
     }
   }, [])

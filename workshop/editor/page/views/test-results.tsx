@@ -1,9 +1,10 @@
 /** Shows how far the student has got with a project's tests, and what to do next. */
-import { titleOf } from "../../../course/stages.ts"
+import { planningStage, replicationStage, titleOf } from "../../../course/stages.ts"
 import { formatLocation } from "../../../lib/location.ts"
 import { Prose } from "../../../web/prose.tsx"
-import { editorStage } from "../../projects.ts"
+import { stageAfter } from "../../projects.ts"
 import type { Experiment, ShownFailure, Verdict } from "../../protocol.ts"
+import { sectionAt } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
 import { FailureView } from "./failure.tsx"
 import { LinkedText, LocationLink } from "./linked-text.tsx"
@@ -117,11 +118,15 @@ function NextStep({ session }: SessionProps) {
   )
 }
 
+/** An experiment may take several commands and attempts, so only the student knows when it is over. */
 function ExperimentView({ session, experiment }: SessionProps & { readonly experiment: Experiment }) {
   return (
     <>
       <h2>Time for an experiment</h2>
-      <p>The next failing test would give away its result, so do the experiment in the lesson first.</p>
+      <p>
+        The next failing test would give away the result of the experiment in “{sectionAt(experiment)?.title}”. When
+        you've done it, say so here, and you'll see the test.
+      </p>
       <p class="actions">
         <button class="next" onClick={() => session.show(experiment)}>
           Go to the experiment
@@ -134,32 +139,47 @@ function ExperimentView({ session, experiment }: SessionProps & { readonly exper
 
 function Done({ session }: SessionProps) {
   const { stage } = session.state
-  const next = editorStage(stage.n + 1)
+  const next = stageAfter(stage, session.tests.state.doneProjects)
 
   return (
     <div class="next-step">
       <h2 class="good">Project {stage.n} is done</h2>
+      {next === planningStage && (
+        <p>
+          Before the rest of Raft, we suggest a warm-up of about an hour, in which you practise the style that it's
+          written in.
+        </p>
+      )}
       {next ? (
         <p class="actions">
           <button class="next" onClick={() => session.openProject(next)}>
             Go on to {titleOf(next)}
           </button>
+          {next === planningStage && (
+            <button onClick={() => session.openProject(replicationStage)}>Skip to project 5</button>
+          )}
         </p>
       ) : (
-        <>
-          <p>
-            That is the last project that runs in a browser. With a terminal, you can run your Raft as real servers, and
-            go on to write the fuzzer, a simulator and a database.
-          </p>
-          <p class="actions">
-            <button class="next" popovertarget="download">
-              Take your work to a clone
-            </button>
-            <button onClick={() => session.showPane("lab")}>Watch it in the lab</button>
-          </p>
-        </>
+        <BuiltRaft session={session} />
       )}
     </div>
+  )
+}
+
+function BuiltRaft({ session }: SessionProps) {
+  return (
+    <>
+      <p>
+        <b>You have built Raft.</b> In the lab, you can run a cluster on your code and stop its leader. With a terminal,
+        you can run it as real servers, and go on to write the fuzzer, a simulator and a database.
+      </p>
+      <p class="actions">
+        <button class="next" onClick={() => void session.run({ kind: "lab", name: undefined }, "npx workshop lab")}>
+          Stop a leader in the lab
+        </button>
+        <button popovertarget="download">Take your work to a clone</button>
+      </p>
+    </>
   )
 }
 
