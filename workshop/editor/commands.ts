@@ -39,6 +39,9 @@ const knownOptions: Readonly<Record<string, readonly string[]>> = {
   simulate: ["servers", "seed", "seconds", "faults"],
 }
 
+/** Matches the groups whose tests use sockets or files, and the tests in them. */
+const groupsForTerminal = /^(3[c-f]|7j)\b/
+
 /** @returns `undefined` if the command needs a terminal */
 export function parseCommand(text: string): Command | undefined {
   const line = text.trim().replaceAll(/\s+/g, " ")
@@ -54,7 +57,7 @@ export function parseCommand(text: string): Command | undefined {
     options.set(option, value)
   }
 
-  return commandOf(name, argument, options)
+  return groupsForTerminal.test(argument ?? "") ? undefined : commandOf(name, argument, options)
 }
 
 const faultLevels = ["none", "some", "many", "nemesis"] as const
@@ -93,12 +96,7 @@ function commandOf(
   }
 }
 
-/** Matches the groups whose tests use sockets or files, and the tests in them. */
-const groupsForTerminal = /^(3[c-f]|7j)\b/
-
 function testCommand(project: number, target: string, options: ReadonlyMap<string, string>): Command | undefined {
-  if (groupsForTerminal.test(target)) return undefined
-
   const only = target === String(project) ? [] : [target]
   const on = options.get("on") === "reference" ? "reference" : "mine"
   const seed = options.has("seed") ? Number(options.get("seed")) : null

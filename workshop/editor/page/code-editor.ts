@@ -84,7 +84,7 @@ export function createFileState({ path, text, types, onEdit }: FileOptions): Edi
   })
 }
 
-/** Shows a text that has come from another tab or an archive. The student can undo that like any other change. */
+/** Shows a text that has come from an archive, or from a reset. The student can undo that like any other change. */
 export function replaceText(view: EditorView, text: string): void {
   const { doc, selection } = view.state
   if (doc.toString() === text) return

@@ -41,13 +41,16 @@ export class CommandRunner {
       isRunning: true,
       isOutdated: false,
     }
+    this.output = output
+    this.#onChange()
+
+    // A command may print thousands of lines at once, so the page is drawn only once for each frame.
+    let frame = 0
     const print = (text: string): void => {
       output.text = withPrinted(output.text, text)
-      this.#onChange()
+      cancelAnimationFrame(frame)
+      frame = requestAnimationFrame(this.#onChange)
     }
-
-    this.output = output
-    print("")
 
     try {
       await this.#runner.run({ kind: "print", command, columns: this.measureColumns() }, (progress) => {

@@ -57,10 +57,12 @@ const experimentPath = ({ id }: Experiment): string => `.workshop/experiments/${
 
 export class EditorSession {
   state: EditorState
-  readonly work = new Work(data.skeletons, () => this.#onCodeChanged())
+  readonly work = new Work(data.skeletons, () => this.#onForeignChange())
   readonly types = new TypeChecker(this.work)
   readonly tests: TestWatcher
   readonly commands: CommandRunner
+  /** How often another tab has changed the code. */
+  foreignChanges = 0
 
   readonly #draw: () => void
   /** Answers the lab and the game. */
@@ -143,7 +145,13 @@ export class EditorSession {
     this.#onCodeChanged()
   }
 
+  #onForeignChange(): void {
+    this.foreignChanges++
+    this.#onCodeChanged()
+  }
+
   #onCodeChanged(): void {
+    this.#areFramesOutdated = true
     this.tests.invalidate()
     this.commands.markOutdated()
     this.#showTests()
@@ -151,7 +159,6 @@ export class EditorSession {
     clearTimeout(this.#pause)
     this.#pause = setTimeout(() => {
       void this.tests.run(this.state.stage)
-      this.#areFramesOutdated = true
       this.#updateFrames()
     }, pauseMs)
   }

@@ -77,8 +77,9 @@ export class TestWatcher {
       const verdict = await this.#runner.run({ kind: "watch", project: stage.n }, (progress) => {
         if (progress.kind === "verdict") setIfCurrent({ verdict: progress.verdict, hasRun: true })
       })
-      if (verdict)
+      if (verdict) {
         setIfCurrent({ verdict, earlierFailure: undefined, doneProjects: verdict.doneProjects, hasRun: true })
+      }
     } catch (error) {
       setIfCurrent({ ...noResults, problem: messageOf(error) })
     } finally {

@@ -1,19 +1,30 @@
 /**
- * Keeps the student's work in `localStorage`, with one item for each file that they have edited. An item is
- * only a path and a text, so every later release can read it.
+ * Keeps the student's work in `localStorage`, with one item for each file that they have edited. An item is only a path
+ * and a text, so every later release can read it.
  */
 import type { Texts } from "../protocol.ts"
 
 const keyPrefix = "raft-workshop:"
 
+/**
+ * Stored in place of a text that is the skeleton again, so that a later release's skeleton takes over. No item is ever
+ * removed, and so one that has vanished was not meant to.
+ */
+const asShipped = "\0"
+
 const isSourceFile = (path: string): boolean => !path.startsWith(".workshop/")
 
 export class Work {
   readonly #skeletons: Texts
-  readonly #texts = new Map<string, string>()
-  /** The files that the browser has refused to store. They are tried again with every change. */
-  readonly #unsaved = new Set<string>()
-  #canRead = true
+  /** This tab's version of each item, by path. */
+  readonly #items = new Map<string, string>()
+  /**
+   * The files that the browser has refused to store, each with the item that it had stored by then. They are tried
+   * again with every change, unless another tab has stored a version of its own in the meantime.
+   */
+  readonly #unsaved = new Map<string, string | undefined>()
+
+  readonly #isBlocked = storedItems() === undefined
 
   /** @param onForeignChange  called after another tab has changed the code */
   constructor(skeletons: Texts, onForeignChange: () => void) {
@@ -32,18 +43,18 @@ export class Work {
     document.addEventListener("visibilitychange", catchUp)
   }
 
-  /** Whether the browser has stored every change to the code, and can store the next. */
+  /** Whether the browser has stored every change to the code, and lets the page use its storage at all. */
   get isSaved(): boolean {
-    return this.#canRead && ![...this.#unsaved].some(isSourceFile)
+    return !this.#isBlocked && ![...this.#unsaved.keys()].some(isSourceFile)
   }
 
   /** The edited source files, and the files in `.workshop/`. */
   get allFiles(): Texts {
-    return Object.fromEntries(this.#texts)
+    return Object.fromEntries([...this.#items].filter(([, text]) => text !== asShipped))
   }
 
   get changedFiles(): Texts {
-    const changed = [...this.#texts].filter(([path, text]) => isSourceFile(path) && text !== this.#skeletons[path])
+    const changed = Object.entries(this.allFiles).filter(([path]) => isSourceFile(path))
     return Object.fromEntries(changed.toSorted(([a], [b]) => a.localeCompare(b)))
   }
 
@@ -53,41 +64,47 @@ export class Work {
   }
 
   text(path: string): string | undefined {
-    return this.#texts.get(path) ?? this.#skeletons[path]
+    const item = this.#items.get(path)
+    return item === undefined || item === asShipped ? this.#skeletons[path] : item
   }
 
   write(path: string, text: string): void {
-    this.#texts.set(path, text)
-    this.#unsaved.add(path)
-    for (const each of this.#unsaved) this.#store(each)
+    this.#items.set(path, text === this.#skeletons[path] ? asShipped : text)
+    for (const each of new Set([path, ...this.#unsaved.keys()])) this.#store(each)
   }
 
   #store(path: string): void {
+    const stored = storedItems()?.get(path)
+    const isOvertaken = this.#unsaved.has(path) && stored !== undefined && stored !== this.#unsaved.get(path)
+    if (isOvertaken) return
+
     try {
-      localStorage.setItem(keyPrefix + path, this.#texts.get(path) ?? "")
+      localStorage.setItem(keyPrefix + path, this.#items.get(path) ?? asShipped)
       this.#unsaved.delete(path)
     } catch {
-      // the storage is full or blocked, and `isSaved` says so
+      this.#unsaved.set(path, stored) // the storage is full or blocked
     }
   }
 
-  /** Takes over what is stored. No item is ever removed, so if one has vanished, this tab has the only copy. */
+  /** Takes over what is stored. If an item has vanished, this tab has the only copy, and stores it again. */
   #read(): void {
-    let stored: ReadonlyMap<string, string>
-    try {
-      const items = Object.entries<string>(localStorage).filter(([key]) => key.startsWith(keyPrefix))
-      stored = new Map(items.map(([key, text]) => [key.slice(keyPrefix.length), text]))
-    } catch {
-      this.#canRead = false
-      return
-    }
+    const stored = storedItems() ?? new Map<string, string>()
 
-    for (const [path, text] of stored) {
-      if (!this.#unsaved.has(path)) this.#texts.set(path, text)
+    for (const [path, item] of stored) {
+      if (!this.#unsaved.has(path)) this.#items.set(path, item)
     }
+    for (const path of this.#items.keys()) {
+      if (!stored.has(path)) this.#store(path)
+    }
+  }
+}
 
-    for (const [path, text] of this.#texts) {
-      if (!stored.has(path)) this.write(path, text)
-    }
+/** The stored items by path, or `undefined` if the browser blocks its storage. */
+function storedItems(): ReadonlyMap<string, string> | undefined {
+  try {
+    const items = Object.entries<string>(localStorage).filter(([key]) => key.startsWith(keyPrefix))
+    return new Map(items.map(([key, item]) => [key.slice(keyPrefix.length), item]))
+  } catch {
+    return undefined
   }
 }

@@ -3,6 +3,7 @@ import { answerGame } from "../../game/backend.ts"
 import { labBackend } from "../../lab/backend.ts"
 import { recordTest } from "../../lab/record-test.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
+import { takeUndecided } from "./undecided.ts"
 import { studentCode } from "./working-copy.ts"
 
 let lab: { readonly test: string | undefined; readonly backend: ReturnType<typeof labBackend> } | undefined
@@ -10,6 +11,19 @@ let codeAtLastRequest = ""
 
 /** @param test  the id of the test that the lab shows, if it shows one */
 export async function answerPage(request: unknown, test: string | undefined): Promise<unknown> {
+  const [result] = await Promise.allSettled([answer(request, test)])
+
+  const undecided = takeUndecided()
+  if (undecided) {
+    lab = undefined // it would remember the step as one that throws
+    throw undecided
+  }
+
+  if (result.status === "rejected") throw result.reason
+  return result.value
+}
+
+async function answer(request: unknown, test: string | undefined): Promise<unknown> {
   const gameAnswer = answerGame(request)
   if (gameAnswer) return await gameAnswer
 

@@ -22,24 +22,40 @@ import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbac
 import { fullEffort } from "../../run/effort.ts"
 import { TestSession } from "../../run/test-session.ts"
 import type { PrintingCommand } from "../commands.ts"
+import { takeUndecided } from "./undecided.ts"
 
 /** The options that choose the student's Raft and the usual tools. */
 const ownRaft = { subject: undefined, on: undefined, bug: undefined, tools: undefined }
 
-/** A search calls the student's code millions of times, and the page could not keep up with all that it prints. */
-const maxLoggedLines = 1_000
+/** A search calls the student's code millions of times, and the page could not show all that it prints. */
+const maxLoggedCharacters = 20_000
 
 export async function printCommand(command: PrintingCommand, columns: number, write: (text: string) => void) {
-  Object.assign(panel, { columns, write })
+  let undecided: Error | undefined
+  const isDecided = (): boolean => {
+    undecided ??= takeUndecided()
+    return undecided === undefined
+  }
+
+  panel.columns = columns
+  panel.write = (text) => {
+    if (isDecided()) write(text)
+  }
 
   let logged = 0
   console.log = (...args: readonly unknown[]) => {
-    logged++
-    if (logged <= maxLoggedLines) print(format(...args))
-    if (logged === maxLoggedLines) print(dim("The rest of what your code prints is left out."))
+    if (logged > maxLoggedCharacters) return
+
+    const text = format(...args).slice(0, maxLoggedCharacters)
+    logged += text.length + 1
+    print(text)
+    if (logged > maxLoggedCharacters) print(dim("The rest of what your code prints is left out."))
   }
 
-  await run(command)
+  await run(command).catch((error: unknown) => {
+    if (isDecided()) throw error
+  })
+  if (!isDecided()) throw undecided
 }
 
 async function run(command: PrintingCommand): Promise<unknown> {

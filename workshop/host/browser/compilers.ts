@@ -6,7 +6,7 @@ import type { cachedBundle as cachedOnDisk } from "../../lib/bundle-cache.js"
 import type { CodeSource } from "../../run/code-source.ts"
 import { possibleFilesFor } from "../../run/compile/possible-files.ts"
 import type { TypeProblem } from "../../run/type-problems.ts"
-import { isFile, join, readText } from "./files.ts"
+import { courseFolder, isFile, join, readText } from "./files.ts"
 
 let starting: Promise<void> | undefined
 
@@ -16,17 +16,24 @@ export function startCompiler(): Promise<void> {
   return starting
 }
 
+const isInProjects = (path: string): boolean => path.startsWith(`${courseFolder}/projects/`)
+
 /** Does what esbuild would otherwise do on the disk, for the imports and files that no other plugin has handled. */
 const filesInMemory: esbuild.Plugin = {
   name: "files in memory",
   setup: (builder) => {
-    builder.onResolve({ filter: /.*/ }, ({ path, resolveDir }) => {
+    builder.onResolve({ filter: /.*/ }, ({ path, importer, resolveDir }) => {
       if (!path.startsWith(".")) {
         const why = "the browser has neither packages nor Node's modules. A project's name begins with #"
         return { errors: [{ text: `cannot import "${path}": ${why}` }] }
       }
 
-      const found = possibleFilesFor(join(resolveDir, path)).find(isFile)
+      const target = join(resolveDir, path)
+      if (isInProjects(importer) && !isInProjects(target)) {
+        return { errors: [{ text: `cannot import "${path}": it is outside projects/` }] }
+      }
+
+      const found = possibleFilesFor(target).find(isFile)
       return found === undefined ? { errors: [{ text: `Could not resolve "${path}"` }] } : { path: found }
     })
 

@@ -34,6 +34,15 @@ export function forgetStoppedLoop(): void {
   stopped = undefined
 }
 
+let stoppedByClock: StoppedLoop | undefined
+
+/** Returns the error of a loop that the clock has stopped since the last call, if there is one. */
+export function takeStopByClock(): Error | undefined {
+  const error = stoppedByClock
+  stoppedByClock = undefined
+  return error
+}
+
 /**
  * @param since  when this function first saw this run of the loop
  * @returns the value of `since` for the next check
@@ -45,6 +54,7 @@ function checkLoop(iterations: number, since = performance.now()): number {
 
   const error = new StoppedLoop({ isCertain: isEndless && (stopped?.isCertain ?? true) })
   stopped ??= error
+  if (!error.isCertain) stoppedByClock ??= error
   throw error
 }
 

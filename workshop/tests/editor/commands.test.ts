@@ -36,6 +36,7 @@ test.each([
 test.each([
   "npx workshop test 8",
   "npx workshop test 7j",
+  "npx workshop hint 7j",
   "npx workshop test 4a.1 --inspect",
   "npx workshop search --bug vote-twice",
   "npx workshop run docs/examples/10-count.ts",

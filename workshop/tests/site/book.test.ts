@@ -68,7 +68,10 @@ async function visit(path: string, options: BrowserContextOptions): Promise<Page
   const problems: string[] = []
   page.on("pageerror", ({ message }) => problems.push(message))
   page.on("console", (message) => message.type() === "error" && problems.push(message.text()))
-  page.on("request", (request) => request.url().startsWith(addressOf("")) || problems.push(request.url()))
+  page.on("request", (request) => {
+    const address = request.url().replace(/^blob:/, "")
+    if (!address.startsWith(addressOf(""))) problems.push(address)
+  })
   onTestFinished(async () => {
     await page.close()
     expect(problems).toEqual([])
@@ -283,7 +286,7 @@ browserTest("the editor runs its own copy of a project, and says that it leaves 
   const before = clone.read("projects/04-the-log/index.ts")
   const page = await visit("projects/04-the-log/", { viewport: laptop })
   await page.getByRole("link", { name: "Write this project in your browser" }).click()
-  await page.getByText("It does not read or change the files of your clone.").waitFor()
+  await page.getByText("It does not read or change your work in the clone.").waitFor()
 
   // The clone has a solution to this project.
   const editor = new EditorPage(page)

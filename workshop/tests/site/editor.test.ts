@@ -129,6 +129,25 @@ browserTest("bad code gets its line, and never a pass", async () => {
   }
 })
 
+browserTest(
+  "a search stays responsive if the code prints much, and is undecided if the clock stops a loop",
+  async () => {
+    const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)
+
+    await editor.write(
+      firstAttempt.replace(/^export function lastIndex.*\n/m, "$&for (let i = 0; i < 999; i++) console.log(log)\n"),
+    )
+    expect(await editor.runCommand("Run search")).toMatch(
+      /The rest of what your code prints is left out[^]*broken after/,
+    )
+
+    await editor.write(withLine("for (let all = [base]; ; ) all = [...all, base]"))
+    const output = await editor.runCommand("Run search")
+    expect(output).toContain(`Undecided: the loop at ${logFile}:${addedLine} was stopped`)
+    expect(output).not.toContain("Found")
+  },
+)
+
 browserTest("if the compiler cannot be downloaded, the page does not blame the code", async () => {
   const visitor = await newVisitor()
   await visitor.route("**/worker.js", (route) => route.abort())
@@ -153,6 +172,9 @@ describe("work is never lost", () => {
     await second.write(`// from the second tab\n${solution}`)
     await first.waitForCode("from the second tab")
     await second.page.close()
+
+    // Undo takes back what was typed in this tab, and never the other tab's work.
+    await first.page.locator(".cm-content").press("ControlOrMeta+z")
 
     await first.press("Download")
     const [download] = await Promise.all([first.page.waitForEvent("download"), first.press("Download raft-work.tar")])

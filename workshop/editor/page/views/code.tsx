@@ -36,8 +36,9 @@ function ResetButton({ session }: SessionProps) {
   if (session.work.text(file) === skeleton) return null
 
   const reset = (): void => {
-    if (confirm(`Replace your ${file} with the skeleton? You can undo that until you leave this page.`)) {
+    if (confirm(`Replace your ${file} with the skeleton? On a keyboard, Ctrl-Z brings it back.`)) {
       session.edit({ [file]: skeleton })
+      session.showCode()
     }
   }
 
@@ -54,8 +55,10 @@ function CodeMirror({ session }: SessionProps) {
 
   const holder = useRef<HTMLDivElement>(null)
   const view = useMemo(() => new EditorView(), [])
-  /** Each file keeps its cursor and its history while another one is shown. */
-  const states = useMemo(() => new Map<string, EditorState>(), [])
+
+  // Each file keeps its cursor and its history while another one is shown. After a change in another tab, the histories
+  // start over, since a single undo would otherwise take back all the work that was done there.
+  const states = useMemo(() => new Map<string, EditorState>(), [session.foreignChanges])
 
   useLayoutEffect(() => holder.current?.append(view.dom), [])
 
@@ -66,7 +69,7 @@ function CodeMirror({ session }: SessionProps) {
     view.setState(states.get(path) ?? createFileState({ path, text, types: session.types, onEdit }))
     view.dispatch({ effects: EditorView.scrollIntoView(view.state.selection.main.head, { y: "center" }) })
     return () => void states.set(path, view.state)
-  }, [shown.file])
+  }, [shown.file, states])
 
   useLayoutEffect(() => replaceText(view, text), [shown.file, text])
 

@@ -114,15 +114,15 @@ function Notices({ session }: SessionProps) {
     <div id="notices">
       {data.isInClone && (
         <p>
-          This editor keeps its own copy of the projects in your browser. It does not read or change the files of your
+          This editor keeps its own copy of the projects in your browser. It does not read or change your work in the
           clone.
         </p>
       )}
       <div role="alert">
         {!session.work.isSaved && (
           <p class="bad">
-            This browser can't store your work, because its storage is full or blocked. Download your work before you
-            close or reload this page.
+            This browser can't store your work. Its storage may be full or blocked. Download your work before you close
+            or reload this page.
           </p>
         )}
         {notice !== undefined && (
