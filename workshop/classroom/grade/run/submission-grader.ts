@@ -71,9 +71,6 @@ const doubtfulKinds: readonly FailureKind[] = [
   "harness",
 ]
 
-/** The error codes for a submission whose files cannot be written to disk, or have a file where we copy a folder. */
-const cannotUnpackCodes = [...badPathCodes, "ERR_FS_CP_DIR_TO_NON_DIR", "ERR_FS_CP_NON_DIR_TO_DIR"]
-
 /** The results of a run, and the language other than TypeScript that it needed. */
 interface Run {
   readonly tests: readonly TestOutcome[]
@@ -175,7 +172,7 @@ export class SubmissionGrader {
     try {
       subject = subjectFromFiles("a submission", stage, files)
     } catch (error) {
-      if (!hasCode(error, cannotUnpackCodes)) throw error
+      if (!hasCode(error, badPathCodes)) throw error
       return failed({ kind: "load", summary: `your files cannot be unpacked: ${messageOf(error)}` })
     }
 

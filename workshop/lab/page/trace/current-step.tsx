@@ -147,8 +147,8 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
       <QuotedRules session={session} citation={broken} />
       {isYours && (
         <p class="effects soft">
-          The bug may also be in a function that this code calls. Save your fix, and these {replay.actions.length} steps
-          run again.
+          The bug may also be in a function that this code calls. These {replay.actions.length} steps run again whenever
+          you change your code.
         </p>
       )}
     </>
@@ -229,7 +229,7 @@ function FailureDetails({ view, session, failure }: LabProps & { readonly failur
       <p class="references">
         {!isExplained && <RuleLinks session={session} citations={[citation]} />}
         <code>{location}</code>
-        <span class="soft">Save your fix, and the test runs again.</span>
+        <span class="soft">The test runs again whenever you change your code.</span>
       </p>
     </div>
   )
