@@ -40,6 +40,20 @@ const escapeFreesTab = Prec.highest(
   }),
 )
 
+/**
+ * Dictation and some on-screen keyboards insert several lines at once, without pasting. CodeMirror 6.44 then reads the
+ * text back from the page, and loses the line break above the first line that it has drawn. So we insert them
+ * ourselves.
+ */
+const insertSeveralLines = EditorView.domEventHandlers({
+  beforeinput({ inputType, data: text }, view) {
+    if (inputType !== "insertText" || !text?.includes("\n")) return false
+
+    view.dispatch(view.state.replaceSelection(text), { userEvent: "input", scrollIntoView: true })
+    return true
+  },
+})
+
 const keys = keymap.of([
   ...closeBracketsKeymap,
   ...defaultKeymap,
@@ -68,6 +82,7 @@ export function createFileState({ path, text, types, onEdit }: FileOptions): Edi
     history(),
     indentOnInput(),
     closeBrackets(),
+    insertSeveralLines,
     completions(path, types),
     typeErrors(path, types),
     onUpdate,

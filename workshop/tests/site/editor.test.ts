@@ -196,6 +196,19 @@ describe("work is never lost", () => {
     await first.waitForCode("from the clone")
   })
 
+  browserTest("dictating two lines at the end of a long file changes nothing else", async () => {
+    const longFile = "// a line\n".repeat(300)
+    const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`, { [logFile]: `${longFile}// the end` })
+
+    await editor.page.locator(".cm-content").press("ControlOrMeta+End")
+    await editor.page.locator(".cm-gap:first-child").waitFor({ state: "attached" })
+    await editor.page.keyboard.insertText("\n// dictated")
+    await editor.waitForCode("dictated")
+
+    const stored = await editor.page.evaluate(`localStorage.getItem("raft-workshop:${logFile}")`)
+    expect(stored).toBe(`${longFile}// the end\n// dictated`)
+  })
+
   const brokenStorage = {
     full: `Storage.prototype.setItem = () => { throw new DOMException("full", "QuotaExceededError") }`,
     blocked: `for (const name of ["localStorage", "sessionStorage"]) {

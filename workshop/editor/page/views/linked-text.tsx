@@ -47,11 +47,13 @@ export function LinkedText({ session, text }: TextProps) {
 /** A command in a sentence ends with the last of its numbers, ids and options. */
 const commandInSentence = /npx workshop \w+(?: (?:--[a-z-]+(?: (?:mine|reference))?|\d+(?:[a-z](?:\.\d+)?)?\b))*/
 const location = /projects\/[\w/-]+\.(?:ts|md)(?::\d+)?/
-const linkable = new RegExp(`(${commandInSentence.source}|${location.source})`)
+const nameInBackticks = /`\w+`/
+const marked = new RegExp(`(${commandInSentence.source}|${location.source}|${nameInBackticks.source})`)
 
 function WithLinks({ session, text }: TextProps) {
-  const parts = text.split(linkable).map((part, i) => {
+  const parts = text.split(marked).map((part, i) => {
     if (i % 2 === 0) return part
+    if (nameInBackticks.test(part)) return <code>{part.slice(1, -1)}</code>
     if (looksLikeCommand(part)) return <CommandLink session={session} text={part} />
 
     const [file = "", line] = part.split(":")
