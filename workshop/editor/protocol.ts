@@ -59,7 +59,7 @@ export interface Verdict {
     { readonly id: string; readonly summary: string; readonly location: Location | undefined } | undefined
   /** Whether the run is over, and every required test has passed. */
   readonly isDone: boolean
-  /** The projects whose required tests have passed on their present files. Empty until the run is over. */
+  /** The projects whose required tests have passed on their present files. */
   readonly doneProjects: readonly number[]
   /** Whose code the tests have used, and any warnings. The texts may have a terminal's colours. */
   readonly notes: readonly string[]
@@ -80,6 +80,8 @@ export interface ShownFailure {
   /** The student's functions that ran. */
   readonly ran: readonly string[]
   readonly location: LocationToFix
+  /** Another of the student's projects in which the mistake may be, since it has not passed its own tests. */
+  readonly suspectProject: number | undefined
   readonly hints: readonly Hint[]
   /** What the student's code printed in this test. */
   readonly printed: readonly string[]

@@ -5,12 +5,13 @@
 import { readText } from "#host/files"
 import { sealedPath, type Kit } from "../../course/sealed/kit-info.ts"
 import type { Texts } from "../../course/sealed/seal.ts"
+import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons, recordPath } from "../../course/skeletons.ts"
 import { folder, kitFile, planningStage, raftStages, testingStage, simulationStage } from "../../course/stages.ts"
 import { levels } from "../../game/levels/index.ts"
 import { filesIn, hashFiles, readTexts, workshopVersion } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { bundleMinified, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
+import { bundleMinified, minifyFile, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
 import { suiteSources } from "../../run/bundle-suite.ts"
 import { referenceSource } from "../../run/code-source.ts"
 import { mutantsOfExports } from "../../run/load-mutants.ts"
@@ -18,7 +19,7 @@ import { editorStages, examplePath, isInEditor, planningIndex, stageOfFile } fro
 
 /** Removes the exports of project 3's optional parts, which need sockets, from its `index.ts`. */
 const withoutOptionalParts = (index: string): string =>
-  index.replaceAll(/export ?\{[^}]*\} ?from ?"\.\/optional\/[^"]+";?\n?/g, "")
+  index.replaceAll(/^export \{[^}]*\} from "\.\/optional\/.*\n/gm, "")
 
 /** The source files of the editor's projects, as students get them. They never come from `projects/` itself. */
 export function editorSkeletons(): Texts {
@@ -82,7 +83,10 @@ async function sealedReferences(): Promise<Texts> {
   for (const stage of editorStages) {
     const all = Object.entries(await referenceTexts(stage))
     const texts = Object.fromEntries(all.filter(([file]) => isInEditor(`${folder("projects", stage)}/${file}`)))
-    if (stage === planningStage) texts["index.ts"] = withoutOptionalParts(texts["index.ts"] ?? "")
+    if (stage === planningStage) {
+      texts["index.ts"] = await minifyFile(withoutOptionalParts(solutionFile(stage, "index.ts") ?? ""))
+    }
+
     files[sealedPath.reference(stage)] = JSON.stringify(texts)
   }
 

@@ -54,6 +54,9 @@ const insertSeveralLines = EditorView.domEventHandlers({
   },
 })
 
+/** The note about Tab covers the editor's bottom edge, so the cursor stays above it. */
+const roomForNote = EditorView.scrollMargins.of(() => ({ bottom: 24 }))
+
 const keys = keymap.of([
   ...closeBracketsKeymap,
   ...defaultKeymap,
@@ -91,7 +94,8 @@ export function createFileState({ path, text, types, onEdit }: FileOptions): Edi
   return EditorState.create({
     doc: text,
     extensions: [
-      [lineNumbers(), highlightActiveLine(), bracketMatching(), EditorView.lineWrapping, escapeFreesTab, keys],
+      [lineNumbers(), highlightActiveLine(), bracketMatching(), EditorView.lineWrapping, roomForNote],
+      [escapeFreesTab, keys],
       [javascript({ typescript: true }), syntaxHighlighting(colours), descriptions(path, types)],
       EditorView.contentAttributes.of({ "aria-label": path, "aria-describedby": "editor-keys", tabindex: "0" }),
       isEditable(path) ? editing : EditorState.readOnly.of(true),

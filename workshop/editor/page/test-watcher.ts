@@ -17,7 +17,7 @@ export interface TestsState {
   /** Why the tests could not run. */
   readonly problem: string | undefined
   readonly typeProblems: readonly TypeProblem[]
-  /** The projects that were done at the end of the last run. */
+  /** The projects that were done according to the latest verdict, even if that has been withdrawn. */
   readonly doneProjects: readonly number[]
   /** Whether the tests have run at all since the page was loaded. The first run has to download the compiler. */
   readonly hasRun: boolean
@@ -72,13 +72,16 @@ export class TestWatcher {
       if (version === this.#version) this.#set(changes)
     }
 
+    const show = (verdict: Verdict): void => setIfCurrent({ verdict, doneProjects: verdict.doneProjects, hasRun: true })
+
     runMarker.set(true)
     try {
       const verdict = await this.#runner.run({ kind: "watch", project: stage.n }, (progress) => {
-        if (progress.kind === "verdict") setIfCurrent({ verdict: progress.verdict, hasRun: true })
+        if (progress.kind === "verdict") show(progress.verdict)
       })
       if (verdict) {
-        setIfCurrent({ verdict, earlierFailure: undefined, doneProjects: verdict.doneProjects, hasRun: true })
+        setIfCurrent({ earlierFailure: undefined })
+        show(verdict)
       }
     } catch (error) {
       setIfCurrent({ ...noResults, problem: messageOf(error) })

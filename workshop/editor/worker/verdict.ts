@@ -2,7 +2,7 @@
 import type { Spoilers } from "../../commands/learn/spoilers.ts"
 import { describeFunctionsRun } from "../../commands/results/functions-run.ts"
 import { inGroups } from "../../commands/results/list.ts"
-import { formatSummary, hasRunForLab } from "../../commands/results/report.ts"
+import { formatSummary, hasRunForLab, suspectProject } from "../../commands/results/report.ts"
 import type { RunRecord } from "../../commands/results/run-record.ts"
 import { describeSharedState, firstFailure } from "../../commands/results/summary.ts"
 import { hintsFor } from "../../course/page-order.ts"
@@ -34,7 +34,7 @@ export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: read
     failure: first && !isUndecided(first.failure) ? describeFailure(record, first, spoilers) : undefined,
     undecided: firstUndecided(record),
     isDone: isOver && passes(outcome),
-    doneProjects: isOver ? editorStages.filter(isDone).map(({ n }) => n) : [],
+    doneProjects: editorStages.filter(isDone).map(({ n }) => n),
     notes: [...whoseCode, describeSharedState(record)].filter((note) => note !== undefined),
   }
 }
@@ -74,6 +74,7 @@ function describeFailure(record: RunRecord, test: TestOutcome, spoilers: Spoiler
     rules: numbers.flatMap((n) => spec.rules.filter(({ number }) => number === n)).map(toShownRule),
     ran: isWrong(test) ? describeFunctionsRun(outcome, test).map(({ text }) => text) : [],
     location: locationToFix(outcome, test),
+    suspectProject: suspectProject(record, test)?.n,
     hints: hintsFor(spec, { id, rules: numbers }),
     printed: record.printed.get(id)?.lines ?? [],
     hasRunForLab: hasRunForLab(test),

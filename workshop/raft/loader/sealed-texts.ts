@@ -16,11 +16,13 @@ import { bundleEntryText, entryFor, type EntryName } from "./loader.ts"
 export async function referenceTexts(stage: Stage): Promise<Texts> {
   const texts: Record<string, string> = {}
   for (const file of typeScriptFilesIn(".", join(root, folder("solutions", stage)))) {
-    const options = { ...minified, loader: "ts", format: "esm", target: bundleDefaults.target } as const
-    texts[file] = await transform(solutionFile(stage, file) ?? "", options)
+    texts[file] = await minifyFile(solutionFile(stage, file) ?? "")
   }
   return texts
 }
+
+export const minifyFile = (text: string): Promise<string> =>
+  transform(text, { ...minified, loader: "ts", format: "esm", target: bundleDefaults.target })
 
 export async function bundleMinified(source: CodeSource, entry: EntryName): Promise<string> {
   const text = await bundleEntryText(source, entry) // usually cached, since the suites use the same Rafts

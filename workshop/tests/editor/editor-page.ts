@@ -50,6 +50,11 @@ export class EditorPage {
   /** Runs one of the lesson's commands, and returns what it has printed. */
   async runCommand(name: string): Promise<string> {
     await this.frame("The lesson").getByRole("button", { name, exact: true }).first().click()
+    return await this.output()
+  }
+
+  /** Waits until a command has finished, and returns what it has printed. */
+  async output(): Promise<string> {
     await this.page.locator("#output .status", { hasText: "has finished" }).waitFor()
     return await this.page.locator("#output pre").innerText()
   }

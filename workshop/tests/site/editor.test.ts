@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process"
 import { join } from "node:path"
 import type { Browser, BrowserContext, BrowserContextOptions } from "playwright-core"
 import { afterAll, beforeAll, describe, expect, onTestFinished } from "vitest"
-import { logStage } from "../../course/stages.ts"
+import { logStage, replicationStage } from "../../course/stages.ts"
 import { findLevel } from "../../game/levels/index.ts"
 import { EditorPage } from "../editor/editor-page.ts"
 import { hostSite } from "../editor/hosted-site.ts"
@@ -101,6 +101,15 @@ browserTest(
     await editor.frame("The lab").getByText("Test 7f.1 fails").waitFor()
   },
 )
+
+browserTest("a failure that an earlier project causes leads to that project", async () => {
+  const work = { ...solved(replicationStage), [logFile]: withLine("if (entries.length === 3) return 2") }
+  const editor = await EditorPage.open(await newVisitor(), `${site}editor/#5`, work)
+
+  await editor.verdict()
+  await editor.press("Or is it in project 4?")
+  expect(await editor.output()).toMatch(/built on the reference +(\d+) of \1[^]*The bug is in your project 4/)
+})
 
 browserTest("bad code gets its line, and never a pass", async () => {
   const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)

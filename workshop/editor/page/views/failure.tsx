@@ -16,13 +16,15 @@ interface FailureProps extends SessionProps {
 }
 
 export function FailureView({ session, shown }: FailureProps) {
-  const { id, title, failure, location, hints, hasRunForLab } = shown
+  const { id, title, failure, location, suspectProject, hints, hasRunForLab } = shown
   // Hints come one at a time, and only when the student asks, since later hints give more away.
   const [hintCount, setHintCount] = useState(0)
   if (shown.doesNotLoad) return <LoadFailure session={session} shown={shown} />
 
   const isUnwritten = failure.kind === "not-written"
   const openLab = () => void session.run({ kind: "lab", name: id }, `npx workshop lab ${id}`)
+  const project = session.state.stage.n
+  const blame = () => void session.run({ kind: "blame", project }, `npx workshop blame ${project}`)
 
   return (
     <>
@@ -31,6 +33,7 @@ export function FailureView({ session, shown }: FailureProps) {
       </h2>
       <p class="actions">
         <GoToLine session={session} location={location} />
+        {suspectProject !== undefined && <button onClick={blame}>Or is it in project {suspectProject}?</button>}
         {hasRunForLab && <button onClick={openLab}>See this test in the lab</button>}
         {hints.length > 0 && (
           <button aria-disabled={hintCount >= hints.length} onClick={() => setHintCount(hintCount + 1)}>
