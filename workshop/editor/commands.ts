@@ -22,7 +22,7 @@ export type PrintingCommand =
 
 export type Command =
   | PrintingCommand
-  /** Shows the results of a project's tests, which the editor runs after every change anyway. */
+  /** Opens a project, and shows the results of its tests, which the editor runs after every change anyway. */
   | { readonly kind: "watch"; readonly project: number }
   /** `name` is a scene or a test. */
   | { readonly kind: "lab"; readonly name: string | undefined }
@@ -76,6 +76,8 @@ function commandOf(
   switch (name) {
     case "test":
       return argument === undefined || project === undefined ? undefined : testCommand(project, argument, options)
+    case "start":
+      return project === undefined ? undefined : { kind: "watch", project }
     case "hint":
     case "blame":
       return project === undefined ? undefined : { kind: name, project }

@@ -79,7 +79,8 @@ async function run(command: PrintingCommand): Promise<unknown> {
 async function runTests({ project, only, on, seed }: Extract<PrintingCommand, { kind: "test" }>): Promise<void> {
   await withCleanUp(async (after) => {
     const session = new TestSession(after, parseStage(String(project)), { subject: "mine", on, effort: fullEffort })
-    await testOnce(session, { seed, only }, false)
+    const isEverydayRun = only.length === 0 && seed === null
+    await testOnce(session, { seed, only, skipsLaterSteps: isEverydayRun }, false)
   })
 }
 

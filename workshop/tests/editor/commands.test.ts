@@ -24,6 +24,7 @@ test("in the lessons, only the commands that start real servers need a terminal"
 
 test.each([
   ["npx workshop test 4", { kind: "watch", project: 4 }],
+  ["npx workshop start 5", { kind: "watch", project: 5 }],
   ["npx workshop test 6e.13 --seed 3000", { kind: "test", project: 6, only: ["6e.13"], seed: 3000, on: "mine" }],
   ["npx workshop test 5 --on\n  reference", { kind: "test", project: 5, only: [], on: "reference" }],
   ["npx workshop search --servers 4 --seed 7", { kind: "search", servers: 4, seed: 7, schedules: undefined }],
@@ -37,6 +38,7 @@ test.each([
   "npx workshop test 8",
   "npx workshop test 7j",
   "npx workshop hint 7j",
+  "npx workshop start 7j",
   "npx workshop test 4a.1 --inspect",
   "npx workshop search --bug vote-twice",
   "npx workshop run docs/examples/10-count.ts",
