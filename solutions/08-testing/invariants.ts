@@ -14,7 +14,7 @@ export interface Stepped {
 }
 
 /** A property of a single step of one server. `broken` describes the violation, or returns null if there is none. */
-export interface Invariant extends Always {
+interface Invariant extends Always {
   broken(step: Stepped): string | null
 }
 

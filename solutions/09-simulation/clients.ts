@@ -4,7 +4,7 @@ import type { LivenessJudge } from "./optional/judge.ts"
 import type { Cluster, Parts } from "./optional/simulated-cluster.ts"
 
 /** The callbacks that report whether each request was answered or given up. */
-export type Listener = Pick<LivenessJudge, "answered" | "gaveUp">
+type Listener = Pick<LivenessJudge, "answered" | "gaveUp">
 
 /** A cluster's clients, and the client history: every request and its outcome. */
 export class Clients {

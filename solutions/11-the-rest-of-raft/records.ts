@@ -22,7 +22,7 @@ export function toRecord(texts: readonly string[]): Uint8Array {
   return bytes
 }
 
-export interface Records {
+interface Records {
   readonly texts: readonly string[]
   /** The total size of the records in bytes. Any bytes beyond this were still being written when the power failed. */
   readonly length: number

@@ -102,7 +102,7 @@ export function request(...words: readonly string[]): string {
 }
 
 /** A fake server for testing the client. It records what it receives and passes it to `onData`. */
-export interface FakeServer {
+interface FakeServer {
   readonly port: number
   /** Everything the server has received so far, on all connections. */
   readonly received: () => string

@@ -8,7 +8,7 @@ import { allEvents, play, project, formatEvents, formatLights, type Lights } fro
  * pressed. It shares no code with any solution. `visitAllStates` compares it with the crossing under test in every
  * reachable state.
  */
-export interface Model {
+interface Model {
   /** The second of the cycle, from 0 to 99. */
   readonly second: number
   readonly pressedNS: boolean
@@ -20,7 +20,7 @@ const phaseStart = { ewGreen: 0, ewYellow: 30, nsGreen: 35, nsYellow: 95 }
 const cycleSeconds = 100
 const minGreenSeconds = 15
 
-export const modelStart: Model = { second: 0, pressedNS: false, pressedEW: false }
+const modelStart: Model = { second: 0, pressedNS: false, pressedEW: false }
 
 export function modelLights({ second }: Model): Lights {
   if (second < phaseStart.ewYellow) return { EW: "green", NS: "red" }
@@ -29,7 +29,7 @@ export function modelLights({ second }: Model): Lights {
   return { NS: "yellow", EW: "red" }
 }
 
-export function modelStep(model: Model, event: CrossingEvent): Model {
+function modelStep(model: Model, event: CrossingEvent): Model {
   if (event.type === "tick") {
     const second = (model.second + 1) % cycleSeconds
     // A press is forgotten when its direction turns green.
@@ -56,7 +56,7 @@ function cutGreenShort(model: Model): Model {
 }
 
 /** A state of the crossing under test, and the model's state after the same events. */
-export interface Pair {
+interface Pair {
   readonly crossing: unknown
   readonly model: Model
   /** A shortest sequence of events that leads here. */

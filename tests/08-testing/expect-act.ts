@@ -33,7 +33,7 @@ export function actOrFail(raft: Raft, world: World, action: Action): Acted {
 }
 
 /** A test case for `act`: one action on three servers that count their events. */
-export interface ActCase {
+interface ActCase {
   readonly inFlight: readonly Message[]
   readonly action: Action
   /** What a server sends after any event. Default: nothing. */

@@ -16,8 +16,7 @@ import { formatSchedule } from "./format.ts"
 type Options = Omit<ExhaustOptions, "raft">
 
 /** A search's bounds and options, side by side. By default, a bound is 0 and no property is checked. */
-export interface SearchSetup
-  extends Partial<ExhaustOptions["bounds"]>, Pick<Options, "mode" | "symmetry" | "maxStates"> {
+interface SearchSetup extends Partial<ExhaustOptions["bounds"]>, Pick<Options, "mode" | "symmetry" | "maxStates"> {
   /** With `"default"`, `exhaust` is called without `properties`, so that it uses its own default. */
   readonly properties?: Options["properties"] | "default"
 }

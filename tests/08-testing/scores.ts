@@ -260,7 +260,7 @@ function hashOf({ id }: MutantRaft): number {
   return Math.imul(hash, 0x9e3779b1)
 }
 
-export interface Score {
+interface Score {
   readonly caught: number
   readonly tried: number
   readonly all: number

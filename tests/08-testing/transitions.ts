@@ -17,7 +17,7 @@ import type { HistoryVariables, Transition } from "../../projects/08-testing/con
 import { candidate, entryOf, leader, server, servers } from "../raft/build.ts"
 import { emptyHistory, figure3, remember } from "../raft/reference.ts"
 
-export interface TransitionSpec {
+interface TransitionSpec {
   /** Servers that are not listed are in their initial state. */
   readonly before?: readonly RaftNode[]
   /** What changes in one server. With a `role`, its vote, `nextIndex` and `matchIndex` are set to match. */

@@ -17,7 +17,7 @@ import type { Protocol } from "./protocols.ts"
 import { constant, linesOf, neverMs, run, stepTimes, type Run } from "./runs.ts"
 
 /** A simulation in which nothing is random. By default, three servers run for a second, and messages take 5 ms. */
-export interface Setup {
+interface Setup {
   readonly servers?: number
   readonly duration?: Millis
   /** How long the cluster may take to have a leader after the last fault. */
@@ -70,7 +70,7 @@ type Measures = { readonly [Name in keyof typeof measures]?: Readonly<ReturnType
 type Times = Readonly<Partial<Record<(typeof events)[number] | "steps", Readonly<Record<string, readonly Millis[]>>>>>
 
 /** What a test expects of a simulation. Anything that it does not mention is not checked. */
-export interface RunExpectations extends Measures, Times {
+interface RunExpectations extends Measures, Times {
   /** For each given time, the links on which no message arrives then. `n1>n2` is the link from n1 to n2. */
   readonly silentAt?: Readonly<Record<Millis, readonly string[]>>
 }

@@ -18,7 +18,7 @@ export interface Run extends Simulated {
   readonly events: readonly TraceEvent[]
 }
 
-export type TraceEventOf<T extends TraceEvent["type"]> = Extract<TraceEvent, { readonly type: T }>
+type TraceEventOf<T extends TraceEvent["type"]> = Extract<TraceEvent, { readonly type: T }>
 
 export const constant = (ms: number): Distribution => ({ kind: "constant", ms })
 export const between = (from: number, to: number): Distribution => ({ kind: "uniform", from, to })
@@ -144,7 +144,7 @@ function isTraceEvent(json: unknown): json is TraceEvent {
 }
 
 /** Parses a trace line. */
-export function parseTraceLine(line: string): TraceEvent {
+function parseTraceLine(line: string): TraceEvent {
   const json = tryParseJson(line)
   if (isTraceEvent(json)) return json
 

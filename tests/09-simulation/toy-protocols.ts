@@ -10,7 +10,7 @@ import { lastIndex } from "../raft/reference.ts"
 import * as base from "../raft/toy-protocol.ts"
 
 /** With `save`, the step also changes persistent state by incrementing the term. */
-export type Reaction = base.Reaction & { readonly save?: boolean }
+type Reaction = base.Reaction & { readonly save?: boolean }
 
 export function toyProtocol(react: (node: RaftNode, event: RaftEvent) => Reaction | undefined): Raft {
   return base.toyProtocol((node, event) => {

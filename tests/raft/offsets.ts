@@ -2,7 +2,7 @@
 import type { Index, Term } from "../../projects/03-planning/contract.ts"
 
 /** Offsets to add to all indexes and terms in a small example. */
-export interface Offsets {
+interface Offsets {
   readonly indexes: Index
   readonly terms: Term
 }

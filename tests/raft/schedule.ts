@@ -11,10 +11,10 @@ import { Random } from "../../workshop/lib/random.ts"
  * How servers become leaders: through the project's own elections, or (before project 7) by being appointed by the
  * suite.
  */
-export type Elections = "project" | "suite"
+type Elections = "project" | "suite"
 
 /** The settings for one *schedule*: a random sequence of events and faults, determined by its seed. */
-export interface Schedule {
+interface Schedule {
   readonly seed: number
   readonly servers: number
   readonly steps: number

@@ -10,7 +10,7 @@ import { parseDocument, type Document } from "./markdown.ts"
  * The folder of the book's generated pages, which show files that are not Markdown documents, such as a project's
  * contract.
  */
-export const sourceFolder = "docs/source/"
+const sourceFolder = "docs/source/"
 
 /** The page about the editor in the browser. A book that has this page links to the editor, and a kit's has neither. */
 export const editorGuide = "docs/learn/browser.md"
@@ -23,7 +23,7 @@ export function documents(base = root): readonly Document[] {
 }
 
 /** The target of a link within the repository. */
-export interface Target {
+interface Target {
   /** Relative to the repository root, with no trailing slash. The root itself is `.`. */
   readonly path: string
   /** Without the `#`; empty if there is none. */
@@ -41,12 +41,6 @@ export function targetOf(from: string, link: string): Target | undefined {
   const [file = "", anchor = ""] = link.split("#")
   const path = file === "" ? from : join(from, "..", unescape(file)).replace(/\/$/, "")
   return { path, anchor: unescape(anchor) }
-}
-
-/** Returns the document at `path`, or its README if `path` is a folder. */
-export function documentFor(path: string, all: readonly Document[]): Document | undefined {
-  const readme = join(path, "README.md")
-  return all.find((document) => document.path === path || document.path === readme)
 }
 
 /**

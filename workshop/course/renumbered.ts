@@ -289,21 +289,6 @@ export function hasOldNumbers(project: number, renumbered: readonly number[]): b
   return oldNumbers.has(project) && !renumbered.includes(project)
 }
 
-/** Today's numbers for these rules of release 5, in order. A rule that was removed is left out. */
-export function currentRules(project: number, rules: readonly number[]): number[] {
-  const all = oldNumbers.get(project)?.rules
-  if (!all) return [...rules]
-
-  return all.flatMap((old, i) => (rules.includes(old) ? [i + 1] : []))
-}
-
-/** Today's id for each test of release 5 in a renumbered project. */
-export const currentTestIds: ReadonlyMap<string, string> = new Map(
-  [...oldNumbers.values()]
-    .flatMap(({ tests }) => Object.entries(tests))
-    .flatMap(([group, ids]) => ids.map((old, i) => [old, `${group}.${i + 1}`] as const)),
-)
-
 /**
  * Whether the second argument of a call to `notImplemented` has old numbers. A renumbered project's skeleton names a
  * step or a page before the rules, as in `7, step 2, rule 5`, whereas that of release 5 did not.

@@ -4,7 +4,7 @@
  * more than a capped score.
  */
 
-export interface SafetyTest {
+interface SafetyTest {
   readonly rules: readonly number[]
   readonly title: string
   /** What can happen to a cluster's data if the test finds a fault. */

@@ -40,7 +40,7 @@ export function parseTopics(text: string): readonly Topic[] {
 }
 
 /** The plan for one question: what it has in common on all students' exam papers. */
-export type Slot =
+type Slot =
   | { readonly kind: "break"; readonly flaw: Flaw }
   | { readonly kind: "logs" }
   /**

@@ -35,7 +35,7 @@ export const holdersOf = (logs: Logs, name: string): readonly ServerId[] => serv
 export const entryNamesIn = (logs: Logs): readonly string[] => [...new Set(logs.flat().map(({ command }) => command))]
 
 /** Whether an entry can still be lost, with the evidence that the answer key gives. */
-export type Fate =
+type Fate =
   /** `rival` lacks the entry and can win now. As the leader, it can replace the entry everywhere. */
   | { readonly kind: "can be lost"; readonly rival: ServerId }
   /**

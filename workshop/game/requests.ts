@@ -29,7 +29,7 @@ export interface GameRequest<Kind extends string = keyof GameResponses> {
 }
 
 /** Loads a Raft by its name: `reference`, `reference-11`, or a planted bug's id. */
-export type LoadRaft = (name: string) => Promise<GameRaft>
+type LoadRaft = (name: string) => Promise<GameRaft>
 
 export async function loadRaftPair({ raft, real }: Playable, load: LoadRaft): Promise<RaftPair> {
   const [flawed, correct] = await Promise.all([load(raft), load(real)])

@@ -14,7 +14,7 @@ export interface Puzzle {
   readonly isWon: (gameState: GameState) => boolean
 }
 
-export interface SolverLimits {
+interface SolverLimits {
   /** The most moves that a win may have. */
   readonly depth: number
   /** The most moves to try. A count, unlike a time, gives the same result on every machine. */

@@ -11,7 +11,7 @@ import type { Failure } from "../suite/protocol.ts"
 import type { RecordedRun, TestRun, TestRunFailure } from "./test-run.ts"
 
 /** The options of `workshop test` that decide how a test runs, with the same defaults. */
-export interface RecordOptions {
+interface RecordOptions {
   readonly subject?: string | undefined
   readonly on?: CodeOwner | undefined
   readonly seed?: number | undefined

@@ -5,7 +5,7 @@ import { placeLabels, type Label } from "./place-labels.ts"
 import { serversIn } from "./test-replay.ts"
 import { sendingStepOf, serverStepAt } from "./trace/step.ts"
 
-export interface TimelineInput {
+interface TimelineInput {
   /** The steps to draw. */
   readonly states: readonly ClusterState[]
   /** How many steps the width stands for. */

@@ -16,7 +16,7 @@ import { passingMilestones } from "./saved-results.ts"
 import type { Milestone } from "./milestones.ts"
 
 /** A student's route, and their progress on it. */
-export interface StudentProgress {
+interface StudentProgress {
   readonly route: readonly Stage[]
   /** Returns the milestones of a project whose tests pass. */
   readonly passing: (stage: Stage) => readonly Milestone[]

@@ -17,7 +17,7 @@ class Exact {
 export const exactly = (value: unknown): unknown => new Exact(value)
 
 /** The names of the fields in which even a pattern allows nothing additional. */
-export interface StrictFields {
+interface StrictFields {
   /** Fields that are used as maps, such as `nextIndex`. Their keys are data, so an additional key is a difference. */
   readonly records: ReadonlySet<string>
   /** Fields that hold an application's data, such as `command`. They must be exactly equal. */

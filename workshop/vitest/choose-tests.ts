@@ -22,7 +22,7 @@ export interface CommandLine {
   readonly workingFolder: string
 }
 
-export interface TestChoice {
+interface TestChoice {
   readonly projects: readonly ProjectName[]
   /** The folder with the suites to run, relative to the root. */
   readonly suitesFolder: string

@@ -1,7 +1,7 @@
 // VitePress loads this file with its configuration, and does not read `tsconfig.json` for that.
 /** @jsxImportSource preact */
 
-export interface InlinePictureProps {
+interface InlinePictureProps {
   /** The text of one of our SVG files. */
   readonly svg: string
   readonly description: string

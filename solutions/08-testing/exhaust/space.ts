@@ -15,7 +15,7 @@ import { normalize } from "./normalize.ts"
  * The result of one event on one server. It is deterministic because `step` is pure. States and messages are
  * represented by their ids.
  */
-export interface ServerStep {
+interface ServerStep {
   readonly action: "timeout" | "heartbeat" | "propose" | "crash" | "deliver"
   readonly before: number
   readonly after: number

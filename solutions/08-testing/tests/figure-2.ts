@@ -11,7 +11,7 @@ import type { Breach, Rule } from "./figure-2/rule.ts"
 import { freeze } from "./for-all.ts"
 import { observe } from "./observe.ts"
 
-export { commitmentRules, electionRules, replicationRules, type Breach, type Rule }
+export { commitmentRules, electionRules, replicationRules, type Breach }
 
 /**
  * All rules, in the order in which a server acts, so that the first rule to break is the cause and not a consequence.

@@ -111,7 +111,7 @@ function someEvents(
 }
 
 /** A server's state, and events to try on that state, each on its own. */
-export interface Situation {
+interface Situation {
   readonly server: RaftNode
   readonly events: readonly RaftEvent[]
 }

@@ -51,7 +51,7 @@ export function crashesOf(states: readonly RaftNode[], crashEffects = onlyLosesE
 }
 
 /** Returns a changed copy of a node. As with Raft's `step`, the fields that do not change keep their identity. */
-export type NodeChange = (node: RaftNode) => RaftNode
+type NodeChange = (node: RaftNode) => RaftNode
 
 export const newTerm =
   (currentTerm: number, votedFor: ServerId | null = null): NodeChange =>

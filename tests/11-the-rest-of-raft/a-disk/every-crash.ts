@@ -5,7 +5,7 @@ import type { CrashOutcome } from "../../10-the-system/disk/disk.ts"
 import { DiskCluster, type DiskClusterOptions } from "../clusters/disk-cluster.ts"
 
 /** What happened before a crash, and the state after it. */
-export interface CrashResult {
+interface CrashResult {
   /** The messages and replies sent before the crash. */
   readonly sent: readonly FullMessage[]
   readonly replies: readonly string[]

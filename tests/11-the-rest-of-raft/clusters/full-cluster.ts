@@ -17,7 +17,7 @@ import { Machines } from "./machines.ts"
 import { project, stepWith } from "../project.ts"
 import { isBasicEvent, isRoutine, formatFullEvent, formatFullNode } from "../rows/format.ts"
 
-export interface ClusterOptions {
+interface ClusterOptions {
   readonly step?: FullStep
   /** The initial voters. Default: all. */
   readonly voters?: readonly ServerId[]

@@ -25,7 +25,7 @@ import { project } from "../project.ts"
 import { savedStateWith } from "../rows/initial-states.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
-export interface FullSchedule {
+interface FullSchedule {
   readonly seed: number
   /** The number of initial voters. */
   readonly voters: number

@@ -11,7 +11,7 @@ import { handleText } from "./notation.ts"
 import { project } from "../project.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
-export interface StartOptions {
+interface StartOptions {
   readonly currentTerm?: Term
   readonly votedFor?: ServerId | null
   readonly log?: Log

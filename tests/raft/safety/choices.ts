@@ -40,7 +40,7 @@ const wideRange = 100_000
 const overshoots = [1, 2, 3, 5, 20, 30]
 
 /** A kind of move, and how often it is made relative to the others. */
-export interface WeightedMove<Name extends string> {
+interface WeightedMove<Name extends string> {
   readonly name: Name
   readonly weight: number
 }

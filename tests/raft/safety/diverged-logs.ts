@@ -12,7 +12,7 @@ import { newEntriesOf, stretchOf, type Scale } from "./scales.ts"
  *     oldLog   1 2 3 4 4 4
  *     newLog   1 2 3 6 6 6
  */
-export interface DivergedLogs {
+interface DivergedLogs {
   readonly shared: Log
   readonly oldLog: Log
   readonly oldTerm: Term

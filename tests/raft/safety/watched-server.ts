@@ -35,7 +35,7 @@ import type { Members } from "./members.ts"
  * What a server has received in one term. The tests rely on this record, and not on the project's own count of votes
  * and copies.
  */
-export class ReceivedInTerm {
+class ReceivedInTerm {
   /** The highest index that each follower has confirmed. */
   readonly confirmed = new Map<ServerId, Index>()
   /** The servers that have granted this server their vote. */

@@ -22,7 +22,7 @@ export type Exam = Readonly<z.infer<typeof exam>>
 
 export const examFile = "exam.json"
 
-export interface ExamOptions extends ExamChoice {
+interface ExamOptions extends ExamChoice {
   readonly title: string
   readonly seed: string
 }

@@ -29,7 +29,7 @@ type NoSearch = "not started" | "not finished" | "does not load" | typeof inAnot
 export const inAnotherLanguage = "not tried, since this command can run only TypeScript"
 
 /** The result for a cluster that has only students' servers. */
-export interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
+interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
   readonly members: readonly string[]
 }
 

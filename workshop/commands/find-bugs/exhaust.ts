@@ -11,7 +11,7 @@ import type { CodeSource } from "../../run/code-source.ts"
 import { printWarning } from "./effort.ts"
 import { printFound, printNoViolation } from "./verdict.ts"
 
-export interface ExhaustOptions extends ToolChoice, Bounds {
+interface ExhaustOptions extends ToolChoice, Bounds {
   /** Whether to search in project 8's `rounds` mode, rather than one message at a time. */
   readonly rounds?: boolean
 }

@@ -42,7 +42,7 @@ import { printHuntTrace } from "./print-trace.ts"
 import { isMutation } from "../../suite/freeze.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
-export interface HuntOptions extends Omit<RaftOptions, "servers"> {
+interface HuntOptions extends Omit<RaftOptions, "servers"> {
   readonly seed: number | undefined
   readonly hint?: boolean
 }

@@ -21,7 +21,7 @@ import {
 import { RandomSearch } from "./random-search.ts"
 import { printFound, printNoViolation } from "./verdict.ts"
 
-export interface RandomOptions extends ToolChoice {
+interface RandomOptions extends ToolChoice {
   readonly seed: number
   readonly schedules: number | undefined
   readonly keepGoing?: boolean

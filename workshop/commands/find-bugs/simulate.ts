@@ -39,7 +39,7 @@ import {
 } from "./effort.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
-export interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest {
+interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest {
   readonly seed: number
   readonly trace: string | undefined
   readonly untilFailure?: boolean

@@ -25,7 +25,7 @@ import type { CodeSource } from "../../run/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import { describeClusterPorts, portsOfCluster } from "./cluster-ports.ts"
 
-export interface ClusterOptions {
+interface ClusterOptions {
   readonly servers: number
   readonly port: number
   readonly project: string

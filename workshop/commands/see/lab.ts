@@ -26,7 +26,7 @@ import { refuseOtherSubject } from "../../raft/choose/choose.ts"
 import { print } from "../../lib/text/output.ts"
 import { findSubject } from "../../run/code-source.ts"
 
-export interface LabOptions extends PageCommandOptions, ProgramChoice {
+interface LabOptions extends PageCommandOptions, ProgramChoice {
   readonly subject: string | undefined
   readonly bug: string | undefined
   readonly on: CodeOwner | undefined

@@ -14,7 +14,7 @@ import { print } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, green, icon, wrap, yellow } from "../../lib/text/style.ts"
 import { printKept } from "../learn/update.ts"
 
-export interface KitOptions {
+interface KitOptions {
   readonly without?: string
   readonly withReference?: string
   readonly site?: string

@@ -4,7 +4,7 @@ import type { PrintingCommand } from "../commands.ts"
 import { TaskRunner } from "./task-runner.ts"
 import type { Work } from "./work.ts"
 
-export interface CommandOutput {
+interface CommandOutput {
   readonly parsed: PrintingCommand
   /** The command as the student has seen it. */
   readonly command: string

@@ -28,7 +28,7 @@ type LabSetup = EditorForFrames["lab"] & { readonly test: string | undefined }
 
 const freePlay: LabSetup = { scene: newScene(3), raft: "mine", hasTest: false, test: undefined }
 
-export interface EditorState {
+interface EditorState {
   readonly stage: Stage
   /** The file in the editor, and the line to show. Like a `FramedPage`, it is a new object for each request. */
   readonly shown: Location

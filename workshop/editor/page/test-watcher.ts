@@ -9,7 +9,7 @@ import { TaskRunner } from "./task-runner.ts"
 import type { TypeChecker } from "./type-checker.ts"
 import type { Work } from "./work.ts"
 
-export interface TestsState {
+interface TestsState {
   /** The verdict on the code as it is now. It is `undefined` from a change until the first results for that change. */
   readonly verdict: Verdict | undefined
   /** The failure of an earlier run. It stays in view until this run has one, so that the panel does not flicker. */

@@ -2,7 +2,7 @@
 import type { BankItem } from "./topics.ts"
 
 /** A question that a person grades. */
-export interface Explanation extends BankItem {
+interface Explanation extends BankItem {
   readonly text: string
   /** What a good answer says. */
   readonly rubric: readonly [string, string, string]

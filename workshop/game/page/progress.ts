@@ -16,7 +16,7 @@ const schema = z.object({
   misjudged: z.array(z.string()),
 })
 
-export type PlayerProgress = Readonly<z.infer<typeof schema>>
+type PlayerProgress = Readonly<z.infer<typeof schema>>
 
 const storageKey = "break-raft"
 

@@ -8,7 +8,7 @@ import { serverStepAt } from "../trace/step.ts"
 import { hasConnectedMajority, isCommitting, reachableLeader } from "./health.ts"
 import { hasWrittenToLeader, writesIn, type Write } from "./writes.ts"
 
-export interface TaskProgress {
+interface TaskProgress {
   /** How many tasks are done. */
   readonly done: number
   /** What to do now, or what to watch for. */

@@ -16,7 +16,7 @@ export interface Versions {
   readonly after: string
 }
 
-export type MergeResult = { readonly text: string } | { readonly problem: string }
+type MergeResult = { readonly text: string } | { readonly problem: string }
 
 /** Makes the same change in the new version of a file. */
 export async function merge(original: Versions): Promise<MergeResult> {

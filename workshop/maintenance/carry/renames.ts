@@ -9,7 +9,7 @@ import { diffIndices } from "node-diff3"
 import ts from "typescript"
 
 /** The new names of a file's declarations, by their index in the list of all its declarations. */
-export type Renames = ReadonlyMap<number, string>
+type Renames = ReadonlyMap<number, string>
 
 /** Compares the names that two versions declare. In each difference, `added` replaces `removed` from `start` on. */
 function diffNames(from: string, to: string) {

@@ -38,7 +38,7 @@ export function kindOf({ property, what }: Violation): string {
   return `${property}: ${locationIn(what) ?? withoutNumbers}`
 }
 
-export interface Focus<R extends Raft> {
+interface Focus<R extends Raft> {
   readonly raft: R
   readonly properties: readonly Property[]
   /** Tools that replay, shrink and explain with these properties. */

@@ -6,7 +6,7 @@ import { linearize, shrinkCounterexample } from "./linearize.ts"
 
 export type { Operation }
 
-export type LinearizabilityResult =
+type LinearizabilityResult =
   | { readonly linearizable: true }
   | {
       /** `null`: unknown, because the search gave up. The problem is NP-complete. */

@@ -21,7 +21,7 @@ export const isEdgeCaseSeed = (seed: number): boolean => seed >= firstSeed && se
 /** Maps a seed to the first half of that range, which leaves room to count up. */
 export const edgeCaseSeed = (seed: number): number => firstSeed + (seed % (seedCount / 2))
 
-export interface EdgeCaseCluster {
+interface EdgeCaseCluster {
   readonly raft: Raft
   /** A sentence that tells the reader of a trace how this cluster differs from a new one. */
   readonly description: string

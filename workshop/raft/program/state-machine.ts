@@ -22,7 +22,7 @@ export interface StateMachine {
 
 export const emptyStateMachine: StateMachine = { index: 0, hasNewCommands: false }
 
-export interface ApplyResult {
+interface ApplyResult {
   readonly machine: StateMachine
   /** What was applied, as clauses such as "applies x=1". */
   readonly did: readonly string[]

@@ -71,7 +71,7 @@ export const countSharedActions = (a: readonly SceneAction[], b: readonly SceneA
   commonPrefixLength(a.map(formatAction), b.map(formatAction))
 
 /** @throws Error if the text is not an action */
-export function parseAction(text: string): SceneAction {
+function parseAction(text: string): SceneAction {
   const action = parseServerAction(text) ?? parseMessageAction(text)
   if (!action) throw new Error(`invalid scene: unknown action ${text}`)
   return action

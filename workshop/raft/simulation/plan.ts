@@ -7,7 +7,7 @@ import type {
 } from "../../../projects/09-simulation/contract.ts"
 
 /** How often each kind of fault happens. */
-export interface FaultRates {
+interface FaultRates {
   readonly network: Partial<NetworkOptions>
   readonly perMinute: FaultPlan["perMinute"]
 }
@@ -39,7 +39,7 @@ export function maxElections({ perMinute }: FaultRates, duration: number): numbe
  * How long a simulation continues after the last fault, in milliseconds: 5 s to recover, 5 s in which each client must
  * receive a reply (project 9, rules 57 and 58), and some time for requests in progress.
  */
-export const recoveryTime = 13_000
+const recoveryTime = 13_000
 
 /** Returns a message if a simulation is too short to check that every client receives a reply; otherwise `null`. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {

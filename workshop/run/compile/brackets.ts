@@ -8,7 +8,7 @@ interface Token {
   readonly beginsLine: boolean
 }
 
-export interface UnmatchedBracket {
+interface UnmatchedBracket {
   readonly line: number
   readonly advice: string
 }

@@ -34,7 +34,7 @@ export interface Declaration {
 }
 
 /** The arguments of a call to `notImplemented` in a skeleton. */
-export interface Stub {
+interface Stub {
   readonly label: string | undefined
   /** Such as `5, step 2, rules 1 to 4 and 7`. */
   readonly where: string

@@ -6,7 +6,7 @@ import type { AnyNode, Program } from "acorn"
 import { probeName } from "../../suite/protocol.ts"
 import { childrenOf, isLoop } from "../compile/syntax-tree.ts"
 
-export interface ProbedFile {
+interface ProbedFile {
   /** The file with its probes. Every line keeps its number, so stack traces stay right. */
   readonly text: string
   /** Where each probe is, as an offset in the original text. */

@@ -13,7 +13,7 @@ import type { SkeletonFunction } from "./skeleton-functions.ts"
 const emptyCallTrace: CallTrace = { called: [], events: [], acted: [], probes: [] }
 
 /** The functions that a failure may come from, and the file to name if they are not exactly one. */
-export interface Suspects {
+interface Suspects {
   readonly functions: readonly Line[]
   readonly file: string | undefined
 }

@@ -8,8 +8,6 @@ import { pointsFor } from "../../classroom/grade/score/points.ts"
 import { toTestRecord, withWhatCounts } from "../../classroom/grade/run/test-records.ts"
 import {
   citesOldNumbers,
-  currentRules,
-  currentTestIds,
   oldNumbers,
   renumberedProjects,
   renumberingPage,
@@ -29,6 +27,13 @@ afterAll(() => runner.close())
 const stageOf = (project: number): Stage => parseStage(String(project))
 const read = (path: string): string => readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n")
 
+/** Today's id for each test of release 5 in a renumbered project. */
+const currentTestIds: ReadonlyMap<string, string> = new Map(
+  [...oldNumbers.values()]
+    .flatMap(({ tests }) => Object.entries(tests))
+    .flatMap(([group, ids]) => ids.map((old, i) => [old, `${group}.${i + 1}`] as const)),
+)
+
 function formatTable(heads: readonly string[], rows: readonly (readonly unknown[])[]): string {
   return [heads, heads.map(() => "-"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n")
 }
@@ -37,7 +42,7 @@ function formatRules(stage: Stage, old: OldNumbers): string {
   const rows = old.rules
     .toSorted((a, b) => a - b)
     .map((before) => {
-      const [now] = currentRules(stage.n, [before])
+      const now = old.rules.indexOf(before) + 1
       const rule = readSpec(stage).rules.find(({ number }) => number === now)
       return [before, now, rule?.name ?? "removed"]
     })

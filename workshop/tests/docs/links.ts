@@ -3,7 +3,7 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"
 import type { Document } from "../../book/markdown.ts"
-import { documentFor, targetOf } from "../../book/pages.ts"
+import { targetOf } from "../../book/pages.ts"
 
 /**
  * Finds broken links within the repository.
@@ -20,6 +20,12 @@ export function linkProblems(documents: readonly Document[], base = root): reado
   }
 
   return problems
+}
+
+/** Returns the document at `path`, or its README if `path` is a folder. */
+function documentFor(path: string, all: readonly Document[]): Document | undefined {
+  const readme = join(path, "README.md")
+  return all.find((document) => document.path === path || document.path === readme)
 }
 
 function problemOf(from: string, link: string, documents: readonly Document[], base: string): string | undefined {

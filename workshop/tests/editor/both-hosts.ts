@@ -16,7 +16,7 @@ import { TestSession } from "../../run/test-session.ts"
 import { detailsOf } from "../../suite/protocol.ts"
 
 /** What a student learns from a run. */
-export interface ComparedVerdict {
+interface ComparedVerdict {
   readonly isDone: boolean
   /** The status of each required test, by its id. */
   readonly statuses: Readonly<Record<string, TestStatus["status"]>>

@@ -24,7 +24,7 @@ export const levelOf = (id: string): Level => findLevel(id) ?? expect.fail(`ther
 
 export const solutionOf = ({ solution }: Level): readonly Move[] => parseMoves(solution ?? "")
 
-export interface RandomGame {
+interface RandomGame {
   /** The moves that count. They end with the win, if there is one. */
   readonly moves: readonly Move[]
   /** For each random move that the game refused: the moves up to then, followed by the refused move. */

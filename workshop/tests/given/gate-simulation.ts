@@ -79,7 +79,7 @@ interface Link {
   isPartitioned: boolean
 }
 
-export type GateResult = "all is well" | "a committed entry is lost" | "the cluster does not recover"
+type GateResult = "all is well" | "a committed entry is lost" | "the cluster does not recover"
 
 export class GateSimulation {
   /** How often a server was started on another folder than its last. */

@@ -37,7 +37,7 @@ export function collection(time: string, entries: readonly Entry[], more: Partia
   return { id: time, project: 4, time: Date.parse(time), source: "a source", fetched: [], entries, ...more }
 }
 
-export interface MadeUpCourse {
+interface MadeUpCourse {
   /** The text of `course.yaml`. Its first line is given: it sets the time zone of New York. */
   readonly settings?: string
   /** The text of `roster.csv`. By default, the class is ada and ben. */

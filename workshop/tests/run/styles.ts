@@ -7,7 +7,7 @@ import { format } from "prettier"
 /** Texts by path. */
 export type Texts = Readonly<Record<string, string>>
 
-export type Style = (files: Texts) => Texts | Promise<Texts>
+type Style = (files: Texts) => Texts | Promise<Texts>
 
 const givenFile = /\/(given\/|contract\.ts|not-implemented\.ts)/
 

@@ -34,7 +34,7 @@ export function gutterOf({ from, to }: Pick<ShownMessage, "from" | "to">, server
 }
 
 /** The y of the middle of the sender's row, the receiver's row, and the message's gutter. */
-export interface Route {
+interface Route {
   readonly from: number
   readonly to: number
   readonly gutter: number

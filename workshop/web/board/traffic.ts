@@ -26,7 +26,7 @@ export function trafficHeight(servers: number): number {
 /** The y of the client's line, which is above the first row. */
 const clientY = -21
 
-export interface Traffic {
+interface Traffic {
   /** The distance between two rows, in pixels. */
   readonly gap: number
   readonly height: number

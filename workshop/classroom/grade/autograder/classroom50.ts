@@ -35,7 +35,7 @@ export function readIdentity(env: NodeJS.ProcessEnv) {
   }
 }
 
-export type Identity = ReturnType<typeof readIdentity>
+type Identity = ReturnType<typeof readIdentity>
 
 /**
  * Returns the contents of `result.json`.

@@ -12,7 +12,7 @@ export interface Collected {
 }
 
 /** Where and when the instructor looked. */
-export type Look = Pick<Collection, "source" | "time">
+type Look = Pick<Collection, "source" | "time">
 
 /** Reads everybody's files once, and returns a collection for each of the projects. */
 export function collect(

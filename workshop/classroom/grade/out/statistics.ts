@@ -7,7 +7,7 @@ import type { Student } from "../../people/roster.ts"
 import { causesOf } from "./causes.ts"
 import { stateOf, type State } from "./sentences.ts"
 
-export interface ProjectSummary {
+interface ProjectSummary {
   readonly project: GradedProject
   readonly studentsIn: (state: State) => number
   readonly late: number

@@ -28,7 +28,7 @@ export interface RunProblem {
   readonly kind: "needs trust" | "other suites" | "failed"
 }
 
-export interface RunOptions {
+interface RunOptions {
   readonly course: Course
   readonly store: FactStore
   readonly runSuite: Graders["run"]

@@ -154,7 +154,7 @@ const margins = { height: 68, right: 6, leftShare: 0.046 }
 /** The room for a row's buttons on the screen, in pixels. On a phone, they are one above the other. */
 const buttonsWidth = { sideBySide: 186, stacked: 86 }
 
-export interface BoardLayout {
+interface BoardLayout {
   readonly columns: (rows: readonly Row[]) => Columns
   readonly showsFields: boolean
 }

@@ -62,10 +62,10 @@ const hashOf = ({ id }: Bug): number => createHash("sha256").update(id).digest()
  * Whether a bug is in the held-out half. The benchmark never prints which of these bugs it got wrong, so that nobody
  * tunes the failure report to them. Quote the figures for this half when you report results.
  */
-export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
+const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
 
 /** The bugs that a student could make in a project's required code, shuffled. */
-export function bugCasesOf(stage: Stage): readonly BugCase[] {
+function bugCasesOf(stage: Stage): readonly BugCase[] {
   const isInGivenCode = ({ edits }: Bug): boolean => edits.some(({ file }) => file?.startsWith("given/"))
   return loadMutants(stage)
     .bugs.filter((bug) => requiredRulesOf(stage, bug).length > 0 && !isInGivenCode(bug))
@@ -114,7 +114,7 @@ function formatMiss({ bug, test, rules, isRuleRight, location, locationIs }: Dia
   return `  ${bug.id}: ${test}; rule ${rule}; location ${locationIs} (${formatLocation(location)})`
 }
 
-export function formatFigures(diagnoses: readonly Diagnosis[]): string {
+function formatFigures(diagnoses: readonly Diagnosis[]): string {
   const share = (holds: (diagnosis: Diagnosis) => boolean): string => {
     const { length } = diagnoses.filter(holds)
     return `${length} (${Math.round((100 * length) / diagnoses.length)} %)`
