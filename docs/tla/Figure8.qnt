@@ -67,7 +67,7 @@ module Figure8 {
       .expect(ElectionSafety and LogMatching and LeaderCompleteness and StateMachineSafety)
 
   // Once n1 replicates an entry from its own term after x, it commits both. Then n2 cannot win, because n3 refuses.
-  run ownEntryFirstTest: bool =
+  run currentTermFirstTest: bool =
     Prelude
       .then(Propose("n1", "z"))
       .then(SendEntries("n1", "n3"))
