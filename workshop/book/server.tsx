@@ -10,7 +10,6 @@ import type { Lab } from "../lab/backend.ts"
 import { serveLab } from "../lab/lab-server.ts"
 import type { After } from "../lib/clean-up.ts"
 import { messageOf } from "../lib/text/style.ts"
-import { UsageError } from "../lib/usage-error.ts"
 import { formatDocument, Styles } from "../web/document.tsx"
 import type { FindFile, ListenOptions } from "../web/http-server.ts"
 import { sharedFile, standaloneStyles } from "../web/page-files.ts"
@@ -53,32 +52,14 @@ export async function serveCourse(after: After, listenOptions: ListenOptions, la
  * missing game.
  */
 const findBesideLab: FindFile = async (name) => {
-  if (["traffic-light.html", "crossing.js", "crossing.css"].includes(name)) return await findInCrossing(name)
+  const isOfTrafficLight = ["traffic-light.html", "crossing.js", "crossing.css"].includes(name)
+  if (isOfTrafficLight) return (await staticCrossingFiles()).get(name)
   if (name !== gamePage) return undefined
 
   return formatNotice(
     "The game is on your course's website",
     "It needs the planted bugs, which this kit does not have. Your instructor has the site's address.",
   )
-}
-
-/**
- * Finds a file of the traffic light page, which project 2's spec embeds. That page needs the reference solution and a
- * planted bug. If a kit lacks either, a notice is returned instead.
- */
-const findInCrossing: FindFile = async (name) => {
-  try {
-    return (await staticCrossingFiles()).get(name)
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error
-
-    return formatNotice(
-      "The reference traffic light is not in this kit",
-      <>
-        Once you have written yours, see it with <code>npx workshop lab traffic-light</code>
-      </>,
-    )
-  }
 }
 
 /** How long a request waits for the build before it gets a page that says so, in milliseconds. */

@@ -21,7 +21,7 @@ const examples: Readonly<Record<string, readonly (readonly [args: string, purpos
   update: [["https://example.org/raft-course.git", "Give the course's address; next time, you can leave it out"]],
 
   lab: [
-    ["", "Step through a cluster that runs your Raft"],
+    ["", "Watch a cluster that runs your Raft"],
     ["figure-8 --subject reference", "Watch Figure 8 of the paper on the reference solution"],
   ],
   run: [

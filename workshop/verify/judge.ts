@@ -23,7 +23,7 @@ export interface StageVerdict {
   readonly reference: Tally
   /** The tests on the skeleton, which must all fail. */
   readonly skeleton: Tally
-  readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
+  readonly bugs: { readonly total: number; readonly caught: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
   /**
    * The runs that show that the required tests pass even if optional and later work is broken: see `required-work.ts`.
@@ -100,7 +100,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Tests>): StageVerd
     stage: stage.n,
     reference: tally(reference, ({ failure }) => !failure),
     skeleton: tally(skeleton, ({ failure }) => !failure),
-    bugs: { total: bugs.length, killed: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
+    bugs: { total: bugs.length, caught: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
     variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
     requiredWork: tally(requiredWork, ({ length }) => length === 0),
     firstSteps: tally(firstSteps, ({ length }) => length === 0),

@@ -40,7 +40,7 @@ export function addTeachCommands(program: Command): void {
     .description(
       "for instructors: run the students' servers in one cluster and find out which of them violate a property",
     )
-    .argument("<source>", "same as for grade")
+    .argument("<source>", "where the students' work is: the same kinds of folder as for grade")
     .action(lazyAction(async () => (await import("./together.ts")).together))
 
   program

@@ -113,8 +113,8 @@ function RaftPicker({ session }: HeaderProps) {
   // The built site has no student's code, and runs the reference in its place.
   const [reference] = referenceAndStudentNames.find(([_reference, theirs]) => theirs === raft) ?? []
   const chosen = hasBackend(raft, session.data) ? raft : (reference ?? raft)
-  const usual = referenceAndStudentNames.flatMap(([ours, theirs]) =>
-    hasBackend(theirs, session.data) ? [theirs, ours] : [ours],
+  const usual = referenceAndStudentNames.flatMap(([onReference, theirs]) =>
+    hasBackend(theirs, session.data) ? [theirs, onReference] : [onReference],
   )
   const listed = [...referenceAndStudentNames.flat(), ...changed.map(({ id }) => id)]
   const others = [startedWith, chosen].filter((name) => !listed.includes(name))

@@ -1,7 +1,7 @@
 /** Compares the lab's state before and after the same actions have run again, after a save or on another Raft. */
 import { firstWrongStep, type LabState, type WrongStep } from "./lab-state.ts"
 
-/** Whether both runs are of the same Raft, with the reference standing in for the same functions. */
+/** Whether both runs are of the same Raft, with fallbacks for the same functions. */
 export function isSameRaft(before: LabState, after: LabState): boolean {
   return (
     after.raft === before.raft &&

@@ -146,7 +146,7 @@ function SafeCards(props: LabProps) {
   const { view, session } = props
   const { replay, fixed, search, now } = view
   const canSearch = hasBackend(view.raft, session.data) && !now.nodes.some(hasProject11)
-  const safeSteps = `These ${replay.actions.length} steps are safe${fixed ? " now" : describeStandIn(replay)}`
+  const safeSteps = `These ${replay.actions.length} steps are safe${fixed ? " now" : describeFallback(replay)}`
 
   return (
     <>
@@ -171,7 +171,7 @@ function SafeCards(props: LabProps) {
 }
 
 /** Keeps a student from taking the reference solution's safety for their own. */
-function describeStandIn({ label, fallbacks }: FetchedReplay): string {
+function describeFallback({ label, fallbacks }: FetchedReplay): string {
   if (label.startsWith("the reference") && !label.includes("planted bug")) return " on the reference Raft"
   return fallbacks === "" ? "" : " with the reference's help"
 }

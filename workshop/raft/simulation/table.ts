@@ -7,7 +7,7 @@ import type { Summary } from "../../../projects/09-simulation/contract.ts"
 
 /** Printed above every timeline. */
 export const legend =
-  "L: leader, c: candidate, f: follower. L3 5@2/4: in term 3, its last entry is 5, from term 2, and it has committed up to 4. (…): cut off. *: wrong clock. -: no activity yet."
+  '"L3 5@2/4" is a leader in term 3, whose last entry is 5, from term 2, and whose commitIndex is 4. A candidate has c for L, and a follower f. A server in parentheses is cut off, one with * has a wrong clock, and one shown as - has done nothing yet.'
 
 const roleLetters = { leader: "L", candidate: "c", follower: "f" } as const
 

@@ -77,17 +77,10 @@ async function browse(address: string): Promise<void> {
   }
 }
 
-/** A kit without planted bugs has neither the game nor the reference traffic light. */
-export async function expectMissingPagesToBeExplained(student: Repository): Promise<void> {
+/** A kit without planted bugs does not have the game. */
+export async function expectMissingGameToBeExplained(student: Repository): Promise<void> {
   await student.expectUsageError(
     "play late-post",
     /this kit has none.* website for students, at lab\/play\.html#late-post/,
   )
-
-  // The book embeds this page. The lab has the same server, and waits for no build.
-  const lab = new Terminal(student.start("lab", "--no-open"))
-  const address = await lab.waitFor(/(http:\S+\/lab\/)/)
-  const trafficLight = await fetch(`${address}traffic-light.html`)
-  expect(await trafficLight.text()).toContain("The reference traffic light is not in this kit")
-  await lab.end()
 }

@@ -19,7 +19,7 @@ import { raftText } from "../../raft/loader/changed-rafts.ts"
 import { labFiles } from "../../lab/lab-files.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
 import { Repository, SharedClone, Terminal } from "../helpers/clone.ts"
-import { expectBookToWork, expectMissingPagesToBeExplained } from "../book/in-a-kit.ts"
+import { expectBookToWork, expectMissingGameToBeExplained } from "../book/in-a-kit.ts"
 import { linkProblems } from "../docs/links.ts"
 import { documents } from "../../book/pages.ts"
 import { tickets } from "../../../tests/09-simulation/tickets.ts"
@@ -358,7 +358,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   )
   await student.expectUsageError("start --route raft-first", /not in this kit: .* to projects 3, 5 and 6/)
   await student.expectUsageError("test 1", "no suites")
-  await expectMissingPagesToBeExplained(student)
+  await expectMissingGameToBeExplained(student)
   await student.expectUsageError("search --bug commit-old-term", "no planted bugs")
   await student.expectUsageError(
     "simulate --subject reference",

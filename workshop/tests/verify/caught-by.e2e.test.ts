@@ -18,7 +18,7 @@ clone.write("tests/02-traffic-light/variants.diff", "")
 test("the recorded test is tried first", async () => {
   for (const test of ["2a.2", "2a.3"]) {
     clone.write(record, JSON.stringify({ "the-bug": test }))
-    await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${test} `)
+    await clone.expectSuccess("verify 2 --bug the-bug", `caught by ${test} `)
   }
 })
 
@@ -36,7 +36,7 @@ test("an outdated record changes no verdict, and only --record replaces it", asy
   const catcher = /2[a-z]\.\d+/.exec(clone.read(record))?.[0]
   expect(catcher).not.toBe(removedTest)
   expect(JSON.parse(clone.read(record))).toEqual({ "the-bug": catcher })
-  await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${catcher} `)
+  await clone.expectSuccess("verify 2 --bug the-bug", `caught by ${catcher} `)
 })
 
 test("a damaged record is named, with a way to replace it", async () => {

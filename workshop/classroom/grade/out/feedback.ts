@@ -88,7 +88,7 @@ function formatSummary({ timeZone }: Settings, { project }: ProjectScore, best: 
   const { dropped } = project.settings
 
   const sentences = [
-    `Tests: ${formatProgress(requiredAndOptionalIn(best.verdict.tests))}.`,
+    `Result: ${formatProgress(requiredAndOptionalIn(best.verdict.tests))}.`,
     dropped.length > 0 && `Not counted, for anybody: ${dropped.join(", ")}.`,
     commit !== null && `Commit ${commit.slice(0, 12)}.`,
     describeTiming(best, timeZone),

@@ -28,7 +28,7 @@ export function describeSubmission(submission: Submission, { timeZone, trusted }
     const { verdict } = standing
     const cap = formatCap(verdict)
     const capNote = cap === undefined ? "" : `, ${cap}, so it gets at most ${verdict.cap?.percent ?? 0}%`
-    sentences.push(`Tests: ${formatProgress(requiredAndOptionalIn(verdict.tests))}${capNote}.`)
+    sentences.push(`Result: ${formatProgress(requiredAndOptionalIn(verdict.tests))}${capNote}.`)
     if (verdict.isInconsistent) sentences.push("Two runs gave different verdicts, and the better one is used.")
   }
 

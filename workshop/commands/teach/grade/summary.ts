@@ -13,6 +13,7 @@ import type { RunProblem } from "../../../classroom/grade/run/run-missing.ts"
 import type { Gradebook } from "../../../classroom/grade/score/gradebook.ts"
 import type { Settings } from "../../../classroom/grade/settings/settings.ts"
 import { formatProjects, stagesOf } from "../../../course/stages.ts"
+import { formatList } from "../../../lib/text/list.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, formatSome, oneLine, wrap, yellow } from "../../../lib/text/style.ts"
 
@@ -96,7 +97,8 @@ export function printSummary(
 
   const out = outFolderOf(folder)
   const tables = existsSync(out) ? readdirSync(out).filter(isForPlatform) : []
-  print(`\n${bold(join(out, "report.html"))}, ${["grades.csv", ...tables].join(", ")}, and the feedback in students/`)
+  print(`\nThe report is ${bold(join(out, "report.html"))}`)
+  print(`Beside it are ${formatList(["grades.csv", ...tables, "the feedback in students/"])}`)
   return questions.length === 0
 }
 

@@ -10,7 +10,7 @@ import { formatCell, formatTable, legend, type Row, type FaultState, describeFau
 import type { TicketRun } from "./judge-ticket.ts"
 import { lastIndex, lastTerm } from "../../scenes/replay.ts"
 
-export const huntLegend = `${legend} !: an attack.`
+export const huntLegend = `${legend} A line with ! is an attack.`
 
 type HuntToShow = Hunted & Partial<Pick<TicketRun, "reached">>
 
