@@ -46,7 +46,7 @@ export async function findOldNames(
   if (!first) return undefined
 
   const renames = uses.map(({ before, now }) => describeRename(before, now))
-  return { text: `${renames.join("; ")}. See CHANGELOG.md`, location: { file: path, line: first.line } }
+  return { text: renames.join("; "), location: { file: path, line: first.line } }
 }
 
 /** The old names that occur outside comments. */

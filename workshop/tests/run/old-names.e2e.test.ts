@@ -42,6 +42,12 @@ test("an import of a provided file that has moved names the new file", async () 
   await clone.expectFailure("test 11g.9 --on reference", renamed("given/flowing.ts", "given/progress.ts"))
 })
 
+test("an old name in an earlier project leads to the student's line, and not to the provided code", async () => {
+  writeWithOldName("06-consensus/commitment.ts", "triggers:", "rules:")
+
+  await clone.expectFailure("test 7a", "Next: fix projects/06-consensus/commitment.ts:")
+})
+
 test("the tools refuse a feature that has rules, too", async () => {
   writeWithOldName("07-leader-election/index.ts", "triggers:", "rules:")
 
