@@ -10,7 +10,7 @@ import type { Effort } from "./effort.ts"
 /** About how long one batch of schedules takes. */
 const batchMs = 200
 
-/** The progress line shows a rate only after this many milliseconds. Before that, the rate would be mostly noise. */
+/** The summary shows a rate only after this many milliseconds. Before that, the rate would be mostly noise. */
 const minMsForRate = 50
 
 /** Runs the fuzzer with one seed after another, and shows its progress. */
@@ -54,14 +54,18 @@ export class RandomSearch {
     this.line.clear()
   }
 
-  formatProgress(batch = { schedules: 0, actions: 0 }): string {
+  formatSummary(): string {
     const ms = performance.now() - this.#started
-    const schedules = this.schedules + batch.schedules
-    const actions = this.#actions + batch.actions
+    const schedules = this.schedules
+    const actions = this.#actions
 
     const perSecond = Math.round((actions / ms) * 1000)
     const rate = ms < minMsForRate ? "" : `, ${perSecond.toLocaleString("en-US")} per second`
     return `${count(schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
+  }
+
+  #formatProgress(tried: number): string {
+    return `${tried.toLocaleString("en-US")} of at most ${count(this.effort.maxTries, "schedule")}`
   }
 
   #hasEffortLeft(): boolean {
@@ -80,7 +84,7 @@ export class RandomSearch {
       schedules: this.#batchSize(seed),
       onProgress: (batch) => {
         this.currentSeed = seed + batch.schedules
-        this.line.show(() => this.formatProgress(batch))
+        this.line.show(() => this.#formatProgress(this.schedules + batch.schedules))
       },
     })
 

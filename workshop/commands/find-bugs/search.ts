@@ -71,7 +71,7 @@ function searchWith(
     // An edge-case cluster may lack a quorum, so it is no surprise if some situations never occur there.
     const untested = isEdgeCaseSeed(options.seed) ? [] : never
     const tried = { unit: "schedules", count: usualCount ?? schedules } as const
-    passed = printNoViolation(`${searcher.formatProgress()}: no violation.`, untested, tried)
+    passed = printNoViolation(`${searcher.formatSummary()}: no violation.`, untested, tried)
   }
   if (passed) printCoverage(chosen.program)
 
@@ -143,7 +143,7 @@ function reportFirst(
 ): boolean {
   const { servers } = options
   const found = findFirst(searcher, options, chosen, testing)
-  const summary = searcher.formatProgress()
+  const summary = searcher.formatSummary()
   chosen.confirmResult()
   if (!found) return false
 
@@ -183,7 +183,7 @@ function reportAll(
     chosen.confirmResult() // only the latest failure can be confirmed
     findings.push(found)
   }
-  const summary = searcher.formatProgress()
+  const summary = searcher.formatSummary()
   chosen.confirmResult()
 
   const worstFirst = findings.toSorted((a, b) => rankOf(a.violation, testing) - rankOf(b.violation, testing))
