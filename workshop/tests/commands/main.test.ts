@@ -67,7 +67,7 @@ test.each<readonly [command: string, code: number, output: string]>([
 })
 
 test("in the timelines of long runs and of hunts, parentheses mean that a server is cut off", async () => {
-  const legend = "(…): cut off."
+  const legend = "A server in parentheses is cut off"
   const out = await expectSuccess("simulate --subject reference --tools reference --seed 7", legend)
 
   expect(out).toMatch(/ f1 paused +n5 pauses\n.*\n.* \(L1 67@1\/65\) .* n2 n4 cut off\n/)
