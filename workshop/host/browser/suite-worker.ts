@@ -1,7 +1,7 @@
 /** Controls a web worker in which a suite runs. `serve-suite.ts` is the worker's side. */
 import type { SuiteReport, TestReport, WorkerTask } from "../../run/messages.ts"
 import { ProcessDied, type RunningSuite } from "../../run/suite-host.ts"
-import { defaultConfig, type Failure, type RunSettings, type TestInfo } from "../../suite/protocol.ts"
+import type { Failure, RunSettings, TestInfo } from "../../suite/protocol.ts"
 import { readText } from "./files.ts"
 import { SilenceAlarm } from "./silence-alarm.ts"
 
@@ -11,8 +11,11 @@ export interface SuiteWorkerRequest {
   readonly files: ReadonlyMap<string, string>
 }
 
-/** The worker may be silent for this many times the CPU time that a terminal allows. */
-const slowDeviceFactor = 5
+/**
+ * How long the worker may go without a heartbeat. Loops are stopped much earlier, by `loop-guards.ts`, so this is only
+ * for code that is endless in another way. It is generous, since correct code must be able to pass on a slow device.
+ */
+const maxSilenceMs = 60_000
 
 /** Without a CPU clock, nobody can tell slow code from a slow device. */
 const unresponsive: Failure = {
@@ -69,13 +72,12 @@ export class SuiteWorker implements RunningSuite {
   }
 
   async #ask<T>(request: SuiteWorkerRequest, pick: (report: SuiteReport) => T | undefined): Promise<T> {
-    const usualLimit = defaultConfig.timeLimits.computing
-    const alarm = new SilenceAlarm(slowDeviceFactor * usualLimit, () => this.end())
+    const alarm = new SilenceAlarm(maxSilenceMs, () => this.end())
 
     this.#worker.postMessage(request)
     try {
       return await this.#nextReport((report) => {
-        if ("callLimit" in report) alarm.restart(slowDeviceFactor * (report.callLimit ?? usualLimit))
+        if ("callLimit" in report) alarm.restart(maxSilenceMs)
         return pick(report)
       })
     } finally {
