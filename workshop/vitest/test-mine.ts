@@ -22,7 +22,7 @@ import type { TestInfo } from "../suite/protocol.ts"
 import { formatFailure, nameOf, type SuiteVerdicts, type Verdict } from "./verdict.ts"
 
 /** The tests that Vitest is about to run. */
-export interface VitestSelection {
+interface VitestSelection {
   readonly files: readonly TestSpecification[]
   /** The value of `-t`. */
   readonly namePattern: RegExp | undefined

@@ -56,12 +56,9 @@ export class RandomSearch {
 
   formatSummary(): string {
     const ms = performance.now() - this.#started
-    const schedules = this.schedules
-    const actions = this.#actions
-
-    const perSecond = Math.round((actions / ms) * 1000)
+    const perSecond = Math.round((this.#actions / ms) * 1000)
     const rate = ms < minMsForRate ? "" : `, ${perSecond.toLocaleString("en-US")} per second`
-    return `${count(schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
+    return `${count(this.schedules, "schedule")} (${count(this.#actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
   }
 
   #formatProgress(tried: number): string {
