@@ -1,7 +1,7 @@
 /**
  * `npm run carry [COMMIT [FILE…]]`: after a change of a solution or a skeleton, rewrites the planted bugs, variants and
  * lesson steps so that they make the same changes in the new text. COMMIT is the last commit at which they still
- * applied; by default, HEAD. With files, such as an instructor's `private/bugs/06-consensus.diff`, it rewrites only
+ * applied; by default, HEAD. With files, such as an instructor's `course/bugs/06-consensus.diff`, it rewrites only
  * those.
  */
 
@@ -152,7 +152,7 @@ async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<num
 
   const missing = diffs.find((diff) => !diff.endsWith(".diff") || !existsSync(diff))
   if (missing !== undefined) {
-    process.stderr.write(`${missing}: expected a file of planted bugs, such as private/bugs/06-consensus.diff\n`)
+    process.stderr.write(`${missing}: expected a file of planted bugs, such as course/bugs/06-consensus.diff\n`)
     return 2
   }
 
