@@ -48,5 +48,3 @@ export function latest(log: Log, upTo: Index, above: Index = log.base.index): Fo
 function entryAt({ base, entries }: Log, index: Index): Entry | undefined {
   return entries[index - base.index - 1]
 }
-
-export { isStill } from "./internal/retired.ts"

@@ -1,7 +1,7 @@
 // Provided. Creates a server's state: what a new server has on disk, and the node that starts from a saved state.
 
 import { initialNode } from "#03-planning"
-import { emptyLog, lastIndex, lastTerm } from "#04-the-log"
+import { emptyLog } from "#04-the-log"
 import type { ServerId } from "../../03-planning/contract.ts"
 import type { FullNode, Saved } from "../contract.ts"
 import { configurationAt } from "./configuration.ts"
@@ -18,7 +18,7 @@ export function firstSaved(voters: readonly ServerId[]): Saved {
  */
 export function startNode(id: ServerId, saved: Saved): FullNode {
   const { lastIncludedIndex } = saved.snapshot
-  const { index, configuration } = configurationAt(saved)
+  const { configuration } = configurationAt(saved)
   return {
     ...initialNode(id, [id]),
     ...configuration,
@@ -27,7 +27,6 @@ export function startNode(id: ServerId, saved: Saved): FullNode {
     lastApplied: lastIncludedIndex,
     receiving: null,
     installing: {},
-    configured: { upTo: lastIndex(saved.log), term: lastTerm(saved.log), index },
     change: null,
     reading: { waiting: [], round: 0, confirmed: 0, acks: [], began: null, leaseUntil: 0 },
     // This server may have heard from a leader just before it crashed, so it must not vote for another server yet.

@@ -28,8 +28,8 @@ const usualFields = {
   toldIn: 0,
 } satisfies { [Field in keyof FullNode]?: Partial<FullNode[Field]> }
 
-/** The fields that `formatFullNode` describes in its own words, or leaves out because they are retired. */
-const describedFields = new Set([...Object.keys(server("n1")), "configured", "heard", "replicating"])
+/** The fields that `formatFullNode` describes in its own words. */
+const describedFields = new Set([...Object.keys(server("n1")), "heard", "replicating"])
 
 /** Describes a server on one line, with every field of a chapter, or of the student's, that has an unusual value. */
 export function formatFullNode(node: FullNode): string {

@@ -10,6 +10,7 @@ import { join } from "node:path"
 import { text } from "node:stream/consumers"
 import { expect, onTestFinished, test, vi } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
+import { compose } from "../../../projects/03-planning/given/kernel.ts"
 import { runProgram } from "../../../projects/03-planning/given/terminal.ts"
 import type { Ask, Project as System } from "../../../projects/10-the-system/contract.ts"
 import { openLocked } from "../../../projects/10-the-system/given/lock.ts"
@@ -26,6 +27,11 @@ import { freePort } from "../../lib/ports.ts"
 import { parseStage } from "../../course/stages.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { referenceSource } from "../../run/code-source.ts"
+
+test.each(["trigger", "rules"])("compose refuses a feature with the field %s, which it would ignore", (field) => {
+  const feature = { name: "voting", handlers: {}, [field]: {} }
+  expect(() => compose(feature)).toThrow(`the feature "voting" has the unknown field \`${field}\``)
+})
 
 test("with a secret, a packet is accepted only once and only by the intended process, regardless of clock differences", () => {
   const n1 = fullCodec("a secret")

@@ -47,7 +47,7 @@ const countedBefore = z.object({ project: numeric, submission: z.string(), time:
 
 const testResult = z.object({ extra_data: countedBefore })
 
-/** Extracts these notes from a `results.json`. The results of other autograders and older releases have none. */
+/** Extracts these notes from a `results.json`. The results of other autograders have none. */
 const notesInResults = z
   .object({ tests: z.array(z.unknown()) })
   .transform(({ tests }) => tests.flatMap((test) => testResult.safeParse(test).data?.extra_data ?? []))

@@ -5,16 +5,27 @@ import { expect, test } from "vitest"
 import { readSubmission } from "../../../classroom/grade/collect/read-submission.ts"
 import { stateOf } from "../../../classroom/grade/out/sentences.ts"
 import { referenceSubmission } from "../../../classroom/grade/run/reference-submission.ts"
-import { withWhatCounts } from "../../../classroom/grade/run/test-records.ts"
+import { pointsFor } from "../../../classroom/grade/score/points.ts"
+import { toTestRecord, withWhatCounts } from "../../../classroom/grade/run/test-records.ts"
 import { optionalRules } from "../../../course/required.ts"
 import { readSpec } from "../../../course/spec.ts"
-import { parseStage } from "../../../course/stages.ts"
+import { parseStage, stages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { gradeTests } from "../../helpers/course.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectSuccess } from "../../helpers/run-here.ts"
+
+// A trivial test counts only with another test of its group, so a new group with only trivial tests would lose points.
+test.each(stages)("passing every test of project $n earns all its points", async (stage) => {
+  const tests = await makeGrader().testsOf(stage)
+  const records = tests.map((info) => toTestRecord({ ...info, failure: undefined }))
+
+  const { share } = pointsFor(withWhatCounts(stage, records), { bonusPercent: 0, unsafeCapPercent: 50 })
+
+  expect(share).toBe(1)
+})
 
 test.each(["1", "5"])(
   "in the sandbox, the reference solution to project %s passes a test from each group",
