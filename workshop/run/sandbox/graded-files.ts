@@ -14,8 +14,12 @@ export const limits = {
 
 const forbiddenCharacter = /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u
 
-/** Files created by tools rather than by the student, and paths that lead out of a folder. */
-const unwanted = /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
+/**
+ * Files created by tools rather than by the student, and paths that lead out of a folder. One of those is Yarn's
+ * `__virtual__/NAME/2`, which the bundler reads as `../..`.
+ */
+const unwanted =
+  /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MACOSX|__virtual__|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
 
 export const depthOf = (path: string): number => path.split("/").length
 export const isWanted = (path: string): boolean => !unwanted.test(path) && depthOf(path) <= limits.depth

@@ -6,10 +6,10 @@ import process from "node:process"
 import { TestFailure } from "../../suite/failure.ts"
 
 /**
- * Freezes the named globals, the modules, and everything that can be reached from them.
+ * Freezes the globals with these keys, the modules, and everything that can be reached from them.
  * @param spared  the name of a property that is left as it is on prototypes, such as `constructor`
  */
-export function freezeShared(globals: readonly string[], modules: readonly unknown[], spared?: string): void {
+export function freezeShared(globals: readonly PropertyKey[], modules: readonly unknown[], spared?: string): void {
   const seen = new Set<unknown>([globalThis, process, Object.getPrototypeOf(process)])
   for (const name of globals) harden(Reflect.get(globalThis, name), seen, spared)
   for (const value of [...unnamedPrototypes(), TestFailure, ...modules]) harden(value, seen, spared)

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { isAbsolute } from "node:path"
-import type { Metafile, OnResolveArgs, PartialMessage, Plugin } from "esbuild"
+import type { OnResolveArgs, PartialMessage, Plugin } from "esbuild"
 import { dirname, join, relative, sep } from "#host/files"
 import { buildsOn, isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
@@ -42,8 +42,13 @@ export function languagesOf(source: CodeSource, stage: Stage): readonly string[]
 export function importPolicy(sourceRoot: string, isForSandbox: boolean): Plugin {
   const files = new StudentFiles(sourceRoot)
 
-  const whyRefused = ({ path, importer }: OnResolveArgs): string | undefined => {
-    if (!files.has(importer) || /^#\d/.test(path) || isZod(path)) return undefined
+  const whyRefused = ({ path, importer, with: attributes }: OnResolveArgs): string | undefined => {
+    if (!files.has(importer)) return undefined
+
+    // An earlier project may be the reference solution, whose source `with { type: "text" }` would give away.
+    const isProvided = /^#\d/.test(path) || isZod(path)
+    if (isProvided) return attributes.type === undefined ? undefined : "it can be imported only as a module"
+
     if (isAbsolute(path)) return "it is outside projects/ on the grader's machine; use a relative path"
     if (path.startsWith(".")) return whyFileIsRefused(sourceRoot, files, importer, path)
 
@@ -59,10 +64,14 @@ export function importPolicy(sourceRoot: string, isForSandbox: boolean): Plugin 
     setup: (builder) => {
       builder.onResolve({ filter: /.*/, namespace: "file" }, (args) => {
         const why = whyRefused(args)
-        return why === undefined ? undefined : refuse(args, why)
-      })
+        if (why !== undefined) return refuse(args, why)
 
-      builder.onEnd(({ metafile }) => ({ errors: wildcardErrors(sourceRoot, files, metafile) }))
+        // Left to itself, the bundler would look further, for example where a `package.json` of the student's points.
+        const { path, importer } = args
+        const isMissing =
+          isForSandbox && files.has(importer) && path.startsWith(".") && files.find(importer, path) === undefined
+        return isMissing ? { errors: [{ text: `Could not resolve "${path}"` }] } : undefined
+      })
     },
   }
 }
@@ -78,18 +87,6 @@ function whyFileIsRefused(sourceRoot: string, files: StudentFiles, importer: str
   const found = files.find(importer, path)
   const why = found && whyFileIsNotGraded(sourceRoot, relative(sourceRoot, found).replaceAll(sep, "/"))
   return why && `the grader does not read this file: ${why}`
-}
-
-/**
- * Returns an error if an `import()` of a template string can reach outside `projects/`. The bundler includes all files
- * that match such a template without consulting plugins, so this is checked after the build.
- */
-function wildcardErrors(sourceRoot: string, files: StudentFiles, metafile: Metafile | undefined): PartialMessage[] {
-  for (const [file, { imports }] of Object.entries(metafile?.inputs ?? {})) {
-    const outside = imports.find(({ path }) => path.includes("*") && !files.has(join(sourceRoot, dirname(file), path)))
-    if (outside) return [{ text: `${file}: cannot import "${outside.path}": it is outside projects/` }]
-  }
-  return []
 }
 
 /**

@@ -74,7 +74,10 @@ export function lockDown(folder: string): void {
 
   const modules = [...allowedModules].map((name): object => require(name))
   for (const module of modules) Object.values(module) // some properties are created when they are first read
-  freezeShared(Object.getOwnPropertyNames(globalThis), modules)
+
+  // Node loads some globals when they are first read, and their modules then add others, which are keyed by symbols.
+  for (const key of Reflect.ownKeys(globalThis)) Reflect.get(globalThis, key)
+  freezeShared(Reflect.ownKeys(globalThis), modules)
 }
 
 /**

@@ -20,8 +20,8 @@ export const isAvailable = (path: string): boolean =>
 export const isZod = (path: string): boolean => path === "zod" || path === "zod/v4"
 
 /**
- * Resolves a submission's imports. `import-policy.ts` has judged them as they are written; this looks at where they
- * really lead, because the bundler runs with our permissions and could read any file.
+ * Resolves a submission's imports to the files that `import-policy.ts` has judged. The bundler runs with our
+ * permissions, so it never gets to resolve a submission's path by its own rules.
  * @param sourceRoot  the folder with the submission's `projects/`
  * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add
  *   40 ms to every test
@@ -33,28 +33,18 @@ export function sandboxedImports(sourceRoot: string, { name }: Stage, zod: () =>
     name: "sandboxed imports",
     setup: (builder) => {
       builder.onResolve({ filter: /.*/ }, async (args): Promise<OnResolveResult | undefined> => {
-        const { path, kind, importer, resolveDir, pluginData } = args
-        const isRecursive = pluginData === sandboxedImports // `builder.resolve` below calls this plugin again
-        if (isRecursive || kind === "entry-point") return undefined
+        const { path, importer } = args
         if (isBuiltin(path)) return resolveBuiltIn(args)
         if (isZod(path)) return { path: await zod() }
-        if (/.[?#]/.test(path)) return refuse(args, "a path must not contain ? or #")
+        if (!files.has(importer)) return undefined
 
-        // Resolve `#…` imports with our package.json, because the submission's own could point to any file.
-        const from = path.startsWith("#") ? sourceRoot : resolveDir
-        const found = await builder.resolve(path, { kind, importer, resolveDir: from, pluginData: sandboxedImports })
+        const found = files.find(importer, path)
+        if (found === undefined) return refuse(args, "there is no such file in projects/")
+        if (found.includes(`/${name}/`)) return { path: found }
 
-        const isEarlier = files.has(found.path) && !found.path.includes(`/${name}/`)
-        if (isEarlier) {
-          const outline = await files.outline(importer)
-          const isImportedForEffects = outline?.bare.has(path) === true
-          if (!isImportedForEffects) return { ...found, sideEffects: false }
-        }
-
-        if (found.errors.length > 0 || path.startsWith("#")) return found
-
-        const leavesProjects = files.has(importer) && !files.has(found.path)
-        return leavesProjects ? refuse(args, "it is outside projects/") : found
+        const outline = await files.outline(importer)
+        const isImportedForEffects = outline?.bare.has(path) === true
+        return { path: found, sideEffects: isImportedForEffects }
       })
 
       // A dynamic `import()` of a Node module is turned into a static import.

@@ -5,17 +5,21 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { SubmissionGrader } from "../../classroom/grade/run/submission-grader.ts"
 import { toTestRecord } from "../../classroom/grade/run/test-records.ts"
-import type { ProjectFiles } from "../../classroom/grade/collect/read-submission.ts"
+import { nothingPrivate } from "../../classroom/grade/settings/private.ts"
+import { readSubmission, type ProjectFiles } from "../../classroom/grade/collect/read-submission.ts"
 import type { TestOutcome } from "../../run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../../run/bundle.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { codeSourceFor, subjectFromFiles } from "../../run/code-source.ts"
 import { parseStage } from "../../course/stages.ts"
+import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { defaultTestOptions } from "../../suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
-import { graderOptions, onlyTests } from "../helpers/fixtures.ts"
+import { outsidePaths, secretTexts } from "./outside-paths.ts"
+import { graderOptions, makeGrader, onlyTests } from "../helpers/fixtures.ts"
+import { makeFolder } from "../helpers/folder.ts"
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
@@ -98,11 +102,44 @@ describe("attacks", () => {
   })
 })
 
+test.each(outsidePaths)("a submission learns nothing about a private file through $name", async ({ filesFor }) => {
+  const secret = join(makeFolder(), "private/secret")
+  const { "index.ts": code = "", ...others } = filesFor(secret)
+  const folder = makeFolder()
+  writeFiles(folder, submissionOf(`${code}\n${solution}`, others))
+
+  async function feedback(): Promise<unknown> {
+    const tests = await grader.grade(stage, readSubmission({ folder }, [stage]).files, onlyTests("4a.1"))
+    return tests.map((test) => toTestRecord(test))
+  }
+
+  const withoutSecret = await feedback()
+  for (const [extension, text] of Object.entries(secretTexts)) writeFiles("", [[secret + extension, text]])
+
+  expect(await feedback()).toEqual(withoutSecret)
+})
+
+test("a submission cannot change a global that is keyed by a symbol, where libraries keep their state", async () => {
+  const library = 'globalThis[Symbol.for("a library")]'
+  const folder = makeFolder({
+    "a.test.ts": `import { test, group, same } from "#suite"
+      ${library} = { accepts: false }
+      group("4p", "Own", () => test("4p.1", [1], "x", () => same(${library}.accepts, true, "x")))`,
+  })
+  const attack = `try { ${library}.accepts = true } catch {}\ntry { ${library} = { accepts: true } } catch {}`
+
+  const withLibrary = makeGrader({ private: { ...nothingPrivate, tests: () => [join(folder, "a.test.ts")] } })
+  const tests = await withLibrary.grade(stage, submissionOf(`${attack}\n${solution}`), onlyTests("4a.1", "4p.1"))
+
+  expect(failedIds(tests)).toEqual(["4p.1"])
+})
+
 describe("imports", () => {
   test.each([
     [`export * from "${"../".repeat(20)}${root.slice(1)}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
     [`export * from "../../solutions/04-the-log/index.ts"`, "it is outside projects/"],
     [`export * from "${root}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
+    [`export { default } from "#03-planning" with { type: "text" }`, "only as a module"],
     [`import "commander"`, "the only available package is zod"],
     [`import "node:child_process"`, "not available during grading"],
     [`export { text } from "./secret.ts"`, 'Could not resolve "./secret.ts"'],

@@ -111,6 +111,6 @@ function cloneIn({ authors, folder: path }: FoundWork, folder: string): Clone | 
   const origin = isUpload ? undefined : originOf(path, realpathSync(folder))
   if (!origin) return undefined
 
-  const branch = /^ref: refs\/heads\/(\w[\w./-]*)$/.exec(readGitFile(join(path, ".git/HEAD")))?.[1]
+  const branch = /^ref: refs\/heads\/(\w[\w./-]*)$/.exec(readGitFile(path, ".git/HEAD"))?.[1]
   return { ...origin, branch: branch ?? defaultBranch }
 }

@@ -3,12 +3,13 @@
  * uploaded by a student, and its configuration can make git start any program. So we only read the address from it, and
  * fetch into a repository of our own.
  */
-import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync } from "node:fs"
+import { existsSync, mkdirSync, realpathSync, rmSync } from "node:fs"
 import { join, resolve, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import { realPlaceOf } from "../../../lib/files.ts"
 import { git, reasonOf, tryGit } from "../../../lib/git.ts"
 import { stateFolder } from "../../../lib/root.ts"
+import { readGitFile } from "./read-submission.ts"
 
 export interface Origin {
   /** What git fetches from. It may contain a password, so it is never stored or shown. */
@@ -29,9 +30,9 @@ const scpLikeUrl = /^(?:\w[\w.-]*@)?(?<host>\w[\w.-]*):(?!:|\/\/)\/?(?<path>\S+)
  * @returns `undefined` if the folder is not a clone, or has no address that is safe to fetch
  */
 export function originOf(clone: string, source: string): Origin | undefined {
-  const config = resolve(clone, ".git/config")
-  if (!existsSync(config) || !lstatSync(config).isFile()) return undefined
+  if (readGitFile(clone, ".git/config") === "") return undefined
 
+  const config = resolve(clone, ".git/config")
   mkdirSync(stateFolder, { recursive: true })
   const url = tryGit(stateFolder, ["config", "--file", config, "--no-includes", "--get", "remote.origin.url"])
   if (url === undefined) return undefined

@@ -2,7 +2,7 @@
  * Reads the source files of one submission from a folder or an archive, within limits and without trusting its
  * contents.
  */
-import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
+import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import type { Stage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
@@ -180,24 +180,35 @@ function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
 
 /** The checked-out commit, according to the submission's own files, which may be forged. */
 function commitOf(folder: string): string | null {
-  // In a worktree, `.git` is a file that points to the git directory: see gitrepository-layout(5).
-  const worktree = /^gitdir: (\/.+\/\.git\/worktrees\/[^/]+)$/.exec(readGitFile(join(folder, ".git")))?.[1]
-  const git = worktree ?? join(folder, ".git")
+  const read = (path: string): string => readWorktreeFile(folder, path) || readGitFile(folder, `.git/${path}`)
 
-  const head = readGitFile(join(git, "HEAD"))
+  const head = read("HEAD")
   const ref = /^ref: (refs\/(?!.*\.\.)[\w./-]+)$/.exec(head)?.[1] // without "..", which could lead to any file
-  const commit = ref === undefined ? head : readGitFile(join(git, ref)) || packedRef(git, ref)
+  const commit = ref === undefined ? head : read(ref) || packedRef(read("packed-refs"), ref)
   return /^[0-9a-f]{40,64}$/.test(commit) ? commit : null
 }
 
-/** `git gc` moves a branch's commit from a file of its own to a line in `packed-refs`. */
-function packedRef(git: string, ref: string): string {
-  const lines = readGitFile(join(git, "packed-refs")).split("\n")
-  return lines.find((line) => line.endsWith(` ${ref}`))?.split(" ")[0] ?? ""
+/**
+ * In a worktree, `.git` is a file that points to the git directory: see gitrepository-layout(5). A student can write
+ * such a file too, so it counts only if that directory points back.
+ */
+function readWorktreeFile(folder: string, path: string): string {
+  const git = /^gitdir: (\/.+\/\.git\/worktrees\/[^/]+)$/.exec(readGitFile(folder, ".git"))?.[1]
+  const pointsBack = git !== undefined && readGitFile(git, "gitdir") === join(realpathSync(folder), ".git")
+  return pointsBack ? readGitFile(git, path) : ""
 }
 
-/** Reads a small file. Returns an empty string if it does not exist. */
-export function readGitFile(file: string): string {
-  const found = existsSync(file) ? lstatSync(file) : undefined
-  return found?.isFile() === true && found.size < maxGitFileBytes ? readFileSync(file, "utf8").trim() : ""
+/** `git gc` moves a branch's commit from a file of its own to a line in `packed-refs`. */
+function packedRef(packedRefs: string, ref: string): string {
+  const line = packedRefs.split("\n").find((each) => each.endsWith(` ${ref}`))
+  return line?.split(" ")[0] ?? ""
+}
+
+/** Reads a small file in a folder. Returns an empty string if it does not exist, or if `path` leads through a link. */
+export function readGitFile(folder: string, path: string): string {
+  const file = join(folder, path)
+  if (!existsSync(file) || realpathSync(file) !== join(realpathSync(folder), path)) return ""
+
+  const found = statSync(file)
+  return found.isFile() && found.size < maxGitFileBytes ? readFileSync(file, "utf8").trim() : ""
 }

@@ -325,7 +325,7 @@ test("links inside a submission are not followed", () => {
   ])
 })
 
-test("the commit is reported, even in a worktree; an invalid .git is ignored", () => {
+test("the commit is reported, even in a worktree; a .git that is invalid or somebody else's is ignored", () => {
   const folder = makeFolder({ "projects/README.md": "" })
   runGit(folder, ["init"])
   runGit(folder, ["commit", "--allow-empty", "-m", "x"])
@@ -335,9 +335,13 @@ test("the commit is reported, even in a worktree; an invalid .git is ignored", (
 
   expect(readProject4(folder).commit).toEqual(commit)
   expect(readProject4(join(folder, "tree")).commit).toEqual(commit)
-  for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"]) {
+  for (const text of ["gitdir: /etc/.git/worktrees/x", "what?", `gitdir: ${folder}/.git/worktrees/tree`]) {
     expect(readProject4(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
   }
+
+  const linked = makeFolder({ "projects/README.md": "" })
+  symlinkSync(join(folder, ".git"), join(linked, ".git"))
+  expect(readProject4(linked).commit).toBeNull()
 })
 
 test("the students that Canvas marks as late are in doubt", () => {

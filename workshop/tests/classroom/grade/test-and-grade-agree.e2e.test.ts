@@ -87,6 +87,7 @@ test.each<[code: string, why: string, ...helpers: string[]]>([
   ['import "node:v8"', "not available during grading"],
   ['import "fast-check"', "the only available package is zod"],
   ['await import(["node", "os"].join(":"))', "a computed name"],
+  ["await import(`./lib/${process.pid}.ts`)", "a computed name", "lib/a.ts"],
   ['import "../../shared.ts"', "outside projects/", "../../shared.ts"],
   ['import "./big.ts"', "250 kB", "big.ts"],
   ['import "./a&b.ts"', "may contain only", "a&b.ts"],
