@@ -3,7 +3,7 @@
  * save time.
  */
 export interface Effort {
-  /** The largest share of the usual random seeds and schedules that is run, from 0 to 1. */
+  /** The largest share of the usual random seeds that is run, from 0 to 1. */
   readonly maxThoroughness: number
   /** The most processes that may share a suite. */
   readonly maxProcesses: number

@@ -1,4 +1,4 @@
-import { inBrowser, onContentUpdated, type Theme } from "vitepress"
+import { inBrowser, onContentUpdated, type EnhanceAppContext, type Theme } from "vitepress"
 import DefaultTheme from "vitepress/theme"
 import { restoreBookmark, saveBookmarkBeforeLab } from "../../../workshop/book/page/bookmark.ts"
 import { enablePlayers } from "../../../workshop/book/page/player.ts"
@@ -19,5 +19,21 @@ function onPageShown(): void {
   else restoreBookmark()
 }
 
+/** Whether this page was built without the others. `config.ts` defines it. */
+declare const IS_SINGLE_PAGE: boolean
+
+/** The router knows only the pages of its own build, so a single page leaves its links to the browser. */
+function enhanceApp({ router }: EnhanceAppContext): void {
+  if (!inBrowser || !IS_SINGLE_PAGE) return
+
+  const pageOf = (address: string): string => new URL(address, location.href).pathname.replace(/index\.html$/, "")
+  router.onBeforeRouteChange = (address) => {
+    if (pageOf(address) === pageOf(location.href)) return true
+
+    location.assign(address)
+    return false
+  }
+}
+
 /** The default VitePress theme, plus a layout for the front page, pictures that play, and tables for a phone. */
-export default { extends: DefaultTheme, setup: () => onContentUpdated(onPageShown) } satisfies Theme
+export default { extends: DefaultTheme, enhanceApp, setup: () => onContentUpdated(onPageShown) } satisfies Theme

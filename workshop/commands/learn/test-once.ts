@@ -1,6 +1,5 @@
 /** Runs a suite once for `workshop test`, and prints the list of its tests and the summary. */
 import { stdout } from "#host/terminal"
-import type { Stage } from "../../course/stages.ts"
 import { fit } from "../../lib/text/fit.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { dim } from "../../lib/text/style.ts"
@@ -13,8 +12,8 @@ import { formatRunning, summaryBlocks } from "../results/summary.ts"
 import { describeInspector } from "./inspect.ts"
 import { Spoilers } from "./spoilers.ts"
 
-/** The lines of a terminal that are left for the prompt, and for what `counterexample` may add in a Raft project. */
-const reservedLinesFor = ({ kind }: Stage): number => (kind === "raft" ? 3 : 1)
+/** The lines of a terminal that are left for the prompt. */
+const reservedLines = 1
 const defaultTerminalRows = 24
 
 /** How many lines of the student's own output the summary shows. */
@@ -81,7 +80,7 @@ function printSummary(record: RunRecord, listsTypeErrors: boolean): void {
   const isSingle = record.tests.length === 1
   const mustFitScreen = stdout().isTTY && !isSingle && !listsTypeErrors
   const rows = stdout().rows || defaultTerminalRows
-  const height = mustFitScreen ? rows - reservedLinesFor(record.session.stage) : Infinity
+  const height = mustFitScreen ? rows - reservedLines : Infinity
 
   const summary = summaryBlocks(record, isSingle ? 0 : maxPrintedLines, listsTypeErrors ? "all" : "add --types")
   const { lines } = fit([...summary, nextStepBlock(record, "once", 0.7)], height)

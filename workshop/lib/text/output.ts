@@ -37,3 +37,18 @@ export function progressLine(): { show(text: () => string): void; clear(): void 
     },
   }
 }
+
+/** Shows a line such as `building, 3 s` until `work` has ended, for work that cannot say how far it has got. */
+export async function withElapsedTime<T>(activity: string, work: Promise<T>): Promise<T> {
+  const progress = progressLine()
+  const start = performance.now()
+  const formatProgress = (): string => `${activity}, ${Math.round((performance.now() - start) / 1000)} s`
+  const timer = setInterval(() => progress.show(formatProgress), redrawInterval)
+
+  try {
+    return await work
+  } finally {
+    clearInterval(timer)
+    progress.clear()
+  }
+}
