@@ -50,6 +50,9 @@ export function addTeachCommands(program: Command): void {
       "for maintainers: verify that the suites accept correct code and catch the planted bugs (mutation testing)",
     )
     .argument("[N]", "the project number, 1 to 11 (default: all)")
+    .addOption(
+      new Option("--quick", "do not check that the harmless bugs pass the safety tests").conflicts(["bug", "full"]),
+    )
     .option("--full", "use ten times as many random seeds, and also run slow tests on variants")
     .option("--bug <id>", "run only this planted bug and print which test catches it")
     .addOption(
