@@ -5,29 +5,33 @@
 import { expect, onTestFinished } from "vitest"
 import { filesIn } from "../../lib/files.ts"
 import { freePort } from "../../lib/ports.ts"
-import { hasBrowser, laptop, launchBrowser, phone } from "../helpers/browser.ts"
+import { hasBrowser, laptop, launchBrowser } from "../helpers/browser.ts"
 import { hangTimeoutMs, Terminal, type Repository } from "../helpers/clone.ts"
 import { expectOnlyBookServed } from "./only-book-served.ts"
+
+const introduction = "docs/learn/introduction.md"
 
 export async function expectBookToWork(student: Repository): Promise<void> {
   const start = async (command: string) =>
     new Terminal(student.start(command, "--no-open", "--port", String(await freePort())))
 
-  student.write("projects/04-the-log/index.ts", "const const")
-  student.write("projects/04-the-log/notes.md", "<div> ![](missing.png)")
-  student.write("README.md", "# Mine\n\nA <b>note, and [a secret](private/key.md).")
-  student.write("private/key.md", "secret")
-
-  // Remove the links to source files, so that the book has fewer pages and is built sooner. `site/book.test.ts` tests a
-  // complete book.
-  for (const path of filesIn("projects", student.path).filter((file) => file.endsWith(".md"))) {
-    student.write(path, student.read(path).replace(/\]\([^)]*\.ts\)/g, "]"))
+  // Most pages are emptied, so that the book is built sooner. `student-site.e2e.test.ts` builds all of a kit's pages.
+  const pages = ["docs", "projects"].flatMap((folder) => filesIn(folder, student.path))
+  for (const path of pages.filter((file) => file.endsWith(".md") && file !== introduction)) {
+    student.write(path, "# Empty")
   }
 
+  student.write("projects/04-the-log/index.ts", "const const")
+  student.write("projects/04-the-log/notes.md", "<div> ![](missing.png)")
+  student.write("README.md", `# Mine\n\nA <b>note, [a secret](private/key.md) and [a page](${introduction}).`)
+  student.write("private/key.md", "secret")
+
   const first = await start("book")
-  const address = await first.waitFor(
-    /^Building[^]*README.md is shown as plain text[^]*(http:\S+\/)projects\/04-the-log\//,
-  )
+  const address = await first.waitFor(/^Building[^]*(http:\S+\/)projects\/04-the-log\//)
+  if (hasBrowser) await browse(address)
+
+  // Nobody has opened the front page, so this warning shows that the whole book has been built.
+  await first.waitFor(/README.md is shown as plain text/)
   const sealed = filesIn("sealed", student.path).slice(0, 1)
   await expectOnlyBookServed(address, [
     ...sealed,
@@ -38,7 +42,6 @@ export async function expectBookToWork(student: Repository): Promise<void> {
     "editor/index.html",
     "docs/learn/browser.html",
   ])
-  if (hasBrowser) await browse(address)
   await first.end()
 
   // Work on a project causes no build.
@@ -50,31 +53,34 @@ export async function expectBookToWork(student: Repository): Promise<void> {
 
   // A changed page, such as `update` brings, does cause a build. `lab` starts that build when a page of the book is
   // requested.
-  student.write("docs/learn/after.md", "# Corrected")
+  student.write(introduction, "# Corrected")
   const lab = await start("lab")
-  await fetch(await lab.waitFor(/(http:\S+\/)lab\//))
-  await lab.waitFor(/Building the book/)
+  const corrected = await fetch(`${await lab.waitFor(/(http:\S+\/)lab\//)}docs/learn/introduction.html`)
+  expect(await corrected.text()).toContain("Corrected")
   await lab.end()
 }
 
-/** Goes from the introduction to the lab, although the student's code does not compile. */
+/** Goes from the first lesson through the search to the introduction and the lab, with code that does not compile. */
 async function browse(address: string): Promise<void> {
   const browser = await launchBrowser()
   onTestFinished(() => browser.close())
 
-  for (const viewport of [phone, laptop]) {
-    const page = await browser.newPage({ viewport, reducedMotion: "reduce" })
-    page.setDefaultTimeout(hangTimeoutMs)
+  const page = await browser.newPage({ viewport: laptop, reducedMotion: "reduce" })
+  page.setDefaultTimeout(hangTimeoutMs)
 
-    await page.goto(`${address}docs/learn/introduction.html`)
-    await page.locator("#picture-2 a").click()
-    await page.getByText("Does n3 accept n1's message?").waitFor()
+  await page.goto(`${address}projects/04-the-log/`)
+  await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
+  await page.getByRole("button", { name: "Search" }).click()
+  await page.locator("#localsearch-input").fill("leader")
+  await page.locator("a.result[href*=introduction]").first().click()
 
-    await page.goto(`${address}lab/`)
-    await page.getByText(/04-the-log.index.ts:1/).waitFor()
-    await page.getByRole("button", { name: "Use the reference Raft" }).click()
-    await page.getByText("x=1 is committed").first().waitFor()
-  }
+  await page.locator("#picture-2 a").click()
+  await page.getByText("Does n3 accept n1's message?").waitFor()
+
+  await page.goto(`${address}lab/`)
+  await page.getByText(/04-the-log.index.ts:1/).waitFor()
+  await page.getByRole("button", { name: "Use the reference Raft" }).click()
+  await page.getByText("x=1 is committed").first().waitFor()
 }
 
 /** A kit without planted bugs does not have the game. */

@@ -148,7 +148,8 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   clone.write(election, withVoteCondition(correct, "true"))
   await clone.expectFailure(`search ${mixed}`, "Election Safety: broken")
 
-  await clone.expectFailure("test 7 --on reference", "To see it: npx workshop lab election-safety")
+  const failure = await clone.expectFailure("test 7 --on reference", /npx workshop lab 7d\.\d+/)
+  expect(failure, "nobody has asked for a search").not.toContain("election-safety")
 
   const seedCommand = /every step: npx workshop test 7 --on reference --test 7g\.\d+ --seed /
   await clone.expectFailure("test 7g --on reference", seedCommand)
