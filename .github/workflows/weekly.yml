@@ -12,6 +12,23 @@ jobs:
   whose:
     uses: ./.github/workflows/whose.yml
 
+  # What `.ci/run` leaves out: see docs/contributing/testing.md.
+  left-out-of-ci:
+    needs: whose
+    if: needs.whose.outputs.isCourse == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20 # `.ci/run` runs the suites' optional tests only on the newest Node
+          cache: npm
+      - run: npm ci --no-fund --no-audit
+      - run: npm run test:weekly
+
   soak:
     needs: whose
     if: needs.whose.outputs.isCourse == 'true'

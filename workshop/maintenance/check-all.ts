@@ -14,7 +14,7 @@ const quick = ["tidy", "lint", "typecheck", "format:check"]
  * others beside it at a low priority does not work: they get so little time that Vitest gives up waiting for its own
  * workers to start.
  */
-const slow = "verify"
+const slow = "verify -- --quick"
 
 /**
  * How many lines of a failed script's output are shown. This is enough for a failed test, or for the table of `verify`
@@ -43,7 +43,7 @@ async function run(script: string): Promise<Result> {
 
   const passed = child.exitCode === 0
   const seconds = ((performance.now() - start) / 1000).toFixed(1)
-  const line = `${passed ? icon.pass : icon.fail} ${script.padEnd(16)}${seconds.padStart(7)} s\n`
+  const line = `${passed ? icon.pass : icon.fail} ${script.padEnd(18)}${seconds.padStart(7)} s\n`
   process.stdout.write(line)
 
   const heading = bold(red(`npm run ${script} failed`))

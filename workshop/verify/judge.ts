@@ -112,11 +112,12 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Tests>): StageVerd
 function listProblems(stage: Stage, findings: Findings): Problems {
   const { reference, skeleton, bugs, variants, requiredWork, firstSteps, steps, safety, harness } = findings
   const spec = readSpec(stage)
+  const allTests = new Map([...reference, ...skeleton].map((test) => [test.id, test])) // either may lack some
 
   const problems = [
     ...harness.slice(0, 1), // an error in the suite recurs in most runs
     ...failuresIn(`${stage.n} reference`, reference),
-    ...ruleProblems(spec, reference, bugs),
+    ...ruleProblems(spec, [...allTests.values()], bugs),
     ...skeletonProblems(skeleton),
     ...[...requiredWork, ...firstSteps, ...steps].flat(),
   ]

@@ -20,10 +20,10 @@ const usualFields = {
   snapshot: { lastIncludedIndex: 0, lastIncludedTerm: 0, data: "" },
   receiving: null,
   installing: {},
-  change: null,
   reading: { waiting: [], round: 0, confirmed: 0, acks: [], began: null, leaseUntil: 0 },
   preVote: { term: 0, granted: [] },
   active: [],
+  change: null,
   transfer: null,
   toldIn: 0,
 } satisfies { [Field in keyof FullNode]?: Partial<FullNode[Field]> }

@@ -51,7 +51,11 @@ export function addTeachCommands(program: Command): void {
     )
     .argument("[N]", "the project number, 1 to 11 (default: all)")
     .addOption(
-      new Option("--quick", "do not check that the harmless bugs pass the safety tests").conflicts(["bug", "full"]),
+      new Option("--quick", "leave out what npm test runs, and the safety tests on harmless bugs").conflicts([
+        "bug",
+        "full",
+        "record",
+      ]),
     )
     .option("--full", "use ten times as many random seeds, and also run slow tests on variants")
     .option("--bug <id>", "run only this planted bug and print which test catches it")

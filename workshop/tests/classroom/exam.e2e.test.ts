@@ -1,4 +1,4 @@
-/** Tests for making and grading an exam. Those for its questions are in `exam/questions.test.ts`. */
+/** Tests for making and grading an exam. Those for its questions are in `exam/questions.slow.test.ts`. */
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, describe, expect, onTestFinished, test } from "vitest"

@@ -5,9 +5,9 @@ import { deckNames, slideFiles } from "../../classroom/slides/build.tsx"
 import { staticLabFiles } from "../../lab/lab-files.ts"
 import type { Files } from "../../lib/files.ts"
 import { hasBrowser, browserTest, laptop, launchBrowser, openFile, outOfSightScript } from "../helpers/browser.ts"
-import { Clone } from "../helpers/clone.ts"
+import { makeFolder } from "../helpers/folder.ts"
+import { expectSuccess } from "../helpers/run-here.ts"
 
-const clone = new Clone()
 let browser: Browser
 let files: Files
 
@@ -62,9 +62,14 @@ async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   }
 }
 
-browserTest.for(deckNames())("no slide of %s overflows at 1280x720", async (name) => {
+browserTest.for(deckNames())("no slide of %s overflows at 1280x720, or has a log as digits", async (name) => {
   const page = await openFile(browser, files, `slides/${name}.html`, { viewport: laptop })
   await page.locator(".reveal.ready").waitFor()
+
+  // A log must be drawn, because its digits would run together into one number.
+  const texts = await page.locator(".slides :is(p, li, td, text):not(aside *)").allTextContents()
+  expect(texts.filter((text) => /\b\d \d\b/.test(text))).toEqual([])
+
   const found: string[] = []
   const slides = await page.locator(".slides > section").all()
 
@@ -81,16 +86,6 @@ browserTest.for(deckNames())("no slide of %s overflows at 1280x720", async (name
   expect(found).toEqual([])
 })
 
-browserTest("a log is drawn, and never written as digits, which would run together into one number", async () => {
-  for (const name of deckNames()) {
-    const page = await openFile(browser, files, `slides/${name}.html`, { viewport: laptop })
-    await page.locator(".reveal.ready").waitFor()
-
-    const texts = await page.locator(".slides :is(p, li, td, text):not(aside *)").allTextContents()
-    expect(texts.filter((text) => /\b\d \d\b/.test(text))).toEqual([])
-  }
-})
-
 test("present takes a day's number", async () => {
-  await clone.expectSuccess("present 3 --save saved", "day-3.html")
+  await expectSuccess(`present 3 --save ${makeFolder()}`, "day-3.html")
 })

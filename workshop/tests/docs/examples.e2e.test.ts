@@ -2,41 +2,57 @@
 import { describe, expect, test } from "vitest"
 import { documents } from "../../book/pages.ts"
 import { routes } from "../../course/routes.ts"
-import { SharedClone } from "../helpers/clone.ts"
+import { memoize } from "../../lib/memoize.ts"
+import { Clone, SharedClone } from "../helpers/clone.ts"
 import { examplesIn, runExample, type Example } from "./examples.ts"
 import { matchesOutput, updateOutput, rewriteExample } from "./rewrite.ts"
-import { cloneAtExperiment, cloneWithBug } from "./students.ts"
+import { writeUpToExperiment, writeWithBug } from "./students.ts"
+import { weeklyIf } from "../helpers/weekly.ts"
 
 const clone = new SharedClone()
 const examples = documents(clone.path).flatMap(examplesIn)
 
-/** The clones in which to run an example, by what distinguishes them. An experiment must work on every route. */
-function clonesFor({ bug, experiment }: Example): readonly { readonly suffix: string; readonly path: string }[] {
-  if (experiment === undefined) return [{ suffix: "", path: (bug === undefined ? clone : cloneWithBug(bug)).path }]
-  return routes.map((route) => ({ suffix: ` on the route ${route}`, path: cloneAtExperiment(experiment, route).path }))
+async function expectAsShown(example: Example, running: ReturnType<typeof runExample>): Promise<void> {
+  const { shown } = example
+  const { code, printed } = await running
+
+  expect(code, printed).toBe(example.code)
+
+  if (shown === "" || matchesOutput(shown, printed)) return
+  if (process.env.npm_lifecycle_event === "examples") return rewriteExample(example, printed)
+
+  const advice = "To update it: npm run examples"
+  expect.fail(`The page shows:${shown}\n\nIt should show:\n${updateOutput(shown, printed)}\n\n${advice}`)
 }
 
-const runs = examples.flatMap((example) => clonesFor(example).map((student) => ({ example, ...student })))
+describe.concurrent("in a fresh clone", () => {
+  // Several documents may show the same command.
+  const runOnce = memoize((command: string) => runExample(command, clone.path))
 
-/** Each command runs once, even if several documents show it. */
-const results = new Map<string, ReturnType<typeof runExample>>()
+  for (const example of examples.filter(({ bug, experiment }) => bug === undefined && experiment === undefined)) {
+    test(example.location, () => expectAsShown(example, runOnce(example.command)))
+  }
+})
 
-// `maxConcurrency` in the configuration sets how many run at a time.
-describe.concurrent("blocks marked <!-- run --> show the actual output (to update them: npm run examples)", () => {
-  for (const { example, suffix, path } of runs) {
-    const { location, command, shown } = example
+describe("on a student's code", () => {
+  const student = new Clone()
 
-    test(location + suffix, async () => {
-      const result = results.get(path + command) ?? runExample(command, path)
-      results.set(path + command, result)
-      const { code, printed } = await result
+  for (const example of examples) {
+    const { location, command, bug, experiment } = example
 
-      expect(code, printed).toBe(example.code)
-
-      if (shown === "" || matchesOutput(shown, printed)) return
-      if (process.env.npm_lifecycle_event === "examples") rewriteExample(example, printed)
-      else expect.fail(`The page shows:${shown}\n\nIt should show:\n${updateOutput(shown, printed)}`)
-    })
+    if (experiment !== undefined) {
+      for (const route of routes) {
+        test(`${location} on the route ${route}`, weeklyIf(route !== "whole"), async () => {
+          writeUpToExperiment(student, experiment, route)
+          await expectAsShown(example, runExample(command, student.path))
+        })
+      }
+    } else if (bug !== undefined) {
+      test(location, async () => {
+        writeWithBug(student, bug)
+        await expectAsShown(example, runExample(command, student.path))
+      })
+    }
   }
 })
 

@@ -1,15 +1,14 @@
-/** Makes the clones in which the documents' commands are run, if those need some code of a student's. */
+/** Writes the code of a student's that some of the documents' commands need, into a clone that has the skeletons. */
 import { routeFile, stagesOnRoute, type Route } from "../../course/routes.ts"
 import { parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../verify/changes.ts"
-import { SharedClone, type Repository } from "../helpers/clone.ts"
+import type { Repository } from "../helpers/clone.ts"
 
-/** The clone of a student who has finished projects 3 to 7, with this planted bug. */
-export function cloneWithBug(id: string): SharedClone {
-  const student = new SharedClone()
+/** The student has finished projects 3 to 7, with this planted bug. */
+export function writeWithBug(student: Repository, id: string): void {
   const { stage, bug } = findBug(id)
   for (const { name } of parseStages("3-7")) student.solve(name)
 
@@ -17,22 +16,13 @@ export function cloneWithBug(id: string): SharedClone {
     const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`
     student.write(path, applyEdits(student.read(path), [edit], path))
   }
-
-  return student
 }
 
 /**
- * The clone of a student who has finished the earlier projects of a route, and has followed the next page from its
+ * The student has finished the earlier projects of a route, and has followed the next page from its
  * skeleton up to an experiment.
  * @param id  an entry of `tests/experiments.diff`. The project's entries before it are applied too
  */
-export function cloneAtExperiment(id: string, route: Route): SharedClone {
-  const student = new SharedClone()
-  writeUpToExperiment(student, id, route)
-  return student
-}
-
-/** Writes the code of `cloneAtExperiment` into a clone that has the skeletons. */
 export function writeUpToExperiment(student: Repository, id: string, route: Route): void {
   const all = changesInDiff(root, experimentsDiff)
   const experiment = all.find((change) => change.id === id)

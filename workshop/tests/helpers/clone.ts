@@ -111,8 +111,10 @@ function isCopied(from: string): boolean {
   return !notCopied.includes(path)
 }
 
+const skeletons = Object.entries(readSkeletons())
+
 function writeSkeletons(repository: string): void {
-  for (const [file, text] of Object.entries(readSkeletons())) {
+  for (const [file, text] of skeletons) {
     const original = join(root, file)
     const isUnchanged = existsSync(original) && readFileSync(original, "utf8") === text
 

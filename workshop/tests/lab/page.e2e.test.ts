@@ -21,6 +21,7 @@ import {
 import { Clone, hangTimeoutMs, Terminal } from "../helpers/clone.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { onVoteRequest } from "../helpers/election-edits.ts"
+import { weeklyIf } from "../helpers/weekly.ts"
 
 const clone = new Clone()
 const election = "projects/07-leader-election/index.ts"
@@ -179,12 +180,15 @@ browserTest("it commits without a click and fails over after one, and the presse
   expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Start n1")
 })
 
-browserTest.for([
+const screens = [
   { viewport: phone, colorScheme: "dark" },
   { viewport: laptop, colorScheme: "light" },
-] as const)(
-  "at $viewport.width pixels, five servers go through the four tasks by keyboard, and no control moves",
-  async (options) => {
+] as const
+
+for (const options of screens) {
+  const title = `at ${options.viewport.width} pixels, five servers go through the four tasks by keyboard, and no control moves`
+
+  browserTest(title, weeklyIf(options.viewport === laptop), async () => {
     writeRaft()
     const page = await open(await startLab("--servers", "5"), options)
     await idle(page)
@@ -205,8 +209,8 @@ browserTest.for([
     expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
     expect(await page.evaluate(smallControlsScript)).toEqual([])
     expect(await accessibilityProblems(page)).toEqual([])
-  },
-)
+  })
+}
 
 browserTest("a failing test opens by the command that `test` prints, and is run again after a save", async () => {
   writeRaft("commit-old-term")

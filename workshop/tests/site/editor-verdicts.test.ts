@@ -10,6 +10,7 @@ import { verdictInBrowser, verdictInNode } from "../editor/both-hosts.ts"
 import { hostSite, siteFolder } from "../editor/hosted-site.ts"
 import { solved } from "../editor/student-work.ts"
 import { browserTest, hasBrowser, launchBrowser } from "../helpers/browser.ts"
+import { weeklyIf } from "../helpers/weekly.ts"
 
 let browser: Browser
 let page: Page
@@ -62,8 +63,14 @@ describe.each(editorStages)("project $n", (stage) => {
   const withMutant = (id: string) =>
     solved(stage, mutants.find((each) => each.id === id) ?? expect.fail(`no mutant ${id}`))
 
-  browserTest("the skeleton", () => expectSameVerdict(stage.n, {}, false))
+  // In CI, each project gets one run that passes and one that fails.
   browserTest("the reference solution", () => expectSameVerdict(stage.n, solved(stage), true))
-  browserTest.each(bugs)("the planted bug %s", (id) => expectSameVerdict(stage.n, withMutant(id), false))
-  browserTest.each(variants)("the variant %s", (id) => expectSameVerdict(stage.n, withMutant(id), true))
+  browserTest("the skeleton", weeklyIf(true), () => expectSameVerdict(stage.n, {}, false))
+
+  for (const [i, id] of bugs.entries()) {
+    browserTest(`the planted bug ${id}`, weeklyIf(i > 0), () => expectSameVerdict(stage.n, withMutant(id), false))
+  }
+  for (const id of variants) {
+    browserTest(`the variant ${id}`, weeklyIf(true), () => expectSameVerdict(stage.n, withMutant(id), true))
+  }
 })

@@ -108,7 +108,10 @@ test.each(stages)(
     const earlierProjects = stages.slice(0, stage.n - 1).map(({ n }) => n)
     const source = { sourceRoot, referenceProjects: earlierProjects }
 
-    const tests = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
+    const tests = await runner.test(stage, source, {
+      select: (all) => all.filter(({ expensive }) => !expensive),
+      config: { thoroughness: 0.1 }, // the first call of a random run already fails
+    })
 
     const stackFrame = /\n\s+at /
     for (const { id, failure } of tests) {

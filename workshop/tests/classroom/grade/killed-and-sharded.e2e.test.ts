@@ -1,4 +1,4 @@
-/** Real runs of `workshop grade` that are killed, or divided into shards. `same-grades.test.ts` has many more cases. */
+/** Real runs of `workshop grade` that are killed, or divided into shards. `same-grades.slow.test.ts` has more cases. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { cpSync, readFileSync } from "node:fs"
