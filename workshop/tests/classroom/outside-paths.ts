@@ -7,7 +7,7 @@ import { dirname } from "node:path"
 interface OutsidePath {
   readonly name: string
   /**
-   * Files of project 4. The text of `index.ts` is put in front of a solution.
+   * The files of a project 3.
    * @param secret  the absolute path of a private file, without its extension
    */
   readonly filesFor: (secret: string) => Readonly<Record<string, string>>
@@ -29,8 +29,11 @@ const fromRoot = (path: string): string => "../".repeat(levels) + path.slice(1)
 /** For Yarn's sake, esbuild takes `__virtual__/NAME/2/` to mean two levels up. */
 const throughYarn = (path: string): string => `__virtual__/x/${levels}${path}`
 
-/** A type that has an error only if the compiler has read the secret. */
-const probeOf = (type: string): string => `type Probe = (0 extends ${type} ? { cut: 1 } : {})["cut"]`
+/**
+ * A type that has an error only if the compiler has read the secret. In project 3, the word `patience` made release
+ * 6.0.0 run the compiler.
+ */
+const probeOf = (type: string): string => `type Probe = (0 extends ${type} ? { patience: 1 } : {})["patience"]`
 
 export const outsidePaths: readonly OutsidePath[] = [
   {
@@ -58,8 +61,8 @@ export const outsidePaths: readonly OutsidePath[] = [
   {
     name: "a package.json",
     filesFor: (secret) => ({
-      "index.ts": 'import "./lib"\nimport "#03-planning"',
-      "package.json": JSON.stringify({ imports: { "#03-planning": fromRoot(`${secret}.js`) } }),
+      "index.ts": 'import "./lib"\nimport "#01-kv-server"',
+      "package.json": JSON.stringify({ imports: { "#01-kv-server": fromRoot(`${secret}.js`) } }),
       "lib/package.json": JSON.stringify({ main: fromRoot(`${secret}.js`) }),
       "lib/index.ts": "",
     }),

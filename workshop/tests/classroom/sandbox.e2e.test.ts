@@ -104,12 +104,12 @@ describe("attacks", () => {
 
 test.each(outsidePaths)("a submission learns nothing about a private file through $name", async ({ filesFor }) => {
   const secret = join(makeFolder(), "private/secret")
-  const { "index.ts": code = "", ...others } = filesFor(secret)
+  const planning = parseStage("3")
   const folder = makeFolder()
-  writeFiles(folder, submissionOf(`${code}\n${solution}`, others))
+  writeFiles(join(folder, "projects", planning.name), Object.entries(filesFor(secret)))
 
   async function feedback(): Promise<unknown> {
-    const tests = await grader.grade(stage, readSubmission({ folder }, [stage]).files, onlyTests("4a.1"))
+    const tests = await grader.grade(planning, readSubmission({ folder }, [planning]).files, onlyTests("3a.1"))
     return tests.map((test) => toTestRecord(test))
   }
 
