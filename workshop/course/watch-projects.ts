@@ -1,6 +1,6 @@
 /** Notices when a student saves a file, for `test --watch` and the lab. */
-import { readdirSync, statSync } from "node:fs"
-import { join } from "node:path"
+import { readdirSync } from "node:fs"
+import { exists, fileInfo, join } from "#host/files"
 import { projectFiles, workingFolderOf } from "./project-files.ts"
 import { folder, stages, type Stage } from "./stages.ts"
 
@@ -40,7 +40,7 @@ function takeSnapshot(sourceRoot: string, stage: Stage): { readonly folders: Sta
 
 /** A folder, which need not exist, and all folders below it. */
 function foldersFrom(top: string): readonly string[] {
-  const entries = stampOf(top) === gone ? [] : readdirSync(top, { recursive: true, withFileTypes: true })
+  const entries = exists(top) ? readdirSync(top, { recursive: true, withFileTypes: true }) : []
   return [top, ...entries.filter((entry) => entry.isDirectory()).map(({ parentPath, name }) => join(parentPath, name))]
 }
 
@@ -48,9 +48,7 @@ const stampsOf = (paths: readonly string[]): Stamps => paths.map((path) => [path
 
 const isCurrent = (stamps: Stamps): boolean => stamps.every(([path, stamp]) => stampOf(path) === stamp)
 
-const gone = "gone"
-
 function stampOf(path: string): string {
-  const stat = statSync(path, { throwIfNoEntry: false })
-  return stat ? `${stat.mtimeMs}/${stat.size}` : gone
+  const stat = fileInfo(path)
+  return stat ? `${stat.mtimeMs}/${stat.size}` : "gone"
 }
