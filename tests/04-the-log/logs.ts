@@ -15,7 +15,7 @@
 import * as z from "zod"
 import { citing, fail, holds, isEqual, muted, returns, same, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
-import { loadedExports } from "../../workshop/suite/load-project.ts"
+import { loadedExports } from "../../workshop/test-runner/suite/load-project.ts"
 import { entries } from "../raft/build.ts"
 import { lastIndex, termsOf } from "../raft/reference.ts"
 import { intercept } from "../raft/intercept.ts"

@@ -5,7 +5,7 @@
 import * as z from "zod"
 import { fail, recordCall, returns, subject, deepFreeze, settings, show } from "#suite"
 import type { Action, Always, Transition, Project, Sometimes } from "../../projects/08-testing/contract.ts"
-import { loadedExports } from "../../workshop/suite/load-project.ts"
+import { loadedExports } from "../../workshop/test-runner/suite/load-project.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, id, natural } from "../raft/shapes.ts"
 

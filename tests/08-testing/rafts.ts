@@ -3,11 +3,11 @@
  * none of the student's code. Every step tells the watchdog that the test is still running, so that a test that takes
  * millions of steps is not mistaken for one that has hung.
  */
-import { referenceSource } from "../../workshop/run/code-source.ts"
+import { referenceSource } from "../../workshop/test-runner/compile/code-source.ts"
 import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { loadRaft, loadMutantRaft } from "../../workshop/raft/loader/loader.ts"
-import { raftMutants } from "../../workshop/run/load-mutants.ts"
-import { keepAlive } from "../../workshop/suite/watchdog.ts"
+import { raftMutants } from "../../workshop/test-runner/bundle/load-mutants.ts"
+import { keepAlive } from "../../workshop/test-runner/suite/watchdog.ts"
 import { withStepCallback } from "../raft/toy-protocol.ts"
 
 const mutants = raftMutants()

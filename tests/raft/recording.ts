@@ -1,14 +1,14 @@
 /**
  * Records the runs of the tests of projects 5 to 7, for `workshop lab 6a.8`. Every call of `step`, `lead` and
  * `campaign` is recorded by the wrapper `recorded`, so a test need not do anything. The clusters and the tables also
- * say where a run begins, and what they do to its servers. `workshop/suite/runs.ts` chooses the run to show.
+ * say where a run begins, and what they do to its servers. `workshop/test-runner/suite/runs.ts` chooses the run to show.
  */
 import type * as z from "zod"
 import { isDeepStrictEqual } from "#host/values"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import type { RecordedRun, StepOfCode, StepOfTest } from "../../workshop/lab/test-run.ts"
-import { fieldOf } from "../../workshop/suite/field-of.ts"
-import type { RunKey } from "../../workshop/suite/protocol.ts"
+import type { RecordedRun, StepOfCode, StepOfTest } from "../../workshop/pages/lab/test-run.ts"
+import { fieldOf } from "../../workshop/test-runner/suite/field-of.ts"
+import type { RunKey } from "../../workshop/test-runner/suite/protocol.ts"
 import {
   currentRun,
   isRecording,
@@ -16,7 +16,7 @@ import {
   nextRunKey,
   setCurrentRun,
   type Run,
-} from "../../workshop/suite/runs.ts"
+} from "../../workshop/test-runner/suite/runs.ts"
 import { raftEvents } from "./build.ts"
 import * as shapes from "./shapes.ts"
 

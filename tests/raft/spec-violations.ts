@@ -1,6 +1,6 @@
 /** Turns a step that breaks a rule of projects 5 to 7 into a test's failure. */
 import { settings } from "#suite"
-import type { Failure } from "../../workshop/suite/protocol.ts"
+import type { Failure } from "../../workshop/test-runner/suite/protocol.ts"
 import type { ObservedStep } from "../../workshop/raft/loader/rule-checker.ts"
 import { findBrokenRule } from "./broken-rules.ts"
 

@@ -1,8 +1,8 @@
 /** The trace of a test: what has happened to its servers so far. A failure shows the part of it that matters. */
 import * as z from "zod"
 import { inFull, rethrow, rethrowInStep } from "#suite"
-import type { Failure } from "../../workshop/suite/protocol.ts"
-import { resultOfStepFrom } from "../../workshop/suite/call-trace.ts"
+import type { Failure } from "../../workshop/test-runner/suite/protocol.ts"
+import { resultOfStepFrom } from "../../workshop/test-runner/suite/call-trace.ts"
 import { abridged, changedFields, doesNothing, formatReaction, type Reaction } from "./changes.ts"
 
 /** One step of a server. Its texts are formatted only if a test fails, since there may be a million steps. */

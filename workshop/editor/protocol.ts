@@ -2,9 +2,9 @@
 import type { Hint } from "../course/spec.ts"
 import type { Location } from "../lib/location.ts"
 import type { Scene } from "../raft/scenes/scene.ts"
-import type { LocationToFix } from "../run/diagnosis/location-to-fix.ts"
-import type { TypeProblem } from "../run/type-problems.ts"
-import type { Failure } from "../suite/protocol.ts"
+import type { LocationToFix } from "../test-runner/diagnosis/location-to-fix.ts"
+import type { TypeProblem } from "../test-runner/compile/type-problems.ts"
+import type { Failure } from "../test-runner/suite/protocol.ts"
 import type { PrintingCommand } from "./commands.ts"
 
 /** Texts, by their paths in a clone. */

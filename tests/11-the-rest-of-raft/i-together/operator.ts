@@ -1,7 +1,7 @@
 /** What an operator does to a cluster of real servers: start clients, and send console commands. */
 import type { After } from "#suite"
 import { loadClient } from "../../../workshop/raft/loader/loader.ts"
-import { referenceSource } from "../../../workshop/run/code-source.ts"
+import { referenceSource } from "../../../workshop/test-runner/compile/code-source.ts"
 import { pollFor, type TestCluster } from "../../10-the-system/sockets/cluster.ts"
 import { TestLoad } from "../../10-the-system/g-processes/load.ts"
 

@@ -7,8 +7,8 @@
  * written.
  */
 import { anything, TestFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
-import { loadedExports } from "../../../workshop/suite/load-project.ts"
-import { fieldOf } from "../../../workshop/suite/field-of.ts"
+import { loadedExports } from "../../../workshop/test-runner/suite/load-project.ts"
+import { fieldOf } from "../../../workshop/test-runner/suite/field-of.ts"
 import { formatLog } from "../format.ts"
 import { intercept } from "../intercept.ts"
 import * as shapes from "../shapes.ts"

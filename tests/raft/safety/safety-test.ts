@@ -10,9 +10,15 @@ import * as z from "zod"
 import { test, TestFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
 import { safetyTests, type SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
-import type { CallTrace } from "../../../workshop/suite/protocol.ts"
-import { beginExample, currentRun, exampleToRepeat, setCurrentRun, type Run } from "../../../workshop/suite/runs.ts"
-import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
+import type { CallTrace } from "../../../workshop/test-runner/suite/protocol.ts"
+import {
+  beginExample,
+  currentRun,
+  exampleToRepeat,
+  setCurrentRun,
+  type Run,
+} from "../../../workshop/test-runner/suite/runs.ts"
+import { isInOneCall, runWithin } from "../../../workshop/test-runner/suite/time-limit.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
 /** The lines that describe a run in a failure message. Each is a function, so that it is formatted only if needed. */

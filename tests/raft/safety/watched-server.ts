@@ -16,7 +16,7 @@ import type {
 } from "../../../projects/03-planning/contract.ts"
 import type { Project } from "../../../projects/05-log-replication/contract.ts"
 import { trimToBase } from "../../../projects/11-the-rest-of-raft/given/trim-to-base.ts"
-import { loadedExports } from "../../../workshop/suite/load-project.ts"
+import { loadedExports } from "../../../workshop/test-runner/suite/load-project.ts"
 import type { Stepper } from "../any-step.ts"
 import { leader, restarted } from "../build.ts"
 import { addServer, recordChange, recorded } from "../recording.ts"

@@ -1,6 +1,6 @@
 /** The data that the editor's page was built with. */
 import type { Location } from "../../lib/location.ts"
-import { pageData } from "../../web/page/common.ts"
+import { pageData } from "../../pages/shared/page/common.ts"
 import type { EditorData, Heading } from "../build/editor-files.ts"
 
 export const data = pageData as EditorData

@@ -2,8 +2,8 @@
 import { folder, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import { newScene, raftForStudent } from "../../raft/scenes/scene.ts"
-import { messageOf } from "../../web/page/common.ts"
-import type { EditorForFrames } from "../../web/page/editor-frame.ts"
+import { messageOf } from "../../pages/shared/page/common.ts"
+import type { EditorForFrames } from "../../pages/shared/page/editor-frame.ts"
 import type { Command } from "../commands.ts"
 import { editorStage, isEditable, stageAfter, stageOfFile } from "../projects.ts"
 import type { Experiment, Texts } from "../protocol.ts"
@@ -230,7 +230,7 @@ export class EditorSession {
     }
   }
 
-  /** What the lab and the game need from the editor: see `web/page/editor-frame.ts`. */
+  /** What the lab and the game need from the editor: see `pages/shared/page/editor-frame.ts`. */
   async answer(request: unknown): ReturnType<EditorForFrames["answer"]> {
     try {
       return { response: await this.#pages.run({ kind: "page", request, test: this.state.lab.test }) }

@@ -1,5 +1,5 @@
 /** Gives tasks to a web worker (`worker/worker.ts`), and replaces the worker if it has to be stopped. */
-import { SilenceAlarm } from "../../host/browser/silence-alarm.ts"
+import { SilenceAlarm } from "../../test-runner/process/browser/silence-alarm.ts"
 import type { Progress, Task, TaskResults, WorkerReport, WorkerRequest } from "../protocol.ts"
 import { data } from "./data.ts"
 import type { Work } from "./work.ts"

@@ -1,8 +1,8 @@
 /** Runs the open project's tests whenever the student pauses, and keeps what is known about the latest run. */
 import type { Stage } from "../../course/stages.ts"
 import { formatLocation } from "../../lib/location.ts"
-import type { TypeProblem } from "../../run/type-problems.ts"
-import { messageOf } from "../../web/page/common.ts"
+import type { TypeProblem } from "../../test-runner/compile/type-problems.ts"
+import { messageOf } from "../../pages/shared/page/common.ts"
 import { isEditable, stageOfFile } from "../projects.ts"
 import type { ShownFailure, Verdict } from "../protocol.ts"
 import { TaskRunner } from "./task-runner.ts"

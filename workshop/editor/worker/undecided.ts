@@ -2,7 +2,7 @@
  * The fuzzer, the simulator and the lab take any error in a step for a bug. But a loop that only the clock has stopped
  * may be correct code on a slow device, so their result must not be shown.
  */
-import { takeStopByClock } from "../../host/browser/loop-guards.ts"
+import { takeStopByClock } from "../../lib/host/browser/loop-guards.ts"
 import { formatLocation } from "../../lib/location.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { studentFrameOf } from "../../raft/loader/evaluate.ts"

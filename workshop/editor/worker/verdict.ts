@@ -1,18 +1,25 @@
 /** Turns a run of the tests into the data that the page shows. The terminal's own functions make every choice. */
-import type { Spoilers } from "../../commands/learn/spoilers.ts"
-import { describeFunctionsRun } from "../../commands/results/functions-run.ts"
-import { inGroups } from "../../commands/results/list.ts"
-import { formatSummary, hasRunForLab, suspectProject } from "../../commands/results/report.ts"
-import type { RunRecord } from "../../commands/results/run-record.ts"
-import { describeSharedState, firstFailure } from "../../commands/results/summary.ts"
+import type { Spoilers } from "../../cli/commands/learn/spoilers.ts"
+import { describeFunctionsRun } from "../../cli/report/functions-run.ts"
+import { inGroups } from "../../cli/report/list.ts"
+import { formatSummary, hasRunForLab, suspectProject } from "../../cli/report/report.ts"
+import type { RunRecord } from "../../test-runner/run-record.ts"
+import { describeSharedState, firstFailure } from "../../cli/report/summary.ts"
 import { hintsFor } from "../../course/page-order.ts"
 import { groupOf, isOptional } from "../../course/required.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
 import { prefer } from "../../lib/prefer.ts"
-import { locationToFix } from "../../run/diagnosis/location-to-fix.ts"
-import { brokenRules, doesNotLoad, isSkipped, isWrong, passes, type TestOutcome } from "../../run/outcome.ts"
-import { isDone } from "../../run/progress.ts"
-import { isUndecided, type TestInfo } from "../../suite/protocol.ts"
+import { locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
+import {
+  brokenRules,
+  doesNotLoad,
+  isSkipped,
+  isWrong,
+  passes,
+  type TestOutcome,
+} from "../../test-runner/run/outcome.ts"
+import { isDone } from "../../test-runner/progress/progress.ts"
+import { isUndecided, type TestInfo } from "../../test-runner/suite/protocol.ts"
 import { editorStages } from "../projects.ts"
 import type { Experiment, ShownFailure, ShownRule, TestStatus, Verdict } from "../protocol.ts"
 

@@ -1,10 +1,10 @@
 /** Runs a project's tests after each change, as `workshop test --watch` does, and reports what to show. */
-import { Spoilers } from "../../commands/learn/spoilers.ts"
-import { RunRecord } from "../../commands/results/run-record.ts"
-import { describeWhoseCode } from "../../commands/results/whose-code.ts"
+import { Spoilers } from "../../cli/commands/learn/spoilers.ts"
+import { RunRecord } from "../../test-runner/run-record.ts"
+import { describeWhoseCode } from "../../cli/report/whose-code.ts"
 import { parseStage, type Stage } from "../../course/stages.ts"
-import { fullEffort } from "../../run/effort.ts"
-import { TestSession, type TestSelection } from "../../run/test-session.ts"
+import { fullEffort } from "../../test-runner/effort.ts"
+import { TestSession, type TestSelection } from "../../test-runner/test-session.ts"
 import type { Verdict } from "../protocol.ts"
 import { verdictOf } from "./verdict.ts"
 

@@ -3,9 +3,9 @@
  * page starts several, so that a long search does not hold up the tests.
  */
 import * as z from "zod"
-import { startCompiler } from "../../host/browser/compilers.ts"
-import { forgetStoppedLoop } from "../../host/browser/loop-guards.ts"
-import { providePackage } from "../../host/browser/runtime.ts"
+import { startCompiler } from "../../test-runner/compile/browser/compilers.ts"
+import { forgetStoppedLoop } from "../../lib/host/browser/loop-guards.ts"
+import { providePackage } from "../../lib/host/browser/runtime.ts"
 import { createQueue } from "../../lib/concurrency.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"

@@ -1,6 +1,6 @@
 /** Keeps the worker's files like those of a clone: the course as it is shipped, with the student's changes on top. */
 import { readSkeletons } from "../../course/skeletons.ts"
-import { memory } from "../../host/browser/files.ts"
+import { memory } from "../../lib/host/browser/files.ts"
 import { root } from "../../lib/root.ts"
 import type { Texts } from "../protocol.ts"
 

@@ -4,8 +4,8 @@
  */
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { referenceSource } from "../../run/code-source.ts"
-import { raftMutants } from "../../run/load-mutants.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
+import { raftMutants } from "../../test-runner/bundle/load-mutants.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
 import { ticketNames } from "../../raft/loader/ticket.ts"

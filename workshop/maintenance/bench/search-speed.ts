@@ -1,6 +1,6 @@
 /** The benchmarks of project 8's fuzzer and model checker. */
-import { referenceSource } from "../../run/code-source.ts"
-import { raftMutants } from "../../run/load-mutants.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
+import { raftMutants } from "../../test-runner/bundle/load-mutants.ts"
 import { loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
 import { median, printMeasurements, timed } from "./statistics.ts"
 

@@ -4,8 +4,8 @@ import { diff3Merge } from "node-diff3"
 import { format, resolveConfig } from "prettier"
 import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"
-import { describeBrokenCode } from "../../verify/broken-code.ts"
-import { stubImport } from "../../verify/required-work.ts"
+import { describeBrokenCode } from "../../teach/verify/broken-code.ts"
+import { stubImport } from "../../teach/verify/required-work.ts"
 import { applyRenames, findRenames } from "./renames.ts"
 
 /** Three versions of a file. */

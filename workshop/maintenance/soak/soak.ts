@@ -7,7 +7,7 @@ import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green, red } from "../../lib/text/style.ts"
 import { planFaults, runSoak, serverCountFor } from "./run-soak.ts"
-import { integer } from "../../commands/options.ts"
+import { integer } from "../../cli/options.ts"
 
 const help = `
 Servers are killed, paused and isolated, their disks fail, their files are lost, members are removed and added, and more. Clients send

@@ -4,15 +4,15 @@
  */
 import { openProgram } from "#host/processes"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
-import { isStarted, wasDone } from "../../run/progress.ts"
-import { type CodeSource, referenceSource } from "../../run/code-source.ts"
+import { isStarted, wasDone } from "../../test-runner/progress/progress.ts"
+import { type CodeSource, referenceSource } from "../../test-runner/compile/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { formatProjects, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
-import { describeUnwritten, type Fallback } from "../../run/compile/fallbacks.ts"
-import { requireOwnCode } from "../../run/own-code.ts"
+import { describeUnwritten, type Fallback } from "../../test-runner/compile/fallbacks.ts"
+import { requireOwnCode } from "../../test-runner/progress/own-code.ts"
 import { watchForUnwritten, withFrozenInput, withLocations, mixRafts } from "../loader/wrap-raft.ts"
 import { isEdgeCaseSeed, edgeCaseCluster } from "../loader/edge-case-clusters.ts"
 import { fallbacksFor, loadRaft, raftFromBundle } from "../loader/loader.ts"
@@ -61,7 +61,7 @@ export interface ChosenRaft {
   readonly confirmResult: () => void
 }
 
-/** @throws UnfinishedWork if a verdict on this Raft would not be about the student's code: see `run/own-code.ts` */
+/** @throws UnfinishedWork if a verdict on this Raft would not be about the student's code: see `test-runner/progress/own-code.ts` */
 export async function chooseRaft(choice: RaftOptions): Promise<ChosenRaft> {
   const chosen = await load(choice)
   const { raft, unwritten } = watchForUnwritten(chosen.raft)

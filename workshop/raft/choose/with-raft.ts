@@ -2,16 +2,16 @@
  * The common start of the commands that test a Raft, such as `search` and `simulate`: load the Raft and the tools, and
  * print which were chosen.
  */
-import type { CodeSource } from "../../run/code-source.ts"
+import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type RaftOptions, type ChosenRaft } from "./choose.ts"
-import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
-import { requireOwnCode } from "../../run/own-code.ts"
-import { UnfinishedWork } from "../../run/progress.ts"
+import { describeUnwritten, formatReplacedWork } from "../../test-runner/compile/fallbacks.ts"
+import { requireOwnCode } from "../../test-runner/progress/own-code.ts"
+import { UnfinishedWork } from "../../test-runner/progress/progress.ts"
 import { fallbacksFor } from "../loader/loader.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 

@@ -5,9 +5,9 @@
 import { kit } from "../../course/sealed/kit-info.ts"
 import { stages, fullStage, raftStages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { referenceSource } from "../../run/code-source.ts"
-import { mutantsOfExports } from "../../run/load-mutants.ts"
-import type { Bug, Variant } from "../../suite/mutants.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
+import { mutantsOfExports } from "../../test-runner/bundle/load-mutants.ts"
+import type { Bug, Variant } from "../../test-runner/suite/mutants.ts"
 import { bundleEntryText, mutantText } from "./loader.ts"
 import { parseRaftName } from "./raft-name.ts"
 

@@ -4,11 +4,16 @@
  */
 import { importedStages } from "../../course/project-files.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
-import { findSubject, codeSourceForTool, referenceSource, type CodeSource } from "../../run/code-source.ts"
+import {
+  findSubject,
+  codeSourceForTool,
+  referenceSource,
+  type CodeSource,
+} from "../../test-runner/compile/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
-import { isStarted, NothingWritten, UnfinishedWork } from "../../run/progress.ts"
-import { bundleServer } from "../../run/bundle.ts"
-import { codeSourceOf } from "../../run/load-mutants.ts"
+import { isStarted, NothingWritten, UnfinishedWork } from "../../test-runner/progress/progress.ts"
+import { bundleServer } from "../../test-runner/bundle/bundle.ts"
+import { codeSourceOf } from "../../test-runner/bundle/load-mutants.ts"
 import { findBug } from "./changed-rafts.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 

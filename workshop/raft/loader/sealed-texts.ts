@@ -6,10 +6,10 @@ import { solutionFile } from "../../course/sealed/solutions.ts"
 import { folder, type Stage } from "../../course/stages.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { minified } from "../../run/bundle.ts"
-import type { CodeSource } from "../../run/code-source.ts"
-import { bundleDefaults } from "../../run/compile/compile.ts"
-import { codeSourceOf, mutantName, type Mutants } from "../../run/load-mutants.ts"
+import { minified } from "../../test-runner/bundle/bundle.ts"
+import type { CodeSource } from "../../test-runner/compile/code-source.ts"
+import { bundleDefaults } from "../../test-runner/compile/compile.ts"
+import { codeSourceOf, mutantName, type Mutants } from "../../test-runner/bundle/load-mutants.ts"
 import { bundleEntryText, entryFor, type EntryName } from "./loader.ts"
 
 /** Minifies each file separately, since any of its exports can be the fallback for a student's unwritten one. */
@@ -29,7 +29,7 @@ export async function bundleMinified(source: CodeSource, entry: EntryName): Prom
   return await transform(text, { ...minified, format: "cjs", target: bundleDefaults.target })
 }
 
-/** Returns a Raft for each of a project's mutants, and their list, as `run/load-mutants.ts` reads them. */
+/** Returns a Raft for each of a project's mutants, and their list, as `test-runner/bundle/load-mutants.ts` reads them. */
 export async function mutantTexts(stage: Stage, { bugs, variants }: Mutants): Promise<Texts> {
   const texts: Record<string, string> = {}
   for (const mutant of [...bugs, ...variants]) {

@@ -3,7 +3,7 @@
  * input, and add source locations to exceptions.
  */
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
-import { deepFreeze, isMutation } from "../../suite/freeze.ts"
+import { deepFreeze, isMutation } from "../../test-runner/suite/freeze.ts"
 import { studentFrameOf } from "./evaluate.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 import { formatLocation } from "../../lib/location.ts"

@@ -1,7 +1,7 @@
 /** Checks the type of what a student's `step` returns, before the lab tries to judge it or to draw it. */
 import type * as z from "zod"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
-import { typeMismatchFailure } from "../../suite/type-mismatches.ts"
+import { typeMismatchFailure } from "../../test-runner/suite/type-mismatches.ts"
 import type { ResultShapes } from "../loader/rule-checker.ts"
 import { hasProject11 } from "./reads.ts"
 import { InvalidResult } from "./replayer.ts"

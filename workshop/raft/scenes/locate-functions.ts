@@ -1,8 +1,8 @@
 /** Finds the student's functions in their files, so that the lab can say where a step was decided. */
 import { logStage, replicationStage, electionStage, raftStages, fullStage, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
-import type { CodeSource } from "../../run/code-source.ts"
-import { StudentCode, type Line } from "../../run/diagnosis/student-code.ts"
+import type { CodeSource } from "../../test-runner/compile/code-source.ts"
+import { StudentCode, type Line } from "../../test-runner/diagnosis/student-code.ts"
 import { stepName, tableName, tables } from "./function-tables.ts"
 
 export interface LocatedFunction extends Location {

@@ -1,7 +1,7 @@
 /** The search behind the lab's button "Search again". It is a shorter version of `workshop search`. */
 import type { Project as Testing, Raft } from "../../../projects/08-testing/contract.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { runWithin } from "../../suite/time-limit.ts"
+import { runWithin } from "../../test-runner/suite/time-limit.ts"
 import { formatActions } from "./notation.ts"
 import { inLabNotation, isDeterministic } from "./saved-scenes.ts"
 

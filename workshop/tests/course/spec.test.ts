@@ -6,8 +6,8 @@ import { splitRequired, formatProgress } from "../../course/required.ts"
 import { parseHints, parseRules, readSpec } from "../../course/spec.ts"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { exportsDeclaredBy, rulesOf } from "../../run/compile/declared-exports.ts"
-import { ruleProblems } from "../../verify/judge.ts"
+import { exportsDeclaredBy, rulesOf } from "../../test-runner/compile/declared-exports.ts"
+import { ruleProblems } from "../../teach/verify/judge.ts"
 import { makeResults, makeRule } from "../helpers/outcomes.ts"
 
 describe("specs", () => {

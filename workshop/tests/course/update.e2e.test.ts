@@ -6,14 +6,14 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "n
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { releaseSolutions } from "../../classroom/kit/make.ts"
+import { releaseSolutions } from "../../teach/kit/make.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
 import { parseStages } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { recordSkeletons } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
-import { addLanguageSupport } from "../../run/language.ts"
+import { addLanguageSupport } from "../../test-runner/progress/language.ts"
 import { SharedClone, Repository } from "../helpers/clone.ts"
 import { wordsOf } from "../docs/shell.ts"
 
@@ -140,7 +140,7 @@ async function publishCorrections(): Promise<void> {
     appendFileSync(join(instructor.path, "projects", path), "// corrected\n")
   }
   appendFileSync(join(instructor.path, "workshop/languages/python/main.py"), "# corrected\n")
-  appendFileSync(join(instructor.path, "workshop/classroom/kit/files/README.md.in"), "corrected\n")
+  appendFileSync(join(instructor.path, "workshop/teach/kit/files/README.md.in"), "corrected\n")
   rmSync(join(instructor.path, "docs/scenes/matching.json"))
   appendFileSync(join(instructor.path, "projects/06-consensus/service.ts"), "// corrected\n")
   instructor.solve("07-leader-election")

@@ -1,7 +1,7 @@
 /** `npm run examples` brings the output in the documents up to date. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { parseDocument, type Document } from "../../book/markdown.ts"
+import { parseDocument, type Document } from "../../pages/book/markdown.ts"
 import { root } from "../../lib/root.ts"
 import { normalizeOutput, patternOf, type Example } from "./examples.ts"
 

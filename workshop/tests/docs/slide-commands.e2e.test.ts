@@ -5,8 +5,8 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { parseDocument } from "../../book/markdown.ts"
-import { deckNames } from "../../classroom/slides/build.tsx"
+import { parseDocument } from "../../pages/book/markdown.ts"
+import { deckNames } from "../../teach/slides/build.tsx"
 import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/root.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
@@ -139,7 +139,7 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
     "npx quint run docs/tla/TrafficLight", // tla.e2e.test.ts
-    "npx workshop run --subject reference workshop/course/tla/crossing.ts", // examples.e2e.test.ts, on the TLA+ page
+    "npx workshop run --subject reference docs/tla/crossing.ts", // examples.e2e.test.ts, on the TLA+ page
     "npx workshop together ", // branches.e2e.test.ts
     "npx workshop lab --cluster ", // lab/page.e2e.test.ts
   ]

@@ -3,8 +3,8 @@ import { routeFile, stagesOnRoute, type Route } from "../../course/routes.ts"
 import { parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
-import { applyEdits } from "../../suite/mutants.ts"
-import { changesInDiff, experimentsDiff } from "../../verify/changes.ts"
+import { applyEdits } from "../../test-runner/suite/mutants.ts"
+import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
 import type { Repository } from "../helpers/clone.ts"
 
 /** The student has finished projects 3 to 7, with this planted bug. */

@@ -8,12 +8,12 @@ import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import type { TestStatus, Texts, Verdict, WorkerRequest } from "../../editor/protocol.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { subjectFromFiles } from "../../run/code-source.ts"
-import { formatLocationToFix, locationToFix } from "../../run/diagnosis/location-to-fix.ts"
-import { fullEffort } from "../../run/effort.ts"
-import { brokenRules, doesNotLoad, isWrong, passes, type TestOutcome } from "../../run/outcome.ts"
-import { TestSession } from "../../run/test-session.ts"
-import { detailsOf } from "../../suite/protocol.ts"
+import { subjectFromFiles } from "../../test-runner/compile/code-source.ts"
+import { formatLocationToFix, locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
+import { fullEffort } from "../../test-runner/effort.ts"
+import { brokenRules, doesNotLoad, isWrong, passes, type TestOutcome } from "../../test-runner/run/outcome.ts"
+import { TestSession } from "../../test-runner/test-session.ts"
+import { detailsOf } from "../../test-runner/suite/protocol.ts"
 
 /** What a student learns from a run. */
 interface ComparedVerdict {

@@ -6,8 +6,8 @@ import { isEditable } from "../../editor/projects.ts"
 import type { Texts } from "../../editor/protocol.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { applyEdits, type Bug } from "../../suite/mutants.ts"
-import { changesInDiff, experimentsDiff } from "../../verify/changes.ts"
+import { applyEdits, type Bug } from "../../test-runner/suite/mutants.ts"
+import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
 
 /** A project's reference solution as a student's work, perhaps with a planted bug or a variant. */
 export function solved(stage: Stage, { edits }: Pick<Bug, "edits"> = { edits: [] }): Texts {

@@ -9,8 +9,8 @@ import type * as Listening from "../../../projects/10-the-system/given/listener.
 import { encode } from "../../../solutions/01-kv-server/optional/resp.ts"
 import { freePort } from "../../lib/ports.ts"
 import { evaluate } from "../../raft/loader/evaluate.ts"
-import { bundleText } from "../../run/bundle.ts"
-import { referenceSource } from "../../run/code-source.ts"
+import { bundleText } from "../../test-runner/bundle/bundle.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
 
 /**
  * Returns `Connections` whose attempts to connect hang until the test calls `accept`. This imitates a machine that is

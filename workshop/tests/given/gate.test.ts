@@ -13,8 +13,8 @@ import type { ClusterId } from "../../../projects/11-the-rest-of-raft/given/inte
 import { replaceIdsWithNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
 import { extendedConsoleCommands } from "../../../projects/11-the-rest-of-raft/given/internal/server/console.ts"
 import { parseStage } from "../../course/stages.ts"
-import { bundleProject } from "../../run/bundle.ts"
-import { referenceSource } from "../../run/code-source.ts"
+import { bundleProject } from "../../test-runner/bundle/bundle.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { GateSimulation } from "./gate-simulation.ts"
 
 let code: Project

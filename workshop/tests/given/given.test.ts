@@ -25,8 +25,8 @@ import { apply, emptyState } from "../../../solutions/01-kv-server/kv.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { freePort } from "../../lib/ports.ts"
 import { parseStage } from "../../course/stages.ts"
-import { bundleProject } from "../../run/bundle.ts"
-import { referenceSource } from "../../run/code-source.ts"
+import { bundleProject } from "../../test-runner/bundle/bundle.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
 
 test.each(["trigger", "rules"])("compose refuses a feature with the field %s, which it would ignore", (field) => {
   const feature = { name: "voting", handlers: {}, [field]: {} }

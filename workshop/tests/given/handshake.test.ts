@@ -11,8 +11,8 @@ import type { Project as System } from "../../../projects/10-the-system/contract
 import { freePort } from "../../lib/ports.ts"
 import { parseStage } from "../../course/stages.ts"
 import { send } from "../../raft/cluster/status.ts"
-import { bundleProject } from "../../run/bundle.ts"
-import { referenceSource } from "../../run/code-source.ts"
+import { bundleProject } from "../../test-runner/bundle/bundle.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
 
 async function load(project: string): Promise<unknown> {
   const { module } = await bundleProject(parseStage(project), referenceSource, makeTempFolder(`handshake-${project}`))

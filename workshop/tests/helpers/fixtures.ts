@@ -1,9 +1,9 @@
 /** A quick grader for tests, and a way to skip tests if a program that they need is missing. */
 import { spawnSync } from "node:child_process"
 import { onTestFinished } from "vitest"
-import { nothingPrivate } from "../../classroom/grade/settings/private.ts"
-import { SubmissionGrader, type GraderOptions } from "../../classroom/grade/run/submission-grader.ts"
-import type { TestInfo } from "../../suite/protocol.ts"
+import { nothingPrivate } from "../../teach/grade/settings/private.ts"
+import { SubmissionGrader, type GraderOptions } from "../../teach/grade/run/submission-grader.ts"
+import type { TestInfo } from "../../test-runner/suite/protocol.ts"
 
 export const graderOptions: GraderOptions = {
   on: "mine",

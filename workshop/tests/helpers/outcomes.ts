@@ -1,5 +1,5 @@
 /** Made-up test results and rules. */
-import { defaultTestOptions, type Failure } from "../../suite/protocol.ts"
+import { defaultTestOptions, type Failure } from "../../test-runner/suite/protocol.ts"
 
 interface PartialResult {
   readonly id: string

@@ -6,7 +6,7 @@ import { delimiter, dirname } from "node:path"
 import { makeTempFolder } from "#host/temp-folders"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { bundleSuite } from "../../run/bundle-suite.ts"
+import { bundleSuite } from "../../test-runner/bundle/bundle-suite.ts"
 
 export async function setup(): Promise<void> {
   setGitIdentity()

@@ -1,7 +1,7 @@
 /** Shows how far the student has got with a project's tests, and what to do next. */
 import { planningStage, replicationStage, titleOf } from "../../../course/stages.ts"
 import { formatLocation } from "../../../lib/location.ts"
-import { Prose } from "../../../web/prose.tsx"
+import { Prose } from "../../../pages/shared/prose.tsx"
 import { stageAfter } from "../../projects.ts"
 import type { Experiment, ShownFailure, Verdict } from "../../protocol.ts"
 import { sectionAt } from "../data.ts"

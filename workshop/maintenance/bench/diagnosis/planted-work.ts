@@ -2,8 +2,8 @@
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { readFiles, typeScriptFilesIn } from "../../../lib/files.ts"
-import { subjectFromFiles, type Subject } from "../../../run/code-source.ts"
-import { applyEdits, type Bug, type Edit } from "../../../suite/mutants.ts"
+import { subjectFromFiles, type Subject } from "../../../test-runner/compile/code-source.ts"
+import { applyEdits, type Bug, type Edit } from "../../../test-runner/suite/mutants.ts"
 import type { Line, Sources } from "./functions.ts"
 
 export interface PlantedWork {

@@ -1,6 +1,6 @@
 /** Loads what is needed to run a nemesis against one of project 9's tickets (its bug reports). */
 import { memoize } from "../../../lib/memoize.ts"
-import { referenceSource } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { raftText } from "../../loader/changed-rafts.ts"
 import { loadHunting, loadRaft, loadTickets, raftFromBundle } from "../../loader/loader.ts"
 import type { TicketName } from "../../loader/ticket.ts"

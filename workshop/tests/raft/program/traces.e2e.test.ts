@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { root } from "../../../lib/root.ts"
 import { loadTesting } from "../../../raft/loader/loader.ts"
 import { openProgram } from "../../../raft/program/index.ts"
-import { referenceSource } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
 import { expectSameInLab, inAdapter, inRaft, pythonAdapter, runWithProgram, type Edit } from "./adapters.ts"
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest"
 import { findBug } from "../../../raft/loader/changed-rafts.ts"
 import { loadMutantRaft, loadRaft, loadSimulation, loadTesting } from "../../../raft/loader/loader.ts"
 import { onRecentEntries } from "../../../raft/simulation/recent.ts"
-import { referenceSource } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import type { Property } from "../../../../projects/08-testing/contract.ts"
 
 const { search, properties } = await loadTesting(referenceSource)

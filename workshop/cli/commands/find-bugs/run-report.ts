@@ -1,0 +1,61 @@
+/** How `simulate` prints one run: its timeline, its statistics and its verdict. */
+import { writeFile } from "#host/files"
+import type { Statistics } from "../../../../projects/09-simulation/contract.ts"
+import { formatHunt, huntLegend } from "../../../raft/simulation/hunt/hunt-timeline.ts"
+import { formatTimeline } from "../../../raft/simulation/simulation-timeline.ts"
+import { legend } from "../../../raft/simulation/table.ts"
+import { parseEvent, type SimulationVerdict } from "../../../raft/simulation/runs.ts"
+import { print } from "../../../lib/text/output.ts"
+import { count, dim, green, icon, red, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
+import { printWarning } from "./effort.ts"
+
+const timelineRows = 30
+const maxListedElections = 8
+const labelWidth = 14
+
+export const notJudged =
+  "That may be a bug, or the simulator's timers may not suit this Raft, so it does not count as a failure."
+
+export function printRun(verdict: SimulationVerdict, trace: string | undefined): void {
+  const { result, hunted } = verdict
+  const { lines, hash } = verdict.trace()
+  if (trace !== undefined) writeFile(trace, lines.map((line) => `${line}\n`).join(""))
+
+  print(dim(wrap(hunted ? huntLegend : legend, 0)))
+  const timeline = hunted ? formatHunt(hunted, timelineRows) : formatTimeline(lines.map(parseEvent))
+  print(wrapForTerminal(timeline) + "\n")
+
+  print(formatStatistics(result.statistics, hash))
+  if (trace !== undefined) print(`${dim("trace".padEnd(labelWidth))}${trace}: the hash is the SHA-256 of this file`)
+}
+
+export function printVerdict({ problems: wrong, slow, notLive }: SimulationVerdict): void {
+  const [failure, ...details] = wrong
+  if (failure === undefined) {
+    const live =
+      notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
+    print(`\n${icon.pass} ${green(slow === null ? live : "Safe and linearizable.")}`)
+  } else {
+    print(`\n${icon.fail} ${red(failure)}`)
+    for (const detail of details) print(`  ${wrap(detail, 2)}`)
+  }
+
+  if (slow !== null) printWarning(`${slow} ${notJudged}`)
+}
+
+function formatStatistics(statistics: Statistics, hash: string): string {
+  const { steps, messages, elections, unavailable, commits, messagesPerCommit, operations } = statistics
+  const ms = (time: number) => `${time.toFixed(0)} ms`
+  const ellipsis = elections.length > maxListedElections ? ", …" : ""
+  const listed = elections.slice(0, maxListedElections).map(ms).join(", ") + ellipsis
+
+  const facts: readonly (readonly [string, string])[] = [
+    ["steps", `${steps}; ${messages.sent} messages sent, ${messages.lost} lost`],
+    ["leader found", elections.length === 0 ? "never" : `${count(elections.length, "time")}, after ${listed}`],
+    ["unavailable", `${ms(unavailable)} without a leader`],
+    ["commits", `${commits}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages per commit`],
+    ["clients", `${operations.answered} requests answered, ${operations.gaveUp} abandoned`],
+    ["hash", hash],
+  ]
+  return facts.map(([name, what]) => dim(name.padEnd(labelWidth)) + wrap(what, labelWidth)).join("\n")
+}

@@ -1,0 +1,281 @@
+/**
+ * The command `workshop simulate`, which runs a Raft in project 9's simulator. A run is either long, with faults at
+ * random, or a hunt: a short run in which a nemesis chooses the faults.
+ */
+import type { Raft, SearchOptions, Violation } from "../../../../projects/08-testing/contract.ts"
+import { loadHunting, loadSimulation, loadTesting } from "../../../raft/loader/loader.ts"
+import type { TestingWithInvariants } from "../../../raft/loader/with-invariants.ts"
+import { withClusterForSeed, type RaftOptions, type ChosenRaft } from "../../../raft/choose/choose.ts"
+import { referenceSource, type CodeSource } from "../../../test-runner/compile/code-source.ts"
+import { withRaft, type ToolChoice } from "../../../raft/choose/with-raft.ts"
+import { withRegularSnapshots } from "../../../raft/program/more-actions.ts"
+import {
+  formatPlan,
+  longRunEvery,
+  planRun,
+  usualServers,
+  type SimulationRequest,
+} from "../../../raft/simulation/plan.ts"
+import {
+  isAboutProgress,
+  judgeRun,
+  trySeeds,
+  type SimulationSetup,
+  type SeedSearchResult,
+  type SimulationVerdict,
+} from "../../../raft/simulation/runs.ts"
+import { onRecentEntries } from "../../../raft/simulation/recent.ts"
+import { requireWritable } from "../../../lib/files.ts"
+import { simulationStage } from "../../../course/stages.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { print, progressLine } from "../../../lib/text/output.ts"
+import { searchForScene } from "./counterexample.ts"
+import { notJudged, printRun, printVerdict } from "./run-report.ts"
+import { printHuntTrace } from "./print-trace.ts"
+import { bold, clip, count, cyan, dim, red, wrap } from "../../../lib/text/style.ts"
+import {
+  announceEdgeCases,
+  type Effort,
+  effortFor,
+  printBrokenInvariant,
+  printCoverage,
+  printNothingFound,
+  printStoppedEarly,
+  printWarning,
+} from "./effort.ts"
+import { isUnwritten } from "../../../course/unwritten.ts"
+
+interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest {
+  readonly seed: number
+  readonly trace: string | undefined
+  readonly untilFailure?: boolean
+  readonly seeds: number | undefined
+}
+
+const defaultSeeds = 1_000
+
+/**
+ * If the hunts find nothing, more follow in edge-case clusters (see `announceEdgeCases`): one there for this many
+ * ordinary hunts.
+ */
+const huntsPerEdgeCase = 3
+
+const loadTool = (source: CodeSource, { raft }: ChosenRaft) => loadSimulation(source, raft)
+
+interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
+  readonly testing: TestingWithInvariants
+  readonly areReference: boolean
+}
+
+/**
+ * `workshop simulate`: runs one deterministic simulation with fault injection, or several until one fails. True if none
+ * fails.
+ */
+export async function simulate(given: SimulateOptions): Promise<boolean> {
+  const options = resolveOptions(given)
+  const choice = { ...options, servers: options.servers ?? usualServers }
+
+  return withRaft(formatHeading(options), simulationStage, choice, loadTool, async (chosen, simulation, source) => {
+    const testing = await loadTesting(referenceSource, chosen.program?.invariants)
+    const hunting = await loadHunting(chosen.raft)
+    if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
+    return simulateWith(options, chosen, { simulation, hunting, testing, areReference: source === referenceSource })
+  })
+}
+
+/**
+ * Makes the runs and prints their result. Returns true if none failed.
+ * @param usualCount  given only for the follow-up runs in edge-case clusters: how many ordinary runs came before them
+ */
+function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, usualCount?: number): boolean {
+  const { seed, untilFailure } = options
+  const effort = effortFor(options, options.seeds, defaultSeeds)
+  const started = performance.now()
+  const tried = runSeeds(options, chosen, tools, effort)
+  chosen.confirmResult()
+
+  const { found, last, slow } = tried
+  if (found) requireWrittenTools(found)
+  if (!untilFailure || found) {
+    if (untilFailure) print(`${red(bold("Found"))} with seed ${last.seed}, after ${formatEffort(tried, started)}.\n`)
+    reportLastRun(tried, options, chosen, tools)
+    return found === null
+  }
+
+  const runs = tried.hunts + tried.longRuns
+  printNothingFound(`${formatEffort(tried, started)}: no failures.`, { unit: "runs", count: usualCount ?? runs })
+  if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
+  printCoverage(chosen.program)
+
+  const seedsLeft = seed + effort.maxTries - 1 - last.seed
+  if (seedsLeft > 0) {
+    const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.repeatOptions}`
+    printStoppedEarly(`${command} --until-failure --seed ${last.seed + 1} --seeds ${seedsLeft}`)
+  }
+
+  const edgeCase = announceEdgeCases(chosen, seed, tried.hunts / huntsPerEdgeCase)
+  if (!edgeCase) return true
+  return simulateWith(
+    { ...options, faults: "nemesis", seed: edgeCase.seed, seeds: edgeCase.count },
+    chosen,
+    tools,
+    runs,
+  )
+}
+
+function reportLastRun(
+  { found, last }: SeedSearchResult,
+  options: SimulateOptions,
+  chosen: ChosenRaft,
+  tools: Tools,
+): void {
+  const subject = withClusterForSeed(chosen, last.plan.servers, last.seed)
+  if (subject.edgeCase !== undefined) printWarning(subject.edgeCase)
+  printRun(last, options.trace)
+  printVerdict(last)
+
+  const command = `npx workshop simulate ${formatPlan(last.plan)}${chosen.repeatOptions} --seed ${last.seed}`
+  print(`${dim("To reproduce:")} ${cyan(command)}`)
+
+  if (found) {
+    printCounterexample(found, tools.testing, subject, { ...options, servers: found.plan.servers })
+    return
+  }
+
+  if (last.result.history.length === 0) printWarning("No client sent a request: is the simulation too short?")
+  printCoverage(chosen.program)
+  if (chosen.program) printWarning("This was a single run. `search` finds many bugs that it misses.")
+}
+
+/** The properties that a run checks. */
+type PropertyChoice = Pick<SearchOptions, "properties">
+
+function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, effort: Effort): SeedSearchResult {
+  const { seed, untilFailure = false } = options
+  const { program } = chosen
+  const { testing } = tools
+  const line = progressLine()
+
+  let current = seed
+  /** The seed that first broke an invariant about a single step. It is run again if nothing worse is found. */
+  let invariantSeed: number | undefined
+  const onTime = (time: () => number) => line.show(() => `seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
+
+  function runSeed(next: number, watched: Raft, wanted: PropertyChoice, recent: PropertyChoice): SimulationVerdict {
+    current = next
+    line.show(() => `seed ${next}`)
+
+    const plan = planRun(options, next, untilFailure)
+    const { raft, edgeCase } = withClusterForSeed({ ...chosen, raft: watched }, plan.servers, next)
+    const setting = { ...tools, raft, isProgram: program !== undefined, isEdgeCase: edgeCase !== undefined, onTime }
+    const checksOnlyRecentEntries = tools.areReference && plan.faults !== "nemesis"
+    return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)
+  }
+
+  function searchFor(watched: Raft, wanted: PropertyChoice): SeedSearchResult {
+    const recent = { properties: onRecentEntries(wanted.properties ?? testing.properties) }
+    const run = (next: number) => runSeed(next, watched, wanted, recent)
+
+    const isSingleRun = !untilFailure || wanted.properties === testing.invariants
+    if (isSingleRun) return trySeeds(run, invariantSeed ?? seed, () => true)
+
+    const finalSeed = seed + effort.maxTries - 1
+    return trySeeds(run, seed, (last) => last === finalSeed || effort.isOver())
+  }
+
+  function onBrokenInvariant(violation: Violation): void {
+    invariantSeed ??= current
+    line.clear()
+    printBrokenInvariant(violation, current, program)
+  }
+
+  const raft = program ? withRegularSnapshots(chosen.raft) : chosen.raft
+  const tried = testing.searchSafetyThenInvariants(raft, searchFor, onBrokenInvariant)
+  line.clear()
+  return tried
+}
+
+/**
+ * Throws if the violation only says that project 8's `restart` is not written, which `confirmResult` cannot see. The
+ * violation keeps just the error's name and message, so the error is rebuilt from those.
+ */
+function requireWrittenTools({ result }: SimulationVerdict): void {
+  const [name, ...text] = result.violation?.what.split(": ") ?? []
+  const thrown = Object.assign(new Error(text.join(": ")), { name })
+  if (isUnwritten(thrown)) throw thrown
+}
+
+/** @throws UsageError */
+function resolveOptions(options: SimulateOptions): SimulateOptions {
+  const { trace, faults, seconds, servers, subject } = options
+  if (trace !== undefined) requireWritable("--trace", trace)
+  if (faults === "nemesis" && seconds !== undefined) {
+    throw new UsageError("--seconds cannot be used with --faults nemesis: a hunt ends when the cluster has recovered")
+  }
+
+  // If `--subject` names the servers one by one, as in `n1=mine,n2=reference`, the cluster's size must not vary from
+  // run to run.
+  const namesServers = subject?.includes("=") === true
+  return { ...options, servers: servers ?? (namesServers ? usualServers : undefined) }
+}
+
+const hasHunts = ({ faults, untilFailure }: SimulateOptions): boolean =>
+  faults === "nemesis" || (faults === undefined && untilFailure === true)
+
+function formatHeading(options: SimulateOptions): string {
+  const { servers, untilFailure, faults } = options
+  const plan = planRun(options, options.seed, false)
+  if (!hasHunts(options) && plan.faults !== "nemesis") {
+    return `Simulation · ${plan.servers} servers · ${plan.seconds} s · faults: ${plan.faults}`
+  }
+
+  const size = servers === undefined && untilFailure ? "3 to 7" : plan.servers
+  return `Simulation · ${size} servers · faults: ${faults ?? "nemesis and some"}`
+}
+
+function describeHunts({ faults }: SimulateOptions): string {
+  const hunt =
+    "In a hunt, the built-in nemesis watches and attacks for 3 s, on the reference simulator. Then the servers that are up must recover."
+  return faults === undefined
+    ? `${hunt} One seed in ${longRunEvery} is instead a long run with faults at random.`
+    : hunt
+}
+
+/** The options that were given, with a space before each. */
+function formatGivenOptions({ servers, seconds, faults }: SimulationRequest): string {
+  return Object.entries({ servers, seconds, faults })
+    .map(([name, value]) => (value === undefined ? "" : ` --${name} ${value}`))
+    .join("")
+}
+
+function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): string {
+  const runs: string[] = []
+  if (hunts > 0) runs.push(count(hunts, "hunt"))
+  if (longRuns > 0) runs.push(count(longRuns, hunts > 0 ? "long run" : "simulation"))
+
+  const seconds = (performance.now() - started) / 1000
+  return `${runs.join(" and ")} in ${seconds.toFixed(1)} s`
+}
+
+/**
+ * Prints a short counterexample for a failed run, if possible. A hunt is short enough to be shrunk to one. A long run
+ * is not, so the fuzzer is used to look for one.
+ */
+function printCounterexample(
+  { result, hunted }: SimulationVerdict,
+  testing: TestingWithInvariants,
+  chosen: ChosenRaft,
+  choice: RaftOptions,
+): void {
+  if (!result.violation) return
+
+  if (hunted) {
+    const isPrinted = printHuntTrace(testing, chosen, hunted, choice)
+    if (isPrinted) return
+  }
+  if (isAboutProgress(result.violation)) return // the fuzzer has no clock, so it cannot find a lack of progress
+
+  const scene = chosen.edgeCase === undefined ? searchForScene(testing, chosen, choice) : []
+  if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
+  scene.forEach(print)
+}

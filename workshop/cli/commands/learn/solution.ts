@@ -1,0 +1,75 @@
+/**
+ * The commands `workshop solution` and `workshop diff`, which reveal a reference solution after asking for
+ * confirmation.
+ */
+import { spawnSync } from "node:child_process"
+import { typeScriptFilesIn } from "../../../lib/files.ts"
+import { nonTypeScriptSourceOf, languageOf } from "../../../course/project-files.ts"
+import { kit } from "../../../course/sealed/kit-info.ts"
+import { folder, type Stage } from "../../../course/stages.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { root } from "../../../lib/root.ts"
+import { confirm, type Consent } from "../../../lib/text/ask.ts"
+import { bold, cyan, dim } from "../../../lib/text/style.ts"
+import { solutionIn } from "../../../test-runner/progress/language.ts"
+import { namedStage } from "../../../test-runner/progress/progress.ts"
+
+export async function solution(n: string, { yes }: Consent): Promise<boolean> {
+  const stage = namedStage(n)
+  requireReleased(stage)
+
+  const isConfirmed = await confirm(`Look at the reference solution for project ${n}? A hint may be enough.`, yes)
+  if (!isConfirmed) return false
+
+  const nonTypeScriptSource = nonTypeScriptSolution(stage)
+  const files =
+    nonTypeScriptSource === undefined ? typeScriptFilesIn(folder("solutions", stage)) : [nonTypeScriptSource]
+  process.stdout.write(
+    [
+      bold(`The reference solution for project ${n}`),
+      ...files.map((file) => `  ${cyan(file)}`),
+      dim("Yours may look different: any solution that passes the suite is correct."),
+    ].join("\n") + "\n",
+  )
+  return true
+}
+
+export async function diff(n: string, { yes }: Consent): Promise<boolean> {
+  const stage = namedStage(n)
+  requireReleased(stage)
+
+  const { mine, reference } = pathsToCompare(stage)
+
+  const isConfirmed = await confirm(`Compare your project ${n} with the reference solution? This reveals it.`, yes)
+  if (!isConfirmed) return false
+
+  const filter = "--diff-filter=d" // omits files that only the student has, such as the spec
+  const { error } = spawnSync("git", ["diff", "--no-index", filter, mine, reference], { cwd: root, stdio: "inherit" })
+  if (error) throw new UsageError(`cannot run git (${error.message}); compare ${mine} with ${reference} yourself`)
+  return true
+}
+
+/** The reference solution in the student's language, if that is not TypeScript. */
+function nonTypeScriptSolution(stage: Stage): string | undefined {
+  const language = languageOf(stage)
+  return language === undefined ? undefined : solutionIn(language, stage)
+}
+
+/** The paths to the student's code and the reference solution. */
+function pathsToCompare(stage: Stage): { readonly mine: string; readonly reference: string } {
+  return {
+    mine: nonTypeScriptSourceOf(stage) ?? folder("projects", stage),
+    reference: nonTypeScriptSolution(stage) ?? folder("solutions", stage),
+  }
+}
+
+/** Throws if the solution cannot be read. In a kit, solutions are readable only once they are released. */
+function requireReleased(stage: Stage): void {
+  if (!kit || kit.released.includes(stage.n)) return
+
+  const n = String(stage.n)
+  const alternatives = `A hint may be enough: npx workshop hint ${n}. Later projects can build on it: --on reference`
+  throw new UsageError(
+    `the reference solution to project ${n} is not released yet (npx workshop update gets new releases). ${alternatives}`,
+  )
+}

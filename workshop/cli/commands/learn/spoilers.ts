@@ -1,0 +1,91 @@
+/**
+ * Keeps `workshop test` from giving away an experiment. A spec has the student write a tempting version, and see it
+ * fail, before it states the rule. But as soon as they save that version, `--watch` would show a test that quotes it.
+ */
+import { exerciseIn, pagePathOf } from "../../../course/exercises.ts"
+import { lessonStepOf } from "../../../course/page-order.ts"
+import { readSpec, type Rule } from "../../../course/spec.ts"
+import type { Stage } from "../../../course/stages.ts"
+import { bold, icon } from "../../../lib/text/style.ts"
+import { brokenRules, type SuiteOutcome } from "../../../test-runner/run/outcome.ts"
+import { isExerciseDone, wasDone } from "../../../test-runner/progress/progress.ts"
+import type { TestSelection, TestSession } from "../../../test-runner/test-session.ts"
+import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
+import { isDiscovered, whereExperimentIs } from "../../report/experiments.ts"
+import type { RunRecord } from "../../../test-runner/run-record.ts"
+import { firstFailure } from "../../report/summary.ts"
+
+/** The rules of the experiments that the student has not done yet, as far as one command can tell. */
+export class Spoilers {
+  #rules: readonly Rule[]
+
+  constructor({ stage, subject }: TestSession, { only }: TestSelection) {
+    // Somebody who asks for a test by its id wants to see it.
+    const namesTest = only.some((name) => name.includes("."))
+    this.#rules = subject.name === "mine" && !namesTest ? rulesToDiscover(stage) : []
+  }
+
+  /** Whether a test is about one of these rules, so that its title would give the rule away. */
+  readonly includes = ({ rules }: TestInfo): boolean => this.#among(rules).length > 0
+
+  /** Like `includes`, but only for the experiments that the student has not even reached, as a run's failures show. */
+  includesUnreached({ rules }: TestInfo, outcome: SuiteOutcome): boolean {
+    return this.#among(rules).some(({ lessonStep }) => lessonStep > firstFailingStep(outcome))
+  }
+
+  /** The rule that the run's first failure would give away, if there is one. */
+  inFirstFailure(record: RunRecord): Rule | undefined {
+    const first = firstFailure(record)
+    if (!first) return undefined
+
+    return this.#among([...first.rules, ...brokenRules(record.outcome, first)])[0]
+  }
+
+  /** Stops hiding the experiment that has this rule. */
+  reveal(rule: Rule): void {
+    this.#rules = this.#rules.filter(({ lessonStep }) => lessonStep !== rule.lessonStep)
+  }
+
+  /** Stops hiding the experiments that the student is past: those before the step in which a finished run fails. */
+  revealPassed({ outcome }: RunRecord): void {
+    const reached = firstFailingStep(outcome)
+    if (reached !== Infinity) this.#rules = this.#rules.filter(({ lessonStep }) => lessonStep >= reached)
+  }
+
+  /** The hidden rules that have one of these numbers. */
+  #among(numbers: readonly number[]): readonly Rule[] {
+    return this.#rules.filter(({ number }) => numbers.includes(number))
+  }
+}
+
+/** The rules of a project's experiments, except for those on a page that the student has finished. */
+function rulesToDiscover(stage: Stage): readonly Rule[] {
+  const discovered = readSpec(stage).rules.filter(isDiscovered)
+  if (discovered.length === 0) return []
+
+  const exercise = exerciseIn(stage)
+  const isProjectDone = wasDone(stage) !== false
+
+  return discovered.filter(({ path }) => {
+    const isInExercise = exercise && path === pagePathOf(exercise)
+    return isInExercise ? !isExerciseDone(exercise) : !isProjectDone
+  })
+}
+
+/**
+ * The earliest lesson step that has a failing test, or `Infinity`. This goes by the rules that the tests cite, because
+ * a failure can be about a later rule, such as the one against modifying an argument.
+ */
+function firstFailingStep({ stage, tests }: SuiteOutcome): number {
+  const failed = tests.filter(({ failure }) => failure)
+  return Math.min(...failed.map((test) => lessonStepOf(readSpec(stage), test)))
+}
+
+/** What to show in place of a failure that would give this rule away. */
+export function formatExperiment(rule: Rule): readonly string[] {
+  return [
+    `${icon.todo} ${bold("Time for an experiment.")} The next failing test would give away its result.`,
+    `  Read on at ${whereExperimentIs(rule)}`,
+    "  When you have done the experiment, press f to see the test.",
+  ]
+}

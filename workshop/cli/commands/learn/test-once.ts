@@ -1,0 +1,88 @@
+/** Runs a suite once for `workshop test`, and prints the list of its tests and the summary. */
+import { stdout } from "#host/terminal"
+import { fit } from "../../../lib/text/fit.ts"
+import { print, progressLine } from "../../../lib/text/output.ts"
+import { dim } from "../../../lib/text/style.ts"
+import type { SuiteOutcome } from "../../../test-runner/run/outcome.ts"
+import type { RunListener, TestSelection, TestSession } from "../../../test-runner/test-session.ts"
+import { formatGroups } from "../../report/list.ts"
+import { formatHeading, nextStepBlock } from "../../report/report.ts"
+import { RunRecord } from "../../../test-runner/run-record.ts"
+import { formatRunning, summaryBlocks } from "../../report/summary.ts"
+import { describeInspector } from "./inspect.ts"
+import { Spoilers } from "./spoilers.ts"
+
+/** The lines of a terminal that are left for the prompt. */
+const reservedLines = 1
+const defaultTerminalRows = 24
+
+/** How many lines of the student's own output the summary shows. */
+const maxPrintedLines = 10
+
+const progressIntervalMs = 120
+
+export async function testOnce(
+  session: TestSession,
+  selection: TestSelection,
+  listsTypeErrors: boolean,
+): Promise<SuiteOutcome> {
+  // A single run always shows the first failure, since the student has asked for it, but its list does not run ahead.
+  const spoilers = new Spoilers(session, selection)
+  const record: RunRecord = new RunRecord(session, selection, (test) =>
+    spoilers.includesUnreached(test, record.outcome),
+  )
+  return await runAndReport(record, listsTypeErrors)
+}
+
+/**
+ * Lists each group as soon as it is complete, then prints the summary. A single test's output is printed at once, and
+ * in full.
+ */
+async function runAndReport(record: RunRecord, listsTypeErrors: boolean): Promise<SuiteOutcome> {
+  const progress = progressLine()
+  const printAboveProgress = (text: string): void => {
+    progress.clear()
+    print(text)
+  }
+
+  let listed = 0
+  const listener: RunListener = {
+    onInspector: (url) => printAboveProgress(`\n${describeInspector(url)}\n`),
+    onOutput: (text) => {
+      if (record.tests.length === 1) printAboveProgress(quoteOutput(text))
+    },
+    onTest: () => {
+      const groups = formatGroups(record, listed)
+      listed += groups.length
+      for (const group of groups) printAboveProgress(`\n${group}`)
+    },
+  }
+
+  print(await formatHeading(record.session))
+  // Without a terminal, the list of groups shows the progress.
+  const isLive = stdout().isTTY && record.selection.inspect !== true
+  const ticks = setInterval(() => {
+    if (isLive) progress.show(() => formatRunning(record))
+  }, progressIntervalMs)
+
+  await record.run(listener).finally(() => {
+    clearInterval(ticks)
+    progress.clear()
+  })
+
+  printSummary(record, listsTypeErrors)
+  return record.outcome
+}
+
+const quoteOutput = (text: string): string => text.replace(/\r?\n$/, "").replace(/^/gm, `${dim("│")} `)
+
+function printSummary(record: RunRecord, listsTypeErrors: boolean): void {
+  const isSingle = record.tests.length === 1
+  const mustFitScreen = stdout().isTTY && !isSingle && !listsTypeErrors
+  const rows = stdout().rows || defaultTerminalRows
+  const height = mustFitScreen ? rows - reservedLines : Infinity
+
+  const summary = summaryBlocks(record, isSingle ? 0 : maxPrintedLines, listsTypeErrors ? "all" : "add --types")
+  const { lines } = fit([...summary, nextStepBlock(record, "once", 0.7)], height)
+  print(`\n${lines.join("\n")}`)
+}

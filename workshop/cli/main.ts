@@ -1,0 +1,102 @@
+/** The entry point of the `workshop` CLI: defines its commands, and turns errors into messages and exit codes. */
+import { join } from "node:path"
+import { writeAtomically } from "#host/files"
+import { notWritableCodes, diskFullCodes, hasCode, workshopVersion } from "../lib/files.ts"
+import { Command, CommanderError, Help } from "commander"
+import { isUnwritten } from "../course/unwritten.ts"
+import { stateFolder } from "../lib/root.ts"
+import { print } from "../lib/text/output.ts"
+import { framesOf, withoutOurFrames } from "../lib/text/stack.ts"
+import { UsageError } from "../lib/usage-error.ts"
+import { addExamples } from "./examples.ts"
+import { addBugFindingCommands } from "./commands/find-bugs/index.ts"
+import { addLearnCommands } from "./commands/learn/index.ts"
+import { refuseRepeatedOptions } from "./options.ts"
+import { addSeeCommands } from "./commands/see/index.ts"
+import { addTeachCommands } from "../teach/commands/index.ts"
+import { fullEffort } from "../test-runner/effort.ts"
+
+/** Defines all commands and their options. */
+export function createProgram(effort = fullEffort): Command {
+  const program = new Command("workshop")
+    .description("Build Raft in eleven projects. Without a command, shows your next step.")
+    .showSuggestionAfterError()
+    .enablePositionalOptions() // options after a subcommand belong to it
+    .exitOverride()
+    .configureHelp({ minWidthToWrap: 20 })
+    .configureOutput({
+      outputError: (text, write) => {
+        write(text.replace(/^error: /, "workshop: "))
+      },
+    })
+    .version(workshopVersion())
+
+  addLearnCommands(program.commandsGroup("Learn"), effort)
+  addSeeCommands(program.commandsGroup("See"))
+  addBugFindingCommands(program.commandsGroup("Break"))
+  addTeachCommands(program.commandsGroup("Teach"))
+  addExamples(program)
+
+  program.hook("preAction", refuseRepeatedOptions)
+
+  // The main help has one line for each command. This comes last, since a command inherits the settings that exist when
+  // it is added.
+  program
+    .usage("[command] [options]")
+    .configureHelp({
+      minWidthToWrap: 20,
+      visibleOptions: () => [],
+      visibleCommands: (parent) => new Help().visibleCommands(parent).filter((command) => command.name() !== "help"),
+      subcommandTerm: (command) => command.name(),
+    })
+    .addHelpText("after", "\nEach command has its own --help. Exit code: 0 success, 1 failure, 2 wrong usage.")
+
+  return program
+}
+
+/**
+ * @param args  the arguments after `workshop`
+ * @param effort  limits the work that `workshop test` does
+ */
+export async function main(args: readonly string[], effort = fullEffort): Promise<void> {
+  try {
+    if (args.length > 0) {
+      await createProgram(effort).parseAsync(args, { from: "user" })
+    } else {
+      const { overview } = await import("./commands/learn/overview.ts")
+      print(overview())
+    }
+  } catch (error) {
+    if (error instanceof CommanderError) {
+      process.exitCode = error.exitCode === 0 ? 0 : 2 // commander has already printed the error
+      return
+    }
+
+    process.exitCode = error instanceof UsageError ? error.exitCode : 1
+    process.stderr.write(`workshop: ${describeError(error)}\n`)
+  }
+}
+
+function describeError(error: unknown): string {
+  if (error instanceof UsageError || isUnwritten(error)) return error.message
+  if (hasCode(error, [...diskFullCodes, ...notWritableCodes])) {
+    return `${error.message}. This command keeps its files in ${stateFolder} and needs write access to it`
+  }
+  if (!(error instanceof Error) || error.stack === undefined) return String(error)
+
+  const studentStack = withoutOurFrames(error.stack)
+  if (framesOf(studentStack).length > 0) return studentStack // it comes from the student's code
+
+  // Project 3's `compose` refuses a feature after the student's function has returned, so that function is not on the
+  // stack.
+  const [thrownAt] = framesOf(error.stack)
+  if (thrownAt && /given.kernel\.ts$/.test(thrownAt.file)) return error.message
+
+  const file = join(stateFolder, "last-error.txt")
+  try {
+    writeAtomically(file, error.stack)
+    return `${studentStack}\nThis may be a bug in the workshop. If you report it, please include ${file}`
+  } catch {
+    return error.stack // the file cannot be written, so print the whole stack
+  }
+}

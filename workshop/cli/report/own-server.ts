@@ -1,0 +1,42 @@
+/** What the overview and a finished suite say about project 7's optional exercise, a server of one's own. */
+import { ownServer, pagePathOf } from "../../course/exercises.ts"
+import { isInAnotherLanguage } from "../../course/project-files.ts"
+import { stagesOnRoute } from "../../course/routes.ts"
+import type { Stage } from "../../course/stages.ts"
+import { bold, cyan, wrap } from "../../lib/text/style.ts"
+import { isDone, isExerciseDone, isStarted } from "../../test-runner/progress/progress.ts"
+
+const firstProjectAfterRaft = 8
+
+/**
+ * Whether to offer the server before the student begins `next`. That is right after project 7, and on "Raft first" once
+ * more when all of Raft is their own.
+ */
+export function isOwnServerDue(next: Stage): boolean {
+  const { stage } = ownServer
+  const route = stagesOnRoute()
+  const isRightTime = next === route[route.indexOf(stage) + 1] || next.n === firstProjectAfterRaft
+  if (!isRightTime || isStarted(next) || isInAnotherLanguage(stage)) return false
+
+  return isDone(stage) && !isExerciseDone(ownServer)
+}
+
+export function formatOwnServerOffer(next: Stage): string {
+  const command = cyan(`npx workshop start ${ownServer.group}`)
+  return `Next: write your own server, and kill it: ${command}\n${formatHowToSkip(next)}`
+}
+
+/** The line that tells the student how to skip the exercise and start the next project. */
+export const formatHowToSkip = ({ n }: Stage): string =>
+  `      It is optional. To skip it: ${cyan(`npx workshop start ${n}`)}`
+
+export function formatOwnServerDone(): string {
+  const command = cyan(`npx workshop run ${ownServer.group} --id n1`)
+  return [
+    `${bold("Your server passes its tests.")} Now run three, and kill the leader.`,
+    wrap(
+      `Next: ${command}, and n2 and n3 in two more terminals. Follow "Kill the leader" in ${pagePathOf(ownServer)}`,
+      6,
+    ),
+  ].join("\n")
+}

@@ -1,0 +1,122 @@
+/** One step of a replay, seen from the server that took it: its state before and after, and what it has changed. */
+import type { Entry, Index, Json, Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
+import { isSame } from "../../../lib/is-same.ts"
+import { formatList } from "../../../lib/text/list.ts"
+import { deliveredMessage, entryAt, lastIndex, type ClusterState } from "../../../raft/scenes/replay.ts"
+import { isYes, type AnyMessage } from "../../../raft/scenes/scene.ts"
+import { truncate } from "../../shared/board/draw-row.ts"
+
+export interface ServerStep {
+  readonly before: RaftNode
+  readonly after: RaftNode
+  /** The message that the server has received, if any. */
+  readonly received: AnyMessage | null
+  readonly sent: readonly Message[]
+  /** Whether its reply to `received` says yes; `undefined` if it has not replied. */
+  readonly accepts: boolean | undefined
+  readonly hasWon: boolean
+  readonly hasStartedElection: boolean
+  /** Whether a leader or a candidate has become a follower, other than by crashing. */
+  readonly hasSteppedDown: boolean
+  /** The entries that have left its log (other than for a snapshot), come into it, and been committed. */
+  readonly removed: readonly Entry[]
+  readonly added: readonly Entry[]
+  readonly committed: readonly Entry[]
+}
+
+/** Every part of the page asks for every step, and comparing two long logs is slow. */
+const known = new WeakMap<ClusterState, ServerStep | undefined>()
+
+/** Returns `undefined` if no server has taken step `at`, as when a message is lost. */
+export function serverStepAt(states: readonly ClusterState[], at: number): ServerStep | undefined {
+  const previous = states[at - 1]
+  const state = states[at]
+  if (!previous || !state) return undefined
+
+  if (!known.has(state)) known.set(state, compareStates(previous, state))
+  return known.get(state)
+}
+
+function compareStates(previous: ClusterState, { action, stepRecord }: ClusterState): ServerStep | undefined {
+  const after = stepRecord?.after
+  const before = previous.nodes.find(({ id }) => id === after?.id)
+  if (!stepRecord || !after || !before) return undefined
+
+  const received = deliveredMessage(action)
+  const reply = stepRecord.sent.find(({ to, type }) => to === received?.from && type === `${received.type}Response`)
+  const isNewTerm = after.currentTerm !== before.currentTerm
+  const firstChanged = firstChangedIndex(before, after)
+
+  return {
+    before,
+    after,
+    received,
+    sent: stepRecord.sent,
+    accepts: reply && isYes(reply),
+    hasWon: after.role === "leader" && (before.role !== "leader" || (action?.type === "timeout" && isNewTerm)),
+    hasStartedElection: action?.type === "timeout" && after.role === "candidate" && stepRecord.sent.length > 0,
+    hasSteppedDown: before.role !== "follower" && after.role === "follower" && action?.type !== "crash",
+    removed: entriesBetween(before, firstChanged, lastIndex(before.log)),
+    added: entriesBetween(after, firstChanged, lastIndex(after.log)),
+    committed: entriesBetween(after, before.commitIndex + 1, after.commitIndex),
+  }
+}
+
+function firstChangedIndex({ log: old }: RaftNode, { log }: RaftNode): Index {
+  let index = Math.max(old.base.index, log.base.index) + 1
+  while (index <= lastIndex(old) && isSame(entryAt(old, index), entryAt(log, index))) index++
+  return index
+}
+
+/** Those of the entries from `first` to `last` that the server's log has. */
+export function entriesBetween({ log: { base, entries } }: RaftNode, first: Index, last: Index): readonly Entry[] {
+  return entries.slice(Math.max(0, first - base.index - 1), Math.max(0, last - base.index))
+}
+
+const maxNamedEntries = 3
+const maxCommandLength = 24
+
+/** Names a command in a sentence. The lab's own commands, such as x=1, need no quotes, but a test's may. */
+export function nameCommand(command: Json): string {
+  if (command === null) return "a no-op entry"
+  if (typeof command === "object" && "oldVoters" in command) return "a configuration entry"
+
+  // The suites make up commands such as x=2.1 from an entry's index and term. Its index is easier to find.
+  const madeUpFor = typeof command === "string" ? /^x=(\d+)\.\d+$/.exec(command)?.[1] : undefined
+  if (madeUpFor !== undefined) return `entry ${madeUpFor}`
+
+  const isPlain = typeof command === "string" && /^[a-z][\w=.]*$/i.test(command)
+  return isPlain ? command : truncate(JSON.stringify(command), maxCommandLength)
+}
+
+/** Names entries by their commands, as in "x=1 and x=2", or counts them if there are many or some are alike. */
+export function formatEntries(entries: readonly Entry[]): string {
+  const names = entries.map(({ command }) => nameCommand(command))
+  const areDistinct = new Set(names).size === names.length
+  return areDistinct && names.length <= maxNamedEntries ? formatList(names) : `${entries.length} entries`
+}
+
+/**
+ * Whether a message comes from a Raft behind `--program`. Such a message has a name and a description instead of the
+ * usual fields.
+ */
+export const isProgramMessage = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
+  "body" in message
+
+export const messageName = (message: AnyMessage): string => (isProgramMessage(message) ? message.name : message.type)
+
+/** The step that has sent the message which step `at` delivers or loses. It is `null` if a test has invented that. */
+export function sendingStepOf(states: readonly ClusterState[], at: number): number | null {
+  const action = states[at]?.action
+  if (!action || !("message" in action)) return null
+
+  const { message } = action
+  const earlier = states.slice(0, at).map(({ stepRecord }) => stepRecord?.sent ?? [])
+  let step = earlier.findLastIndex((sent) => sent.includes(message))
+
+  // The run of a test has a copy of the message.
+  if (step === -1) {
+    step = earlier.findLastIndex((sent) => sent.some((other) => other.to === message.to && isSame(other, message)))
+  }
+  return step === -1 ? null : step
+}

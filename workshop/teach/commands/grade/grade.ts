@@ -1,0 +1,184 @@
+/**
+ * The command `workshop grade`. It collects work from a source, runs what has no result yet, and writes the scores of
+ * the whole class. `teach/grade/` does each of these steps.
+ */
+import { availableParallelism } from "node:os"
+import { resolve, sep } from "node:path"
+import { setTimeout as wait } from "node:timers/promises"
+import { collect, type Collected } from "../../grade/collect/collect.ts"
+import { findSubmissions } from "../../grade/collect/find-submissions.ts"
+import type { Source } from "../../grade/collect/source.ts"
+import { FactStore } from "../../grade/facts/fact-store.ts"
+import { describeProblems } from "../../grade/out/open-questions.ts"
+import { decisionsIn, publish, readGradebook } from "../../grade/publish.ts"
+import type { Shard } from "../../grade/run/run-missing.ts"
+import { isCourse, openCourse } from "../../grade/settings/course-folder.ts"
+import { requireProjects } from "../../grade/settings/settings.ts"
+import { formatProjects, parseStages, type Stage } from "../../../course/stages.ts"
+import { print } from "../../../lib/text/output.ts"
+import { messageOf } from "../../../lib/text/style.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { requireSandbox } from "../../../test-runner/sandbox/sandbox.ts"
+import { gradeInAutograder, type AutograderOptions } from "./autograder.ts"
+import { printHistory } from "./history.ts"
+import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
+import { runSuites } from "./run-suites.ts"
+import { printCollected, printQuestion, printSummary, type AddedCollection } from "./summary.ts"
+
+/** None of these changes a score. Whatever can is in `course.yaml`. */
+interface GradeOptions extends AutograderOptions {
+  readonly jobs?: number
+  /** `false` after `--no-run`. */
+  readonly run: boolean
+  readonly shard?: Shard
+  readonly watch?: boolean
+  readonly history?: string
+}
+
+/** What to collect. */
+interface Request {
+  readonly path: string
+  readonly projects: readonly Stage[]
+}
+
+/** @returns whether every score is known, or with `--shard` and `--no-run`, whether that part of the work is done */
+export async function grade(
+  path: string | undefined,
+  projects: string | undefined,
+  options: GradeOptions,
+): Promise<boolean> {
+  if (options.history !== undefined) {
+    if (path !== undefined) throw new UsageError("--history: expected one student; put a name with spaces in quotes")
+    printHistory(options.course, options.history)
+    return true
+  }
+
+  requireSandbox("grade")
+  if (options.gradescope !== undefined || options.classroom50 !== undefined) {
+    return await gradeInAutograder(path, projects, options)
+  }
+
+  const request = parseRequest(path, projects, options.course)
+  if (options.watch) return await watch(request, options)
+
+  // A shard must use the class's settings. New defaults would give results that nobody needs.
+  if (options.shard) openCourse(options.course)
+
+  if (request) collectInto(options.course, request, lookAt(request, options.course))
+  else if (createCourseIfMissing(options.course)) return true
+
+  return await runAndPublish(options, request?.projects ?? [])
+}
+
+function parseRequest(path: string | undefined, projects: string | undefined, folder: string): Request | undefined {
+  if (path === undefined) return undefined
+  if (projects === undefined) {
+    throw new UsageError(
+      "expected a source and the projects to collect from it, as in: npx workshop grade ../week-3 4\nTo grade again what has been collected, leave out both",
+    )
+  }
+
+  if ((resolve(folder) + sep).startsWith(resolve(path) + sep)) {
+    throw new UsageError(`${path}: the course folder ${folder} is in there; name a folder that has only submissions`)
+  }
+  return { path, projects: parseStages(projects) }
+}
+
+type Look = Source & { readonly time: number }
+
+/** Looks at the source, but only once the settings are known to be right. Nothing is written yet. */
+function lookAt({ path, projects }: Request, folder: string): Look {
+  if (isCourse(folder)) requireProjects(openCourse(folder).settings, projects)
+
+  // The time is taken first. What the look does not find was then missing at this time too.
+  const time = Date.now()
+  return { ...findSubmissions(path), time }
+}
+
+function collectInto(folder: string, { path, projects }: Request, look: Look): void {
+  const collected = collect(look, projects, { source: path, time: look.time })
+
+  const absent = projects.filter((_, i) => collected[i]?.submissions.size === 0)
+  if (absent.length > 0) {
+    const [remark] = collected.flatMap(({ collection }) => collection.entries).flatMap(({ remarks }) => remarks)
+    const example = remark === undefined ? "" : `\nFor example, ${remark}`
+    throw new UsageError(`${path}: nobody has handed in ${formatProjects(absent)}, so nothing was collected${example}`)
+  }
+
+  createCourseIfMissing(folder)
+  const authors = look.work.flatMap((work) => work.authors)
+  createRosterIfMissing(folder, authors, path)
+
+  printCollected(openCourse(folder).settings, look, addToCourse(folder, collected))
+}
+
+function addToCourse(folder: string, collected: readonly Collected[]): readonly AddedCollection[] {
+  const store = new FactStore(folder)
+  return collected.map(({ collection, submissions }) => ({
+    collection,
+    added: store.addCollection(collection, submissions),
+  }))
+}
+
+/** @param first  the projects to run first, so that two assistants who collect different ones do not run the same */
+async function runAndPublish(options: GradeOptions, first: readonly Stage[]): Promise<boolean> {
+  const { course: folder, jobs = availableParallelism(), shard, watch: isLive = false } = options
+  const store = new FactStore(folder)
+
+  const problems = await runSuites(folder, store, { jobs, shard, first, shouldRun: options.run })
+  if (shard) {
+    if (problems.length > 0) describeProblems(readGradebook(folder, store), problems).forEach(printQuestion)
+    print("When all shards are done and their results are in one folder, run: npx workshop grade")
+    return problems.length === 0
+  }
+
+  const { gradebook, changes } = publish(folder, store, { problems, isLive })
+  const isComplete = printSummary(folder, gradebook, changes, problems)
+  return isComplete || !options.run
+}
+
+const pollIntervalMs = 10_000
+
+const commitsIn = ({ work }: Look): string => JSON.stringify(work.map(({ authors, commit }) => [authors, commit]))
+
+/** Collects again whenever somebody has pushed, and grades again whenever the instructor has edited a setting. */
+async function watch(request: Request | undefined, options: GradeOptions): Promise<never> {
+  if (!request) throw new UsageError("--watch: expected a source and projects, as in: grade ../raft-course 4-5 --watch")
+
+  const folder = options.course
+  let previous: Look | undefined
+  let published: string | undefined
+
+  async function update(look: Look, request: Request): Promise<void> {
+    const hasPushed = !previous || commitsIn(look) !== commitsIn(previous)
+    if (hasPushed) {
+      // Of the looks that find nothing new, only the last is kept, since it proves the most about the time of the push.
+      if (previous) {
+        addToCourse(folder, collect(previous, request.projects, { source: request.path, time: previous.time }))
+      }
+      collectInto(folder, request, look)
+    }
+    previous = look
+
+    const decisions = decisionsIn(folder)
+    if (hasPushed || decisions !== published) await runAndPublish(options, request.projects)
+    published = decisions
+  }
+
+  const first = lookAt(request, folder)
+  if (first.fetched.length === 0) {
+    throw new UsageError(`--watch: ${request.path} is neither a clone of the class's repository nor a folder of clones`)
+  }
+  await update(first, request)
+
+  for (;;) {
+    await wait(pollIntervalMs)
+
+    try {
+      await update(lookAt(request, folder), request)
+    } catch (error) {
+      // The network may be down for a moment, or the instructor may be in the middle of an edit.
+      process.stderr.write(`${messageOf(error)}\n`)
+    }
+  }
+}

@@ -1,0 +1,145 @@
+/** What `workshop grade` prints. It stays short for a class of any size, and leaves the details to the report. */
+import { existsSync, readdirSync } from "node:fs"
+import { join } from "node:path"
+import { formatAuthors, type Source } from "../../grade/collect/source.ts"
+import type { Collection } from "../../grade/facts/facts.ts"
+import { changesFile, type ScoreChange } from "../../grade/out/changes.ts"
+import { isForPlatform } from "../../grade/out/grades-csv.ts"
+import { aboutInconsistent, openQuestions, type OpenQuestion } from "../../grade/out/open-questions.ts"
+import { formatProjectHeading, formatScore, states } from "../../grade/out/sentences.ts"
+import { summarize } from "../../grade/out/statistics.ts"
+import { outFolderOf } from "../../grade/publish.ts"
+import type { RunProblem } from "../../grade/run/run-missing.ts"
+import type { Gradebook } from "../../grade/score/gradebook.ts"
+import type { Settings } from "../../grade/settings/settings.ts"
+import { formatProjects, stagesOf } from "../../../course/stages.ts"
+import { formatList } from "../../../lib/text/list.ts"
+import { print } from "../../../lib/text/output.ts"
+import { bold, count, dim, formatSome, oneLine, wrap, yellow } from "../../../lib/text/style.ts"
+
+/** How many lines of a list are printed. The report and `changes.csv` have the rest. */
+const maxListed = 8
+
+export const warn = (text: string): void => print(yellow(`! ${wrap(text, 2)}`))
+
+function printList(lines: readonly string[], whereIsTheRest: string): void {
+  for (const line of lines.slice(0, maxListed)) print(`    ${oneLine(line)}`)
+  if (lines.length > maxListed) print(dim(`    and ${lines.length - maxListed} more, in ${whereIsTheRest}`))
+}
+
+export interface AddedCollection {
+  readonly collection: Collection
+  /** How many of its submissions are new. */
+  readonly added: number
+}
+
+/** Says what was collected, and warns about what is odd in the work itself. */
+export function printCollected(settings: Settings, source: Source, all: readonly AddedCollection[]): void {
+  for (const { collection, added } of all) {
+    const { id, project, entries } = collection
+    const found = entries.filter(({ submission }) => submission !== null).length
+    print(
+      `Collected project ${project}: ${count(found, "submission")}, ${added} new. ${dim(`This is collection ${id}.`)}`,
+    )
+
+    if (settings.void.some((each) => each.collection === id)) warn("course.yaml says that this collection is void")
+    if (added > 0 && hasUntimedWork(collection, settings)) {
+      print(dim('  This source has no times, so nothing in it is late unless you set one under "times".'))
+    }
+  }
+
+  const withRemarks = all[0]?.collection.entries.filter(({ remarks }) => remarks.length > 0) ?? []
+  if (withRemarks.length > 0) {
+    warn(
+      `some files were missing, ignored, handed in twice or out of date; see the feedback of ${formatSome(withRemarks.map(formatAuthors))}`,
+    )
+  }
+  if (source.skipped.length > 0) warn(`skipped because they contain no submission: ${formatSome(source.skipped)}`)
+  for (const warning of source.warnings) warn(warning)
+
+  const isOpen = (project: number): boolean => settings.projects[project]?.closes === undefined
+  const copyable = all
+    .map(({ collection }) => collection.project)
+    .filter((n) => source.released?.includes(n) && isOpen(n))
+  if (copyable.length > 0) {
+    warn(
+      `the class already has the reference solution to ${formatProjects(stagesOf(copyable))}, so a copy of it counts until you set "closes"`,
+    )
+  }
+}
+
+/** Whether a collection was made after the deadline, from neither a repository nor a platform that gives times. */
+function hasUntimedWork({ project, time, entries }: Collection, { projects }: Settings): boolean {
+  const isAfterDeadline = time > (projects[project]?.due ?? projects[project]?.closes ?? Infinity)
+  return isAfterDeadline && entries.every((entry) => entry.time === null && entry.repository === null)
+}
+
+/**
+ * Prints a line for each project, the scores that have changed, and what is still open.
+ * @returns whether nothing is open
+ */
+export function printSummary(
+  folder: string,
+  gradebook: Gradebook,
+  changes: readonly ScoreChange[],
+  problems: readonly RunProblem[],
+): boolean {
+  if (gradebook.projects.length > 0) print(`\n${formatTable(gradebook)}`)
+  else print("No project has been collected yet. To collect one, run: npx workshop grade SOURCE PROJECT")
+
+  printChanges(folder, changes)
+
+  const inconsistent = aboutInconsistent(gradebook)
+  if (inconsistent.cases.length > 0) printQuestion(inconsistent)
+
+  const questions = openQuestions(gradebook, problems)
+  for (const question of questions) printQuestion(question)
+
+  const out = outFolderOf(folder)
+  const tables = existsSync(out) ? readdirSync(out).filter(isForPlatform) : []
+  print(`\nThe report is ${bold(join(out, "report.html"))}`)
+  print(`Beside it are ${formatList(["grades.csv", ...tables, "the feedback in students/"])}`)
+  return questions.length === 0
+}
+
+export function printChanges(folder: string, changes: readonly ScoreChange[]): void {
+  if (changes.length === 0) return
+
+  print(`\n${count(changes.length, "score")} changed:`)
+  const lines = changes.map(({ student, column, before, after, note }) => {
+    const change = `${student}, ${column}: ${before} → ${after}`
+    return note === "" ? change : `${change} (${note})`
+  })
+  printList(lines, join(outFolderOf(folder), changesFile))
+}
+
+export function printQuestion({ text, cases }: OpenQuestion): void {
+  print("")
+  warn(text)
+  printList(cases, "report.html")
+}
+
+/** Formats how many students are in each state. A column that would have only zeros is left out. */
+function formatTable(gradebook: Gradebook): string {
+  const summaries = gradebook.projects.map((project) => summarize(gradebook, project))
+
+  const counts = [
+    ...states.map((state) => ({ heading: state, numbers: summaries.map(({ studentsIn }) => studentsIn(state)) })),
+    { heading: "late", numbers: summaries.map(({ late }) => late) },
+  ].filter(({ numbers }) => numbers.some((n) => n > 0))
+
+  const names = ["project", ...summaries.map(({ project }) => formatProjectHeading(project.stage))]
+  const columns = [
+    ...counts.map(({ heading, numbers }) => [heading, ...numbers.map(String)]),
+    ["mean", ...summaries.map(({ mean, project }) => formatScore(mean, project.points))],
+  ]
+
+  const widthOf = (cells: readonly string[]): number => Math.max(...cells.map((cell) => cell.length))
+  const lines = names.map((name, row) => {
+    const cells = columns.map((column) => (column[row] ?? "").padStart(widthOf(column)))
+    return [name.padEnd(widthOf(names)), ...cells].join("  ")
+  })
+
+  const [heading = "", ...rows] = lines
+  return [dim(heading), ...rows].join("\n")
+}

@@ -1,0 +1,80 @@
+/** The command `workshop gradescope`, which makes the zip file that Gradescope runs as an autograder. */
+import { readFileSync, statSync } from "node:fs"
+import { join } from "node:path"
+import AdmZip from "adm-zip"
+import { formatPackedSettings } from "../grade/autograder/packed-settings.ts"
+import { FactStore } from "../grade/facts/fact-store.ts"
+import { Authors } from "../grade/score/authors.ts"
+import { describeOtherSuites, openCourse, readRoster, type Course } from "../grade/settings/course-folder.ts"
+import { courseFiles } from "../grade/settings/layout.ts"
+import { pathFrom } from "../grade/settings/private-files.ts"
+import { requireProjects } from "../grade/settings/settings.ts"
+import { filesOfSuites } from "../grade/settings/suites-version.ts"
+import { formatProjects, parseStages } from "../../course/stages.ts"
+import { requireWritable } from "../../lib/files.ts"
+import { tryGit } from "../../lib/git.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { root } from "../../lib/root.ts"
+import { print } from "../../lib/text/output.ts"
+import { bold, formatList, formatSome, icon } from "../../lib/text/style.ts"
+import { createCourseIfMissing } from "./grade/new-course.ts"
+
+const scripts = "workshop/teach/integrations/gradescope"
+
+/**
+ * `workshop gradescope`: packs the workshop, the two scripts, and the course's settings and private tests. It leaves
+ * out the roster, the submissions and the results.
+ */
+export function gradescope(file: string, which: string, { course: folder }: { readonly course: string }): void {
+  const projects = parseStages(which)
+  createCourseIfMissing(folder)
+
+  const course = openCourse(folder)
+  requireProjects(course.settings, projects)
+
+  const otherSuites = describeOtherSuites(course)
+  if (otherSuites !== undefined) throw new UsageError(otherSuites)
+
+  const authors = new Authors(readRoster(folder), course.settings, new FactStore(folder).read())
+  const settings = formatPackedSettings(course.settings, authors, projects)
+  const packed = new Map([[courseFiles.settings, Buffer.from(settings)], ...privateFilesOf(course)])
+
+  const zip = packWorkshop()
+  for (const name of ["setup.sh", "run_autograder"]) {
+    zip.addFile(name, readFileSync(join(root, scripts, name)), "", 0o755)
+  }
+  for (const [path, content] of packed) zip.addFile(`course/${path}`, content)
+
+  requireWritable("gradescope", file)
+  zip.writeZip(file)
+
+  print(`${icon.pass} ${bold(file)} grades ${formatProjects(projects)}, with ${formatList([...packed.keys()])}`)
+}
+
+/**
+ * Packs the files that git tracks, as they are now, and whatever else is part of the suites. The last commit would not
+ * do, since an uncommitted change can be part of the version that the course uses.
+ */
+function packWorkshop(): AdmZip {
+  const tracked = tryGit(root, ["ls-files", "-z"])?.split("\0")
+  if (!tracked) throw new UsageError("gradescope: expected to run in a git clone of the workshop")
+
+  const zip = new AdmZip()
+  for (const path of new Set([...tracked, ...filesOfSuites()])) {
+    const stat = statSync(join(root, path), { throwIfNoEntry: false })
+    if (stat?.isFile()) zip.addFile(path, readFileSync(join(root, path)), "", stat.mode & 0o777)
+  }
+  return zip
+}
+
+/** The private tests and planted bugs, by their paths in the course folder. */
+function privateFilesOf({ folder, privateTests }: Course): readonly (readonly [string, Buffer])[] {
+  const paths = privateTests.files.map((file) => pathFrom(privateTests.folder, file))
+
+  const outside = paths.filter((path) => path.startsWith("../"))
+  if (outside.length > 0) {
+    throw new UsageError(`${folder}: a test needs ${formatSome(outside)}; copy it into the folder, and import the copy`)
+  }
+
+  return paths.map((path) => [path, readFileSync(join(privateTests.folder, path))])
+}

@@ -1,0 +1,39 @@
+/** The command `workshop together`. `teach/together/` runs the clusters. */
+import { mkdirSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { findSubmissions } from "../grade/collect/find-submissions.ts"
+import { describeVerdict, formatTogetherPage, resultOf, type Cluster } from "../together/page.tsx"
+import { tryTogether } from "../together/together.ts"
+import { stateFolder } from "../../lib/root.ts"
+import { print } from "../../lib/text/output.ts"
+import { bold, formatList, icon } from "../../lib/text/style.ts"
+import { requireSandbox } from "../../test-runner/sandbox/sandbox.ts"
+
+const schedulesPerCluster = 1_000
+
+/**
+ * `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a
+ * property.
+ */
+export async function together(path: string): Promise<void> {
+  requireSandbox("together")
+  const work = findSubmissions(path).work.filter(({ doubt }) => doubt !== "never pushed")
+
+  const clusters: Cluster[] = []
+  const add = (cluster: Cluster): void => {
+    clusters.push(cluster)
+    print(`${icon[resultOf(cluster)]} ${bold(cluster.title)}: ${describeVerdict(cluster)}`)
+  }
+
+  const combined = await tryTogether(work, schedulesPerCluster, ({ student, verdict }) => {
+    add({ title: student, owners: [student, null, null], verdict })
+  })
+  for (const { members, verdict } of combined) {
+    add({ title: `one cluster of ${formatList(members)}`, owners: members, verdict })
+  }
+
+  mkdirSync(stateFolder, { recursive: true })
+  const file = join(stateFolder, "together.html")
+  writeFileSync(file, formatTogetherPage(clusters))
+  print(`\n${bold(file)}`)
+}

@@ -1,0 +1,173 @@
+/** Creates and opens a course folder, which holds everything about one course's scores: see ADR 19. */
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path"
+import { writeAtomically } from "#host/files"
+import { kitFile, stages } from "../../../course/stages.ts"
+import { realPlaceOf } from "../../../lib/files.ts"
+import { tryGit } from "../../../lib/git.ts"
+import { root } from "../../../lib/root.ts"
+import { formatSome } from "../../../lib/text/style.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { readText } from "../../csv.ts"
+import { readClassList } from "../../people/class-list.ts"
+import { isSamePerson, type Person } from "../../people/person.ts"
+import { formatRoster, Roster } from "../../people/roster.ts"
+import { courseFiles } from "./layout.ts"
+import { openPrivate, type PrivateTests } from "./private.ts"
+import { defaultPoints, parseSettings, type Settings } from "./settings.ts"
+import { formatSuitesSetting, parseSuitesSetting, suitesInClone } from "./suites-version.ts"
+import { machineTimeZone } from "./times.ts"
+
+/** What the instructor has decided. The facts that these decisions apply to are in `facts/`. */
+export interface Course {
+  readonly folder: string
+  readonly settings: Settings
+  /** The version of the suites that decides the scores: see `suites-version.ts`. */
+  readonly suites: string
+  readonly privateTests: PrivateTests
+}
+
+export const settingsPath = (folder: string): string => join(folder, courseFiles.settings)
+
+/**
+ * Reads a course's settings and private tests.
+ * @throws UsageError if there is no course in the folder, or if a setting is wrong
+ */
+export function openCourse(folder: string): Course {
+  if (!isCourse(folder)) {
+    throw new UsageError(
+      `${settingsPath(folder)} does not exist. Name your course folder with --course, or create one with: npx workshop grade`,
+    )
+  }
+
+  const settings = parseSettings(settingsPath(folder), readText(settingsPath(folder)))
+  const suites = parseSuitesSetting(settings.suites)?.digest
+  if (suites === undefined) {
+    throw settings.errorAt(["suites"], `expected a version. For this clone, write "suites: ${formatSuitesSetting()}"`)
+  }
+
+  return { folder, settings, suites, privateTests: openPrivate(folder) }
+}
+
+/** If this clone's suites are not the course's, returns an explanation with the two ways to go on. */
+export function describeOtherSuites({ suites, settings }: Course): string | undefined {
+  if (suites === suitesInClone()) return undefined
+
+  const commit = parseSuitesSetting(settings.suites)?.commit
+  const goBack =
+    commit === undefined ? "use the clone that it was started with" : `run "git checkout ${commit}" and "npm ci"`
+  const goForward = `write "suites: ${formatSuitesSetting()}" in ${courseFiles.settings}`
+  return `This clone has another version of the suites than the course, so it runs nothing. To keep the course's version, ${goBack}. To grade every submission again with this clone's, ${goForward}.`
+}
+
+/**
+ * Whether a folder already has a course. If not, one can be created in it.
+ * @throws UsageError if the folder is in use for something else, or could reach students
+ */
+export function isCourse(folder: string): boolean {
+  requirePrivatePlace(folder)
+  if (!existsSync(folder)) return false
+  if (!statSync(folder).isDirectory()) throw new UsageError(`--course ${folder}: not a folder`)
+
+  const names = readdirSync(folder).filter((name) => !name.startsWith(".") && !name.endsWith(".tmp"))
+  if (names.includes(courseFiles.settings)) return true
+
+  if (existsSync(join(folder, courseFiles.collections))) {
+    throw new UsageError(`${settingsPath(folder)} is missing. Restore it, since no score can be computed without it`)
+  }
+
+  const { roster, tests, bugs, questions } = courseFiles
+  const others = names.filter((name) => ![roster, tests, bugs, questions, "README.md"].includes(name))
+  if (others.length === 0) return false
+
+  throw new UsageError(
+    `--course ${folder}: this folder contains ${formatSome(others)}, but no ${courseFiles.settings}. Name your course folder, or a new one`,
+  )
+}
+
+/** Refuses a place from which `kit`, the website or a push would take the folder to the students. */
+function requirePrivatePlace(folder: string): void {
+  const place = realPlaceOf(resolve(folder))
+
+  const kit = ancestorsOf(place).find((ancestor) => existsSync(join(ancestor, kitFile)))
+  if (kit !== undefined) {
+    throw new UsageError(
+      `--course ${folder}: this is inside the kit ${kit}, which students can read. Use another place`,
+    )
+  }
+
+  const inRepository = relative(realpathSync(root), place)
+  const [top = ""] = inRepository.split(sep)
+  const isOnAnotherDrive = isAbsolute(inRepository)
+  if (top === ".." || isOnAnotherDrive) return
+
+  const isPublished = ["", "docs", "projects", "solutions", "tests", "workshop"].includes(top)
+  const isRepository = existsSync(join(root, ".git"))
+  const isTracked = isRepository && tryGit(root, ["check-ignore", "--quiet", top]) === undefined
+  if (isPublished || isTracked) {
+    throw new UsageError(
+      `--course ${folder}: git does not ignore this folder, so it could be published with the workshop. Use a name that begins with "course", or a folder outside this repository`,
+    )
+  }
+}
+
+function ancestorsOf(path: string): readonly string[] {
+  return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))]
+}
+
+/** The text of a new `course.yaml`, with every default and a comment on each. */
+function formatDefaultSettings(): string {
+  const projects = stages.map((stage) => `  ${stage.n}: { points: ${defaultPoints(stage)} }`)
+
+  return readFileSync(join(root, "workshop/teach/grade/settings/course.yaml.in"), "utf8")
+    .replace("TIME_ZONE", machineTimeZone())
+    .replace("SUITES", formatSuitesSetting())
+    .replace("PROJECTS", projects.join("\n"))
+}
+
+const gitAttributes = `# A fact's name has its checksum, so git must not change line endings.
+* -text
+
+# When two assistants each add a line, git keeps both. If the lines contradict each other, grade says so.
+/${courseFiles.settings} merge=union
+/${courseFiles.roster} merge=union
+`
+
+/** Writes the default settings, and what git needs if the folder becomes a repository. */
+export function createCourse(folder: string): void {
+  const files = {
+    ".gitignore": `/${courseFiles.out}\n*.tmp\n`,
+    ".gitattributes": gitAttributes,
+    [courseFiles.settings]: formatDefaultSettings(),
+  }
+
+  for (const [name, text] of Object.entries(files)) {
+    if (!existsSync(join(folder, name))) writeAtomically(join(folder, name), text)
+  }
+}
+
+export const rosterPath = (folder: string): string => join(folder, courseFiles.roster)
+
+/**
+ * Writes a roster with these people, if the course has neither a roster nor any facts yet. Later, a missing roster is
+ * an error, because a new one would silently leave out whoever is not in this week's download.
+ * @returns how many students it wrote
+ */
+export function startRoster(folder: string, people: readonly Person[]): number {
+  if (existsSync(rosterPath(folder)) || hasFacts(folder)) return 0
+
+  // On Gradescope, a student can be in several submissions.
+  const distinct = people.filter((person, i) => !people.slice(0, i).some((other) => isSamePerson(person, other)))
+  writeAtomically(rosterPath(folder), formatRoster(distinct))
+  return distinct.length
+}
+
+function hasFacts(folder: string): boolean {
+  return [courseFiles.submissions, courseFiles.results].some((name) => existsSync(join(folder, name)))
+}
+
+/** @throws UsageError if the roster cannot be read, or if it is missing although work has been collected */
+export function readRoster(folder: string): Roster {
+  const isNew = !existsSync(rosterPath(folder)) && !hasFacts(folder)
+  return new Roster(isNew ? { heading: [], rows: [] } : readClassList(rosterPath(folder)))
+}

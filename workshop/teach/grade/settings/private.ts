@@ -1,0 +1,131 @@
+/** Finds and validates the instructor's own tests and planted bugs in a course folder. */
+import { realpathSync } from "node:fs"
+import { join, sep } from "node:path"
+import { hashFiles, readFiles } from "../../../lib/files.ts"
+import { stages, testingStage, raftStages, type Stage } from "../../../course/stages.ts"
+import { memoize } from "../../../lib/memoize.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
+import { loadMutants, privateBugs } from "../../../test-runner/bundle/load-mutants.ts"
+import { problemsIn } from "../../verify/change-problems.ts"
+import { changesInDiff } from "../../verify/changes.ts"
+import { messageOf } from "../../../lib/text/style.ts"
+import { instructorsFilesIn, isAboutStudents, pathFrom, seemsMeantToCount, withImports } from "./private-files.ts"
+
+/**
+ * What an instructor adds to the suites. Both kinds of file are optional:
+ * - `tests/NN-name/*.test.ts`: additional tests for a project;
+ * - `bugs/NN-name.diff`: additional planted bugs in projects 4 to 7, for the students' own tests in project 8.
+ */
+export interface PrivateTests {
+  /** The real path of the course folder. */
+  readonly folder: string
+  readonly tests: (stage: Stage) => readonly string[]
+  readonly hasBugs: boolean
+  /** The paths of all files that a suite may read, including those that the tests import. None is about a student. */
+  readonly files: readonly string[]
+  /** What the sandbox must let a suite read. It is never the whole course folder, which has the classmates' work. */
+  readonly readable: readonly string[]
+  /** SHA-256 of the files that a project's results depend on. Empty if nothing is added to that project. */
+  readonly digestFor: (stage: Stage) => string
+}
+
+export const nothingPrivate: PrivateTests = {
+  folder: "",
+  tests: () => [],
+  hasBugs: false,
+  files: [],
+  readable: [],
+  digestFor: () => "",
+}
+
+/** The project whose suite uses the private bugs: the students' own tests must find them. */
+const privateBugsStage: Stage = testingStage
+
+export const addsTests = ({ digestFor }: PrivateTests, stage: Stage): boolean => digestFor(stage) !== ""
+
+const anyOf = (projects: readonly Stage[]): string => projects.map(({ name }) => name).join("|")
+
+const usable = new RegExp(`^(tests/(${anyOf(stages)})/.*\\.test\\.ts|bugs/(${anyOf(raftStages)})\\.diff)$`)
+const inProjectsFolder = new RegExp(`^tests/(${anyOf(stages)})/`)
+
+/** @throws UsageError if the folder has a file that looks like tests or bugs, but cannot be used */
+export function openPrivate(courseFolder: string): PrivateTests {
+  try {
+    return readFolder(realpathSync(courseFolder))
+  } catch (error) {
+    throw new UsageError(`${courseFolder}: ${messageOf(error)}; see docs/teach/private-tests.md`)
+  }
+}
+
+function readFolder(folder: string): PrivateTests {
+  const all = instructorsFilesIn(folder)
+  const inFolder = (file: string): string => join(folder, file)
+  const realOf = (file: string): string => realpathSync(inFolder(file))
+
+  const entryFiles = all.filter((file) => usable.test(file))
+  const used = withImports(entryFiles.map(inFolder))
+
+  const unused = all.find((file) => !used.has(realOf(file)) && seemsMeantToCount(folder, file))
+  if (unused !== undefined) {
+    throw new Error(
+      `${unused} would not be used, and no test imports it; expected tests/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
+    )
+  }
+
+  const forbidden = [...used].map((path) => pathFrom(folder, path)).find(isAboutStudents)
+  if (forbidden !== undefined) throw new Error(`a test names ${forbidden}, which a submission must not be able to read`)
+
+  if (entryFiles.length === 0) return nothingPrivate
+
+  const bugs = entryFiles.filter((file) => file.startsWith("bugs/"))
+  requireBugs(folder, bugs)
+
+  /** Lists what `entries` import, and also `beside`, since a test may compute the name of a data file next to it. */
+  function filesFor(entries: readonly string[], beside: readonly string[]): readonly string[] {
+    const imported = withImports(entries.map(inFolder))
+    const inside = all.filter((file) => beside.includes(file) || imported.has(realOf(file)))
+    const outside = [...imported].filter((path) => !inside.some((file) => realOf(file) === path))
+    return [...inside.map(inFolder), ...outside]
+  }
+
+  const inTests = all.filter((file) => file.startsWith("tests/") && !file.endsWith(".md"))
+  const belongsTo = (stage: Stage, file: string): boolean => file.startsWith(`tests/${stage.name}/`)
+  const testsOf = (stage: Stage): readonly string[] => entryFiles.filter((file) => belongsTo(stage, file))
+
+  // Each project has a digest of its own, so that a new test for project 7 does not run project 4 again.
+  const digestFor = memoize((stage: Stage): string => {
+    const entries = [...testsOf(stage), ...(stage.n === privateBugsStage.n ? bugs : [])]
+    if (entries.length === 0) return ""
+
+    const beside = inTests.filter((file) => belongsTo(stage, file) || !inProjectsFolder.test(file))
+    const paths = filesFor(entries, beside).map((path) => pathFrom(folder, path))
+    return hashFiles(readFiles(paths, folder))
+  })
+
+  const files = filesFor(entryFiles, inTests)
+  const folders = ["tests", "bugs"].map(inFolder)
+  const elsewhere = files.filter((file) => !folders.some((each) => file.startsWith(each + sep)))
+
+  return {
+    folder,
+    tests: (stage) => testsOf(stage).map(inFolder),
+    hasBugs: bugs.length > 0,
+    files,
+    readable: [...folders, ...elsewhere],
+    digestFor,
+  }
+}
+
+/** Validates the planted bugs now, even though they are not needed until project 8. */
+function requireBugs(folder: string, files: readonly string[]): void {
+  const bugs = privateBugs(folder)
+  const empty = files.find((file) => !bugs.some(({ stage }) => file === `bugs/${stage.name}.diff`))
+  if (empty !== undefined) throw new Error(`${empty} has no planted bug`)
+
+  for (const { stage, bug } of bugs) {
+    if (loadMutants(stage).bugs.some((known) => known.id === bug.id)) throw new Error(`the id ${bug.id} is taken`)
+  }
+
+  const [problem] = problemsIn(files.flatMap((file) => changesInDiff(folder, file)))
+  if (problem !== undefined) throw new Error(problem)
+}

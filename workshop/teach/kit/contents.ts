@@ -1,0 +1,214 @@
+/** Decides which files go into a kit, the repository that students get. */
+import { readFileSync } from "node:fs"
+import { join, posix } from "node:path"
+import * as z from "zod"
+import { editorGuide } from "../../pages/book/pages.ts"
+import { filesIn, readFiles, type Files } from "../../lib/files.ts"
+import { readSkeletons } from "../../course/skeletons.ts"
+import { folder, stages, type Stage } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
+import { formatJson } from "../../lib/text/style.ts"
+import { routeFile } from "../../course/routes.ts"
+import { languages } from "../../course/project-files.ts"
+import { solutionIn } from "../../test-runner/progress/language.ts"
+
+/**
+ * Which parts a kit has in sealed form. A sealed file is minified and compressed, so that the workshop can run it, but
+ * a student does not read it by accident: see `course/sealed/seal.ts`.
+ */
+export interface SealedParts {
+  readonly suites: boolean
+  readonly references: boolean
+}
+
+/**
+ * Files copied into a kit unchanged. Other documents are for instructors: for example, `docs/teach` contains answers,
+ * and the decision records mention planted bugs.
+ */
+const copied = [
+  ".devcontainer/devcontainer.json",
+  ".editorconfig",
+  ".gitignore",
+  ".prettierignore",
+  ".prettierrc.json",
+  ".vscode/launch.json",
+  "LICENSE",
+  "eslint.config.js",
+  "eslint.types.config.js",
+  "package-lock.json",
+  "tsconfig.json",
+  "docs/.vitepress/",
+  "docs/learn/",
+  "docs/test-your-raft/",
+  "docs/reference/",
+  "docs/pictures/",
+  "docs/diagrams/",
+  "docs/adapters/python/adapter.py", // but not the example Raft in the same folder
+  "docs/adapters/go/",
+  "docs/adapters/typescript/",
+  "docs/examples/",
+  "docs/tla/",
+  "docs/scenes/",
+]
+
+/** A kit has neither Vitest nor the editor for the browser, so it does not get the pages about those. */
+const notCopied = ["docs/learn/vitest.md", editorGuide]
+
+/**
+ * The instructions for coding assistants. Like the README, they are made from templates in `files/`, which have the
+ * extension `.in`.
+ */
+const assistantFiles = ["AGENTS.md", "CLAUDE.md", ".github/copilot-instructions.md"]
+const templated = ["README.md", ...assistantFiles]
+
+const read = (path: string): string => readFileSync(join(root, path), "utf8")
+
+/** All files that are not sealed. `sealed` determines which parts of the templates are included. */
+export function plainFiles(sealed: SealedParts): Files {
+  const files: Files = new Map(Object.entries(readSkeletons()))
+  const copiedPaths = copied.flatMap((path) => (path.endsWith("/") ? filesIn(path) : [path]))
+  for (const path of copiedPaths) files.set(path, read(path))
+  for (const path of notCopied) files.delete(path)
+
+  files.set(routeFile.path, routeFile.shipped)
+  // Git must not change line endings in sealed files.
+  files.set(".gitattributes", `${read(".gitattributes").trimEnd()}\nsealed/** binary linguist-generated\n`)
+  files.set("package.json", packageFor(read("package.json")))
+
+  const facts = ["kit", sealed.suites ? "suites" : "no suites", sealed.references ? "solutions" : "no solutions"]
+  for (const path of templated) files.set(path, renderTemplate(path, facts))
+  files.set("docs/README.md", renderTemplate("docs.md", facts))
+
+  for (const [path, text] of files) {
+    if (path.startsWith("docs/") && path.endsWith(".md")) files.set(path, withoutDeadLinks(path, String(text), files))
+  }
+
+  return files
+}
+
+/** The instructions for coding assistants, for a full clone. */
+export const tutorFiles = (): ReadonlyMap<string, string> =>
+  new Map(assistantFiles.map((path) => [path, renderTemplate(path, ["clone", "suites", "solutions"])]))
+
+function renderTemplate(path: string, facts: readonly string[]): string {
+  const rows = stages.map(({ n, name, title }) => `| ${n} | [${title}](projects/${name}/README.md) |`)
+  const text = read(`workshop/teach/kit/files/${posix.basename(path)}.in`)
+  return sectionsFor(facts, text).replace("PROJECTS", rows.join("\n"))
+}
+
+/**
+ * Keeps the sections of a template whose conditions are all among `facts`. A section starts at a line that lists its
+ * conditions, such as `<!-- no suites, solutions -->`. The section after `<!-- end -->` is always kept.
+ */
+function sectionsFor(facts: readonly string[], text: string): string {
+  const kept: string[] = []
+  let isIncluded = true
+
+  for (const line of text.split("\n")) {
+    const conditions = /^<!-- (.*) -->$/.exec(line)?.[1]?.split(", ")
+    if (conditions) isIncluded = conditions.every((condition) => condition === "end" || facts.includes(condition))
+    else if (isIncluded) kept.push(line)
+  }
+
+  return kept.join("\n")
+}
+
+/** Captures the text and the target of a Markdown link that is not a picture. */
+const markdownLink = /(?<!!)\[([^\]]*)\]\(([^)\s]+)\)/g
+
+/** Turns links into plain text if their target is not in the kit. */
+function withoutDeadLinks(path: string, text: string, files: Files): string {
+  return text.replace(markdownLink, (link, words: string, target: string) => {
+    const isUrlOrAnchor = /^([a-z]+:|#)/.test(target)
+    if (isUrlOrAnchor) return link
+
+    const targetPath = posix.join(posix.dirname(path), target.split("#")[0] ?? "").replace(/\/$/, "")
+    const isInKit = [...files.keys()].some((file) => file === targetPath || file.startsWith(`${targetPath}/`))
+    return isInKit ? link : words
+  })
+}
+
+/** The folders of `workshop/` that students get. A new folder stays out of kits until it is listed here. */
+const studentFolders = [
+  "bin",
+  "languages",
+  "lib",
+  "host/node",
+  "course",
+  "suite",
+  "run",
+  "raft",
+  "web",
+  "lab",
+  "game",
+  "book",
+  "exam",
+  "commands",
+]
+
+const teachFolder = "workshop/teach/commands/"
+
+/** A file with this ending replaces the one without it. */
+const versionForKits = /-in-kits\.ts$/
+
+/** The files of the `workshop` CLI that a kit has. The commands for instructors and the editor are left out. */
+export function commandFiles(): Files {
+  const paths = studentFolders
+    .flatMap((name) => filesIn(`workshop/${name}`))
+    .filter((path) => !path.startsWith(teachFolder) || versionForKits.test(path))
+
+  const files: Files = new Map(paths.map((path) => [path, read(path)]))
+  for (const path of paths.filter((each) => versionForKits.test(each))) {
+    files.delete(path)
+    files.set(path.replace(versionForKits, ".ts"), read(path))
+  }
+  return files
+}
+
+/** The reference solution to a project, in every language that has one. */
+export function referencePaths(stage: Stage): readonly string[] {
+  const inOtherLanguages = languages.flatMap((language) => solutionIn(language, stage) ?? [])
+  return [...filesIn(folder("solutions", stage)), ...inOtherLanguages]
+}
+
+export const referenceFiles = (stage: Stage): Files => readFiles(referencePaths(stage))
+
+/** The development dependencies needed by a kit and by a student's editor. */
+const keptDevDependencies = [
+  "@eslint/js",
+  "@informalsystems/quint",
+  "@redis/client",
+  "@types/node",
+  "esbuild",
+  "eslint",
+  "fast-check",
+  "markdown-it",
+  "prettier",
+  "typescript",
+  "typescript-7",
+  "typescript-eslint",
+  "vitepress",
+]
+
+const packageJson = z.looseObject({ devDependencies: z.record(z.string(), z.string()) })
+
+/** The kit's `package.json`: fewer packages and different scripts. */
+function packageFor(text: string): string {
+  const { devDependencies, ...rest } = packageJson.parse(JSON.parse(text))
+  const forKit = {
+    ...rest,
+    description: "Build the Raft consensus algorithm in TypeScript, in eleven projects (student copy)",
+    scripts: {
+      preinstall: "node workshop/bin/preinstall.js",
+      start: "node workshop/bin/workshop.js",
+      test: "node workshop/bin/workshop.js test",
+      typecheck: "tsc -p projects",
+      lint: "eslint projects",
+      format: "prettier --write projects",
+    },
+    devDependencies: Object.fromEntries(
+      Object.entries(devDependencies).filter(([name]) => keptDevDependencies.includes(name)),
+    ),
+  }
+  return formatJson(forKit)
+}

@@ -1,0 +1,44 @@
+/**
+ * Builds a kit's sealed files: the suites, the reference solutions, and the Rafts with planted bugs. They are minified
+ * and compressed, so that students can run them but do not read them: see `course/sealed/seal.ts`.
+ */
+import { sealedPath } from "../../course/sealed/kit-info.ts"
+import { seal, type Texts } from "../../course/sealed/seal.ts"
+import { stages, fullStage } from "../../course/stages.ts"
+import type { Files } from "../../lib/files.ts"
+import { allEntries } from "../../raft/loader/loader.ts"
+import { bundleMinified, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
+import { bundleSuite, suiteName } from "../../test-runner/bundle/bundle-suite.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
+import { mixtures, loadMutants, raftMutants } from "../../test-runner/bundle/load-mutants.ts"
+
+export async function sealSuites(): Promise<Files> {
+  const files: Files = new Map()
+  for (const stage of stages) {
+    const suite = await bundleSuite(stage, [], true)
+    files.set(sealedPath.suite(stage), seal({ [suiteName]: suite }))
+  }
+
+  return files.set(sealedPath.rafts, seal(await raftTexts()))
+}
+
+/** Seals each reference solution separately, since any of them can be used on its own. */
+export async function sealReferences(): Promise<Files> {
+  const files: Files = new Map()
+  for (const stage of stages) files.set(sealedPath.reference(stage), seal(await referenceTexts(stage)))
+  return files
+}
+
+async function raftTexts(): Promise<Texts> {
+  const texts: Record<string, string> = {}
+  for (const entry of allEntries) texts[entry] = await bundleMinified(referenceSource, entry)
+
+  // Of project 11's many bugs, a kit needs only those that the lab lists.
+  const forLab = loadMutants(fullStage).bugs.filter(({ unsafe }) => unsafe !== undefined)
+  const projects = [...raftMutants(), { stage: fullStage, bugs: forLab, variants: [] }]
+
+  for (const { stage, ...mutants } of projects) Object.assign(texts, await mutantTexts(stage, mutants))
+
+  for (const { name, source } of mixtures()) texts[name] = await bundleMinified(source, "raft")
+  return texts
+}

@@ -1,0 +1,59 @@
+/** The website: the book, and the versions of the lab, the game and the slides that need no server, and the editor. */
+import { makeTempFolder } from "#host/temp-folders"
+import { buildAndSaveBook, buildBook, savedBook, type Book } from "../../pages/book/build.ts"
+import { pageOf } from "../../pages/book/pages.ts"
+import { bookSources } from "../../pages/book/sources.ts"
+import { editorFiles } from "../../editor/build/editor-files.ts"
+import { gameFiles } from "../../pages/game/backend.ts"
+import { staticLabFiles } from "../../pages/lab/lab-files.ts"
+import { inFolder, writeFiles, type Files } from "../../lib/files.ts"
+import { withElapsedTime } from "../../lib/text/output.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { plainFiles } from "../kit/contents.ts"
+import { deckNames, slideFiles } from "../slides/build.tsx"
+import { previewFiles, withPreview } from "./preview.ts"
+
+interface SiteOptions {
+  /** Whether to use only a kit's documents, which have no solutions and no pages for instructors. */
+  readonly forStudents: boolean
+  /** The site's URL, ending in `/`. */
+  readonly address?: string | undefined
+}
+
+export async function siteFiles({ forStudents, address }: SiteOptions): Promise<Files> {
+  const book = await withElapsedTime("building the book", forStudents ? buildBook(studentSources()) : currentBook())
+  for (const [path, complaint] of book.unrendered) throw new UsageError(`${path} cannot be rendered:\n${complaint}`)
+
+  // The editor contains the suites of projects 3 to 7, which an instructor may have withheld.
+  const editor = forStudents ? [] : await editorFiles({ isInClone: false })
+  const game = await gameFiles({ isStaticSite: true, hasEditor: !forStudents })
+  const files: Files = new Map([
+    ...book.files,
+    ...(await staticLabFiles()),
+    ...inFolder("lab", game),
+    ...editor,
+    ...(forStudents ? [] : await linkedSlides()),
+    ...previewFiles(),
+  ])
+
+  for (const [path, content] of files) {
+    if (path.endsWith(".html")) files.set(path, withPreview(String(content), path, address))
+  }
+  return files
+}
+
+async function currentBook(): Promise<Book> {
+  const sources = bookSources()
+  return savedBook(sources) ?? (await buildAndSaveBook(sources))
+}
+
+function studentSources(): Files {
+  const kit = makeTempFolder("documents")
+  writeFiles(kit, plainFiles({ suites: true, references: true }))
+  return bookSources(kit)
+}
+
+function linkedSlides(): Promise<Files> {
+  const sources = [...bookSources().keys()]
+  return slideFiles(deckNames(), true, (path) => pageOf(path, sources))
+}

@@ -1,0 +1,140 @@
+/** The work behind `workshop together`: runs the fuzzer on clusters whose servers come from different students. */
+import { execFile } from "node:child_process"
+import { writeFileSync } from "node:fs"
+import { join, dirname } from "node:path"
+import { promisify } from "node:util"
+import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
+import { withCleanUp } from "../../lib/clean-up.ts"
+import { isInAnotherLanguage } from "../../course/project-files.ts"
+import { electionStage, raftStages, stagesOfWholeRaft } from "../../course/stages.ts"
+import { bundleText, bundleProject } from "../../test-runner/bundle/bundle.ts"
+import { limitBundler } from "../../test-runner/compile/node/bundler-process.ts"
+import { sandboxedCommand, environment, openSandbox } from "../../test-runner/sandbox/sandbox.ts"
+import { codeSourceForTool, referenceSource, subjectFromFiles } from "../../test-runner/compile/code-source.ts"
+import { requireOwnCode } from "../../test-runner/progress/own-code.ts"
+import { isStarted, UnfinishedWork } from "../../test-runner/progress/progress.ts"
+import { readSubmission } from "../grade/collect/read-submission.ts"
+import type { FoundWork } from "../grade/collect/source.ts"
+import type { ClusterTrial, TrialVerdict } from "./trial.ts"
+
+/** The result for a student's server: a violation, or the reason why the fuzzer did not run. */
+export interface StudentOutcome {
+  readonly student: string
+  readonly verdict: TrialVerdict | "does not finish" | NoSearch
+}
+
+type NoSearch = "not started" | "not finished" | "does not load" | typeof inAnotherLanguage
+
+/** The verdict for a Raft in Python or Go. The sandbox cannot run an interpreter or a compiler. */
+export const inAnotherLanguage = "not tried, since this command can run only TypeScript"
+
+/** The result for a cluster that has only students' servers. */
+interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
+  readonly members: readonly string[]
+}
+
+/** The limits for one run of the fuzzer: CPU time in seconds, memory in MiB. */
+const limits = { seconds: 60, memory: 1024 }
+
+const maxOutputBytes = 2 ** 26
+
+/** The maximum cluster size. More servers make the fuzzer slower. */
+const maxServers = 9
+
+/**
+ * Tests each student's Raft in a cluster with two servers that run the reference Raft, then combines all those that
+ * passed into as few clusters as possible.
+ */
+export async function tryTogether(
+  submissions: readonly FoundWork[],
+  schedules: number,
+  onOutcome: (outcome: StudentOutcome) => void,
+): Promise<readonly ClassOutcome[]> {
+  return await withCleanUp(async (after) => {
+    after(await limitBundler())
+
+    const folder = makeTempFolder("together")
+    const program = join(folder, "trial.mjs")
+    const { outputFiles } = await bundleText(referenceSource, 'import "./workshop/teach/together/trial.ts"', {})
+    writeFileSync(program, outputFiles[0]?.text ?? "")
+
+    const passed: { student: string; module: string }[] = []
+    for (const [i, submission] of submissions.entries()) {
+      const student = describeAuthors(submission, submissions)
+      const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
+      const verdict = problem ?? (await runTrial(program, { modules: [module, null, null], schedules }))
+      onOutcome({ student, verdict })
+      if (module !== null && verdict === null) passed.push({ student, module })
+    }
+
+    if (passed.length < 2) return []
+
+    const outcomes: ClassOutcome[] = []
+    for (const members of splitIntoClusters(passed)) {
+      const verdict = await runTrial(program, { modules: members.map(({ module }) => module), schedules })
+      outcomes.push({ members: members.map(({ student }) => student), verdict })
+    }
+    return outcomes
+  })
+}
+
+/**
+ * Splits the servers into as few clusters as possible. The clusters' sizes differ by at most one, so that nobody is
+ * left alone in the last cluster.
+ */
+export function splitIntoClusters<T>(servers: readonly T[]): readonly (readonly T[])[] {
+  const clusters = Math.ceil(servers.length / maxServers)
+  const startOf = (cluster: number): number => Math.ceil((cluster * servers.length) / clusters)
+  return Array.from({ length: clusters }, (_, i) => servers.slice(startOf(i), startOf(i + 1)))
+}
+
+/**
+ * Returns the names of a submission's authors, as in `Ann & Bo 2`. The page is shown to the class, so students who have
+ * the same name get a number, and their ids are not shown.
+ */
+function describeAuthors(submission: FoundWork, all: readonly FoundWork[]): string {
+  const names = submission.authors.map((author) => {
+    const namesakes = all.flatMap(({ authors }) => authors).filter(({ student }) => student === author.student)
+    return namesakes.length === 1 ? author.student : `${author.student} ${namesakes.indexOf(author) + 1}`
+  })
+  return names.join(" & ")
+}
+
+/** Bundles a student's projects 3 to 7 as `grade` does, but every function that is not begun falls back. */
+async function bundleRaft(
+  submission: FoundWork,
+  folder: string,
+): Promise<{ readonly module: string | null; readonly problem?: NoSearch }> {
+  const { files } = readSubmission(submission, stagesOfWholeRaft)
+
+  return await withCleanUp(async (after) => {
+    const subject = subjectFromFiles("a submission", electionStage, files)
+    after(() => removeTempFolder(subject.sourceRoot))
+
+    if (!isStarted(electionStage, subject.sourceRoot)) return { module: null, problem: "not started" } as const
+
+    const usesOtherLanguage = raftStages.some((stage) => isInAnotherLanguage(stage, subject.sourceRoot))
+    if (usesOtherLanguage) return { module: null, problem: inAnotherLanguage } as const
+
+    const source = codeSourceForTool(subject, electionStage, undefined)
+    const { module, fallbacks } = await bundleProject(electionStage, source, folder, { isSandboxed: true })
+    await requireOwnCode({ source, stages: stagesOfWholeRaft, fallbacks }, "--subject")
+    return { module }
+  }).catch((error: unknown) => ({
+    module: null,
+    problem: error instanceof UnfinishedWork ? "not finished" : "does not load",
+  }))
+}
+
+function runTrial(program: string, trial: ClusterTrial): Promise<StudentOutcome["verdict"]> {
+  return withCleanUp(async (after) => {
+    const sandbox = openSandbox(after, { readable: [dirname(program)], ...limits })
+    const [command, args] = sandboxedCommand(sandbox, ["--no-warnings", program, JSON.stringify(trial)])
+    const options = { cwd: sandbox.folder, env: environment(sandbox), maxBuffer: maxOutputBytes }
+    const { stdout } = await promisify(execFile)(command, args, options)
+
+    // A submission may have printed something first.
+    const lastLine = stdout.trimEnd().split("\n").at(-1) ?? ""
+    return JSON.parse(lastLine) as TrialVerdict
+  }).catch(() => "does not finish" as const)
+}

@@ -1,0 +1,126 @@
+/** Bundles a project's suite into one JavaScript file, which is the program that a suite's process runs. */
+import { readFileSync } from "node:fs"
+import { isBuiltin } from "node:module"
+import { isAbsolute } from "node:path"
+import type { Plugin } from "esbuild"
+import { join, relative, sep } from "#host/files"
+import { typeScriptFilesIn } from "../../lib/files.ts"
+import { kit, sealedPath } from "../../course/sealed/kit-info.ts"
+import { unseal } from "../../course/sealed/seal.ts"
+import { cachedBundle } from "../../lib/bundle-cache.js"
+import { folder, type Stage } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { root, stateFolder } from "../../lib/root.ts"
+import { toLoadFailure, minified } from "./bundle.ts"
+import { referenceSource } from "../compile/code-source.ts"
+import { compile, type CompileResult } from "../compile/compile.ts"
+
+/** A suite that does not load. The exit code is 1 because the command was used correctly. */
+export class BrokenSuite extends UsageError {
+  override readonly exitCode = 1
+}
+
+export const suiteName = "suite.mjs"
+
+const entryFolder = join(root, "workshop/test-runner")
+
+/** The files in a project's suite, relative to the root. Saved results depend on them. */
+export function suiteSources(stage: Stage): readonly string[] {
+  return kit ? [sealedPath.suite(stage)] : typeScriptFilesIn(folder("tests", stage))
+}
+
+/** The files in a project's suite that define tests, relative to the root. */
+export const testFilesOf = (stage: Stage): readonly string[] =>
+  typeScriptFilesIn(folder("tests", stage)).filter((path) => path.endsWith(".test.ts"))
+
+/**
+ * Bundles `worker.ts` with all of a project's tests and any additional files, which can import `#suite` and `#tests/`.
+ * @param sealed  whether the bundle is for a kit. It is then minified, so that students cannot easily read it
+ */
+export async function bundleSuite(stage: Stage, extraFiles: readonly string[] = [], sealed = false): Promise<string> {
+  if (kit) return unseal(readFileSync(join(root, sealedPath.suite(stage))))[suiteName] ?? ""
+
+  const entry = entryFor(testFilesOf(stage), extraFiles)
+  const make = (): Promise<CompileResult> => bundleProgram(entry, extraFiles, sealed)
+  if (extraFiles.length === 0 && !sealed) {
+    return await cachedBundle(root, join(stateFolder, "suites", stage.name), entry, make)
+  }
+
+  const { outputFiles } = await make()
+  return outputFiles[0]?.text ?? ""
+}
+
+/** Bundles `worker.ts` with only some of a suite's files, which are relative to the root. */
+export async function bundleTestFiles(testFiles: readonly string[]): Promise<string> {
+  const { outputFiles } = await bundleProgram(entryFor(testFiles, []), [], false)
+  return outputFiles[0]?.text ?? ""
+}
+
+function entryFor(testFiles: readonly string[], extraFiles: readonly string[]): string {
+  const files = [...testFiles.map((path) => `../../${path}`), ...extraFiles]
+  const imports = files.map((path) => `import ${JSON.stringify(path)}`)
+  return ['import { serve } from "./process/node/worker.ts"', ...imports, "serve()"].join("\n")
+}
+
+async function bundleProgram(entry: string, extraFiles: readonly string[], sealed: boolean): Promise<CompileResult> {
+  const hasPrivateTests = extraFiles.length > 0
+  const built = compile(referenceSource, {
+    ...(sealed ? minified : { minifyWhitespace: true }), // every new process parses the suite
+    stdin: { contents: entry, resolveDir: entryFolder, loader: "ts" },
+    // Keep the lines short. Node prints the source line of an error before its message, and after a very long line the
+    // message may be truncated.
+    ...(hasPrivateTests && { lineLimit: 500 }),
+    formatPath: (path) => (hasPrivateTests && !isWorkshopCode(path) ? JSON.stringify(path) : belowRoot(path)),
+    plugins: hasPrivateTests ? [instructorsFiles] : [],
+    inject: [join(root, "workshop/test-runner/sandbox/process.ts")],
+    external: ["esbuild", "@redis/client"], // these packages call `require`, which ES modules do not have
+  })
+
+  return await built.catch((error: unknown) => {
+    throw new BrokenSuite(toLoadFailure(error).summary)
+  })
+}
+
+/** Returns code that resolves `path` against the root at run time, since kits are used on other machines. */
+function belowRoot(path: string): string {
+  const suffix = `/${relative(root, path).replaceAll("\\", "/")}`
+  return `(process.env.WORKSHOP_ROOT + ${JSON.stringify(suffix)})`
+}
+
+/**
+ * Whether a file belongs to the workshop or its packages. An instructor's course folder may be in the repository too.
+ */
+export const isWorkshopCode = (path: string): boolean =>
+  ["workshop", "tests", "projects", "solutions", "node_modules"].some((name) => path.startsWith(join(root, name, sep)))
+
+/**
+ * Resolves the imports of an instructor's files, wherever they are: `#suite`, `#tests/…` and the names of our packages.
+ * A file that only defines tests exports nothing, so the bundler would drop it if `sideEffects` in the nearest
+ * package.json did not list it.
+ */
+const instructorsFiles: Plugin = {
+  name: "the instructor's files",
+  setup: (builder) => {
+    builder.onResolve({ filter: /.*/ }, async ({ path, importer, kind, resolveDir, pluginData }) => {
+      const isEntry = resolveDir === entryFolder && isAbsolute(path)
+      const isFromInstructor = isAbsolute(importer) && !isWorkshopCode(importer)
+      const isRecursive = pluginData === instructorsFiles
+      if (isRecursive || isBuiltin(path) || !(isEntry || isFromInstructor)) return undefined
+
+      const resolveIn = (folder: string, specifier: string) =>
+        builder.resolve(specifier, { kind, resolveDir: folder, pluginData: instructorsFiles })
+
+      const isFilePath = /^[./]/.test(path) || isEntry
+      if (isFilePath) {
+        const found = await resolveIn(resolveDir, path)
+        return found.errors.length > 0 ? undefined : { ...found, sideEffects: true }
+      }
+
+      const expanded = path
+        .replace(/^#suite$/, "./workshop/test-runner/suite/index.ts")
+        .replace(/^#tests\//, "./tests/")
+      const found = await resolveIn(root, expanded)
+      return found.errors.length > 0 ? undefined : found // it may be a package of their own
+    })
+  },
+}

@@ -1,0 +1,48 @@
+/** Runs in a suite's web worker: loads a project and runs tests, as `suite-worker.ts` asks. */
+import type { SuiteReport } from "../messages.ts"
+import { forwardConsole, loadTask, runTask } from "../worker-tasks.ts"
+import { listenToProbes } from "../../suite/call-trace.ts"
+import { tests } from "../../suite/test.ts"
+import { startHeartbeats } from "../../suite/watchdog.ts"
+import { writeFile } from "../../../lib/host/browser/files.ts"
+import type { SuiteWorkerRequest } from "./suite-worker.ts"
+
+/** The project can replace the global function, so this keeps the original. */
+const report: (message: SuiteReport) => void = postMessage.bind(globalThis)
+
+/**
+ * A test that runs alone forwards all that it prints. A terminal can take that from an endless loop, but not a page.
+ */
+const maxPrintedCharacters = 20_000
+
+/** How much the current task has printed. */
+let printedCharacters = 0
+
+function forwardPrinted(text: string): void {
+  if (printedCharacters > maxPrintedCharacters) return
+
+  printedCharacters += text.length + 1
+  report({ printed: text.slice(0, maxPrintedCharacters) })
+  if (printedCharacters > maxPrintedCharacters) report({ printed: "(The rest is left out.)" })
+}
+
+export function serve(): void {
+  // An error that the project throws in a callback must not look like a fault of the worker. A test reports it.
+  addEventListener("error", (event) => event.preventDefault())
+  addEventListener("unhandledrejection", (event) => event.preventDefault())
+
+  forwardConsole(forwardPrinted)
+  listenToProbes()
+  startHeartbeats((callLimit) => report({ callLimit }))
+
+  addEventListener("message", ({ data }: MessageEvent<SuiteWorkerRequest>) => void handle(data).then(report))
+  report({ tests: tests.map(({ info }) => info) })
+}
+
+async function handle({ task, files }: SuiteWorkerRequest): Promise<SuiteReport> {
+  printedCharacters = 0
+  for (const [path, text] of files) writeFile(path, text)
+
+  if ("load" in task) return await loadTask(task.load)
+  return { ...(await runTask(task.run)), clean: false }
+}

@@ -1,0 +1,315 @@
+/**
+ * One run of a suite on one project: spreads the tests over processes, retries after timeouts, and collects the
+ * results.
+ */
+import { canMeasureTime } from "#host/processes"
+import { categoryOf } from "../../course/required.ts"
+import { specOf } from "../../course/spec.ts"
+import { memoize } from "../../lib/memoize.ts"
+import type { TestInfo, Failure, FailureKind, TimeLimits, RunSettings } from "../suite/protocol.ts"
+import { inBatches, inQueues, isQuick, shuffled } from "./batches.ts"
+import type { StudentFunction } from "../coverage/instrumented-project.ts"
+import type { Sandbox } from "../sandbox/sandbox.ts"
+import { isWrong, type TestOutcome } from "./outcome.ts"
+import type { TestReport } from "../process/messages.ts"
+import { RunResults, skippableAmong } from "./run-results.ts"
+import { ProcessDied, type RunningSuite } from "../process/suite-host.ts"
+import { NotGraded } from "../timeouts/watchdog.ts"
+import { withCitations } from "../suite/citations.ts"
+
+export interface RunOptions {
+  /** Selects and orders the tests. Default: all. */
+  readonly select?: (all: readonly TestInfo[]) => readonly TestInfo[]
+  /** A seed for the order of the tests in each group. */
+  readonly shuffle?: number
+  /** Called before a test runs, and again if it is retried. */
+  readonly onBegin?: (test: TestInfo) => void
+  /** Called when a test has stopped running. Its result may be reported later: see `run-results.ts`. */
+  readonly onEnd?: (test: TestInfo) => void
+  readonly onTest?: (test: TestOutcome, milliseconds: number) => void
+  readonly onOutput?: (text: string, test: string) => void
+  /** Called with the number of lines that a test printed beyond those that `onOutput` was given. */
+  readonly onLeftOut?: (lines: number, test: string) => void
+  readonly onInspector?: (url: string) => void
+  /** Ends the run at once. */
+  readonly signal?: AbortSignal
+  /** Ends the run after the first test for which it returns true. */
+  readonly shouldStop?: (test: TestOutcome) => boolean
+  /**
+   * Whether to retry a test after a timeout. With `all`, always. With `first`, only until some test fails for another
+   * reason, since that bug may also cause the timeouts. Default: never.
+   */
+  readonly retries?: "all" | "first"
+  /**
+   * One infinite loop or missing reply may hold up a hundred tests. Once such tests have taken this long together,
+   * the other tests of that category (see `categoryOf`) are left undecided. Default: no limit.
+   */
+  readonly maxWastedMs?: number
+  /** Whether a failure skips the slow tests of later lesson steps. `select` must then use `inRunningOrder`. */
+  readonly skipsLaterSteps?: boolean
+  /**
+   * For grading: the time that the whole run may use. No limit then depends on how busy the machine is: see
+   * `../timeouts/stopwatch.ts`.
+   */
+  readonly seconds?: number
+  /** Runs the suite and an untrusted project in this sandbox. */
+  readonly sandbox?: Sandbox
+  /** The student's functions, if the project was bundled with probes. */
+  readonly functions?: readonly StudentFunction[] | undefined
+  /** The number of processes that run tests at the same time. Default: 1. */
+  readonly concurrency?: number
+  /** See `inQueues`. */
+  readonly keepsQuickTogether?: boolean
+}
+
+/** The failures that can happen to correct code on a busy machine. Infinite loops are detected by CPU time instead. */
+const timeoutKinds: ReadonlySet<FailureKind | undefined> = new Set(["wait-timeout", "deadlock"])
+
+const notRun: Failure = {
+  kind: "cpu-timeout",
+  summary: "not run, since other tests have timed out",
+  isCutShort: true,
+}
+
+/** What has gone wrong so far in one category of tests: see `categoryOf`. */
+interface FailureStats {
+  /** Kinds of timeout that recurred on a retry. Other tests with the same kind of timeout are not retried. */
+  readonly confirmedTimeouts: Set<FailureKind>
+  /** Whether a test has failed for another reason than a timeout. */
+  hasOtherFailure: boolean
+  /** The time that went into tests with an infinite loop, and into those that waited in vain. */
+  loopingMs: number
+  waitingMs: number
+}
+
+export interface ProcessPool {
+  open(): Promise<RunningSuite>
+  close(process: RunningSuite): void
+}
+
+/** Runs one suite on one project. If a process dies, the current test fails and a new process runs the rest. */
+export class SuiteRun {
+  readonly #options: RunOptions
+  readonly #processes: ProcessPool
+  readonly #openProcesses = new Set<RunningSuite>()
+  readonly #tests: readonly TestInfo[]
+  readonly #results: RunResults
+  /** The tests that are retried in a new process with longer limits. */
+  readonly #retried = new Set<string>()
+  readonly #failureStatsIn = memoize<string, FailureStats>(() => ({
+    confirmedTimeouts: new Set(),
+    hasOtherFailure: false,
+    loopingMs: 0,
+    waitingMs: 0,
+  }))
+  readonly #settings: RunSettings
+  #loadFailure: Failure | undefined
+  #isOver = false
+  /** Whether time limits are enforced from here, as in grading: see `RunningSuite.takeOverTimekeeping`. */
+  #keepsTime = false
+  /** The time that the suite's processes have used so far, in milliseconds. It is measured only in grading. */
+  #used = 0
+
+  /** @param loadFailure  why the project's files cannot be loaded. If this is set, every test fails for this reason */
+  constructor(
+    tests: readonly TestInfo[],
+    settings: RunSettings,
+    options: RunOptions,
+    processes: ProcessPool,
+    loadFailure?: Failure,
+  ) {
+    this.#tests = tests
+    this.#settings = settings
+    this.#options = options
+    this.#loadFailure = loadFailure
+    this.#processes = processes
+
+    const skippable = options.skipsLaterSteps ? skippableAmong(tests, settings) : []
+    this.#results = new RunResults(skippable, (test, milliseconds) => {
+      options.onTest?.(test, milliseconds)
+      if (options.shouldStop?.(test) === true) this.#stop()
+    })
+  }
+
+  /** @returns the tests that ran, sorted by id */
+  async runAll(): Promise<readonly TestOutcome[]> {
+    const { concurrency = 1, seconds, shuffle, signal } = this.#options
+    signal?.throwIfAborted()
+    signal?.addEventListener("abort", () => this.#end())
+
+    this.#keepsTime = seconds !== undefined && (await canMeasureTime())
+    // If the time used cannot be measured, wall-clock time ends the run. That may not be the project's fault.
+    const giveUp = () =>
+      this.#end(new NotGraded("time ran out, and `ps` is needed to tell whether the machine was busy"))
+    const timer = seconds === undefined || this.#keepsTime ? undefined : setTimeout(giveUp, 1000 * seconds)
+
+    const batches = inBatches(this.#tests)
+    const queue = shuffle === undefined ? batches : shuffled(batches, shuffle, (test) => this.#categoryOf(test))
+    const queues = inQueues(queue, concurrency, this.#options.keepsQuickTogether).map((queue) => this.#runQueue(queue))
+    try {
+      await Promise.all(queues)
+    } finally {
+      clearTimeout(timer)
+    }
+
+    signal?.throwIfAborted()
+    return this.#results.all
+  }
+
+  /** Runs tests one after another. A test is tried until it has a result, each further time in a new process. */
+  async #runQueue(tests: readonly TestInfo[]): Promise<void> {
+    let process: RunningSuite | undefined
+    for (const test of tests) {
+      await this.#results.waitForTurn(test)
+      if (!this.#isOver && this.#isWasteOfTime(test)) this.#record({ ...test, failure: notRun }, 0)
+
+      const start = performance.now()
+      while (!this.#isOver && !this.#results.get(test.id)) {
+        if (!this.#loadFailure) process ??= await this.#load(test)
+
+        if (this.#loadFailure) {
+          this.#record({ ...test, failure: this.#loadFailure }, 0)
+        } else if (process) {
+          const canGoOn = await this.#runTest(process, test)
+          if (canGoOn) continue
+
+          this.#close(process)
+          process = undefined
+        }
+      }
+      this.#countWaste(test, performance.now() - start)
+      this.#options.onEnd?.(test)
+    }
+    if (process) this.#close(process)
+  }
+
+  #countWaste(test: TestInfo, milliseconds: number): void {
+    const { kind } = this.#results.get(test.id)?.failure ?? {}
+    if (kind === "cpu-timeout") this.#failureStatsFor(test).loopingMs += milliseconds
+    if (kind === "wait-timeout") this.#failureStatsFor(test).waitingMs += milliseconds
+  }
+
+  /**
+   * Whether to skip a test because earlier tests have lost more than `maxWastedMs` to timeouts. If the time went into
+   * waiting, and not into infinite loops, the short tests still run, since one of them may reveal the cause.
+   */
+  #isWasteOfTime(test: TestInfo): boolean {
+    const { maxWastedMs = Infinity } = this.#options
+    const { loopingMs, waitingMs } = this.#failureStatsFor(test)
+    return loopingMs > maxWastedMs || (!isQuick(test) && waitingMs > maxWastedMs)
+  }
+
+  /** Lets no more tests begin. */
+  #stop(): void {
+    this.#isOver = true
+    this.#results.abandon()
+  }
+
+  #end(cause?: Error): void {
+    this.#stop()
+    for (const process of this.#openProcesses) process.end(cause)
+  }
+
+  #addUsedTime(milliseconds: number): void {
+    this.#used += milliseconds
+    if (this.#used > 1000 * (this.#options.seconds ?? Infinity)) this.#end()
+  }
+
+  #close(process: RunningSuite): void {
+    this.#openProcesses.delete(process)
+    this.#processes.close(process)
+  }
+
+  /**
+   * Starts a process and loads the project. If a fresh process dies while loading, blames the project and returns
+   * `undefined`.
+   */
+  async #load(test: TestInfo): Promise<RunningSuite | undefined> {
+    const process = await this.#processes.open()
+    this.#openProcesses.add(process)
+    if (this.#keepsTime) process.takeOverTimekeeping?.((milliseconds) => this.#addUsedTime(milliseconds))
+
+    const isFirst = process.isFresh
+    const timeLimits = this.#timeLimitsFor(test)
+
+    try {
+      await process.load({ ...this.#settings, timeLimits }, this.#options.onInspector)
+      return process
+    } catch (error) {
+      if (this.#isOver && error instanceof ProcessDied) return process
+
+      this.#close(process)
+      if (!(error instanceof ProcessDied)) throw error
+      if (!isFirst) return await this.#load(test) // an earlier project in this process may be at fault
+      this.#loadFailure = {
+        ...error.failure,
+        kind: "load",
+        summary: `while loading your files: ${error.failure.summary}`,
+      }
+      return undefined
+    }
+  }
+
+  /** A test's time limits. A retry gets several times as long, in case the machine is just busy. */
+  #timeLimitsFor({ id }: TestInfo): TimeLimits {
+    const { computing, waiting } = this.#settings.timeLimits
+    return this.#retried.has(id) ? { computing: 4 * computing, waiting: 3 * waiting } : { computing, waiting }
+  }
+
+  #categoryOf(test: TestInfo): string {
+    return categoryOf(specOf(this.#settings.stage), test)
+  }
+
+  #failureStatsFor(test: TestInfo): FailureStats {
+    return this.#failureStatsIn(this.#categoryOf(test))
+  }
+
+  /**
+   * Runs a test once. It records the result, unless the test has to run again.
+   * @returns whether the process can run the next test
+   */
+  async #runTest(process: RunningSuite, test: TestInfo): Promise<boolean> {
+    if (this.#isOver) return false
+
+    const isFirst = process.isFresh
+    const isSecondRun = this.#retried.has(test.id)
+    this.#options.onBegin?.(test)
+
+    try {
+      const ran = await process.run(test.id, (text) => this.#options.onOutput?.(text, test.id))
+      const { ms, leftOut, remark, acted, probes, recorded } = ran
+      const failure = ran.failure && withCitations(ran.failure, this.#settings.stage)
+      const { functions } = this.#options
+      const coverage = functions && { functions, probes }
+      if (leftOut > 0) this.#options.onLeftOut?.(leftOut, test.id)
+
+      if (isSecondRun && failure) this.#failureStatsFor(test).confirmedTimeouts.add(failure.kind)
+      if (!isSecondRun && this.#mayBeTimeout(test, ran)) this.#retried.add(test.id)
+      else this.#record({ ...test, failure, remark, acted, coverage, ...(recorded && { recorded }) }, ms)
+
+      // A retry has longer limits, which are set on loading. So the process is replaced both before and after it.
+      return !this.#retried.has(test.id)
+    } catch (error) {
+      if (!(error instanceof ProcessDied)) throw error
+      // An earlier test may have caused this, so only the first test in a process is blamed. The others are rerun.
+      if (isFirst && !this.#isOver) this.#record({ ...test, failure: error.failure }, 0)
+      return false
+    }
+  }
+
+  /** Whether a busy machine may have caused this failure. */
+  #mayBeTimeout(test: TestInfo, { failure, interrupted }: TestReport): boolean {
+    const { retries } = this.#options
+    if (!failure || failure.kind === "cpu-timeout") return false
+    if (interrupted) return true // code that was stopped halfway may have left invalid state behind
+
+    const { confirmedTimeouts, hasOtherFailure } = this.#failureStatsFor(test)
+    if (!timeoutKinds.has(failure.kind) || confirmedTimeouts.has(failure.kind) || retries === undefined) return false
+    return retries === "all" || !hasOtherFailure
+  }
+
+  #record(test: TestOutcome, milliseconds: number): void {
+    if (isWrong(test) && !timeoutKinds.has(test.failure?.kind)) this.#failureStatsFor(test).hasOtherFailure = true
+    this.#results.add(test, milliseconds)
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Formats the expected and the actual value of a failed comparison, so that the first line of each text shows where the
+ * two differ. On a small screen, the report has room for only two lines of each.
+ */
+import { inspect, types } from "#host/values"
+import { firstDifference, withoutExactWrappers } from "./compare.ts"
+import { formatBytes, showOnOneLine } from "./show.ts"
+import { strictFields } from "../../course/contract-fields.ts"
+
+/**
+ * The longest texts that are shown unabridged, in characters. A `whole` value must fit in two lines of a report, and a
+ * `part` of a value must fit in one line after its path. The whole value follows as `context`, unless nobody would read
+ * that much.
+ */
+const room = { whole: 100, part: 60, context: 270 }
+
+/** How many equal characters are shown before the first that differs. */
+const context = 15
+
+/** Nobody can count their way to a difference in a longer array. */
+const maxItems = 20
+
+// A longer path or excerpt is truncated to this many characters.
+const maxPathLength = 40
+const maxExcerptLength = 200
+
+/**
+ * Returns the texts for `wanted` and `got`. For long values, each text begins with the path to the first difference and
+ * the value there, and may have the whole value in a second line.
+ * @param isPattern  whether `got` may have more fields than `wanted`: see `matches`
+ */
+export function describeDifference(
+  got: unknown,
+  wanted: unknown,
+  isPattern: boolean,
+): readonly [expected: string, got: string] {
+  const wantedData = withoutExactWrappers(wanted)
+  const expected = showOnOneLine(wantedData)
+  const actual = showOnOneLine(got)
+  if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]")) {
+    return [expected, actual]
+  }
+
+  // Descend towards the first difference, until both parts are short enough to show.
+  let parts: readonly unknown[] = [wantedData, got]
+  let path = ""
+  for (const key of firstDifference(got, wanted, isPattern ? strictFields : undefined)) {
+    path += Array.isArray(parts[0]) ? `[${key}]` : `.${key}`
+    parts = parts.map((part) => childOf(part, key))
+    // A table such as project 1's store may look short because its empty buckets are abridged.
+    if (parts.every(isShort) && !parts.some(isLongArray)) break
+  }
+
+  const [expectedPart = "", actualPart = ""] = parts.every(isShort) ? parts.map(describePart) : excerpts(parts)
+  if (path === "") return [expectedPart, actualPart]
+
+  const shownPath = path.length > maxPathLength ? `…${path.slice(-maxPathLength)}` : path.replace(/^\./, "")
+  const showsWhole = Math.max(expected.length, actual.length) <= room.context
+  const describe = (part: string, whole: string): string => `${shownPath}: ${part}${showsWhole ? `\nin ${whole}` : ""}`
+  return [describe(expectedPart, expected), describe(actualPart, actual)]
+}
+
+/** Stands for an item or a field that only the other value has. */
+const missing = Symbol("missing")
+
+const childOf = (value: unknown, key: string): unknown =>
+  typeof value === "object" && value !== null && Object.hasOwn(value, key) ? Reflect.get(value, key) : missing
+
+const describePart = (part: unknown): string => (part === missing ? "missing" : showOnOneLine(part))
+
+const isShort = (part: unknown): boolean => describePart(part).length <= room.part
+
+const isLongArray = (part: unknown): boolean => Array.isArray(part) && part.length > maxItems
+
+/** Returns the part of each long string, buffer, map or the like that begins shortly before their first difference. */
+function excerpts(parts: readonly unknown[]): readonly string[] {
+  const texts = parts.map(formatInFull)
+  const [one = "", other = ""] = texts
+  let equal = 0
+  while (equal < one.length && one[equal] === other[equal]) equal++
+
+  const start = equal < 2 * context ? 0 : equal - context
+  const before = start === 0 ? "" : `(${start} equal characters) …`
+  const end = start + maxExcerptLength
+  return texts.map((text) => before + text.slice(start, end) + (text.length > end ? "…" : ""))
+}
+
+function formatInFull(part: unknown): string {
+  if (part === missing) return describePart(part)
+  if (types.isUint8Array(part)) return formatBytes(part)
+  const unlimited = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity }
+  return inspect(part, { ...unlimited, compact: true, sorted: true })
+}

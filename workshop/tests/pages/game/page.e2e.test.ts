@@ -1,0 +1,297 @@
+/**
+ * Tests the game's page, as the static website has it, in a browser. The window has the size of a phone unless a test
+ * says otherwise.
+ */
+import { gzipSync } from "node:zlib"
+import type { Browser, BrowserContextOptions, Page } from "playwright-core"
+import { afterAll, beforeAll, expect, test } from "vitest"
+import type { Files } from "../../../lib/files.ts"
+import { lessons } from "../../../pages/game/guide.ts"
+import { findLevel, levels } from "../../../pages/game/levels/index.ts"
+import { formatMove, parseMoves, serversIn } from "../../../pages/game/moves.ts"
+import { gameFiles } from "../../../pages/game/backend.ts"
+import { staticLabFiles } from "../../../pages/lab/lab-files.ts"
+import {
+  accessibilityProblems,
+  hasBrowser,
+  browserTest,
+  laptop,
+  launchBrowser,
+  openFile,
+  outOfSightScript,
+  phone,
+} from "../../helpers/browser.ts"
+
+let browser: Browser
+let files: Files
+
+beforeAll(async () => {
+  const game = await gameFiles({ isStaticSite: true })
+  const site = new Map(await staticLabFiles())
+  for (const [name, file] of game) site.set(`lab/${name}`, file)
+  files = site
+
+  if (hasBrowser) browser = await launchBrowser()
+})
+
+afterAll(async () => {
+  if (hasBrowser) await browser.close()
+})
+
+const open = (hash: string, options: BrowserContextOptions = {}): Promise<Page> =>
+  openFile(browser, files, `lab/play.html${hash}`, { viewport: phone, hasTouch: true, ...options })
+
+const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
+  page.getByText(text).filter({ visible: true }).first().waitFor()
+
+/** Taps the server of each move, and then the move. */
+async function tapMoves(page: Page, moves: string): Promise<void> {
+  for (const move of parseMoves(moves)) {
+    const [server] = serversIn(move)
+    const address = page.url()
+    if (server !== undefined) await page.locator(`#server-${server}`).tap()
+    await page.locator(`#move-${formatMove(move).replace(/\W+/g, "-")}`).tap()
+    await page.waitForURL((url) => url.href !== address)
+  }
+}
+
+const isTooWide = (page: Page): Promise<unknown> => page.evaluate("document.documentElement.scrollWidth > innerWidth")
+
+browserTest("a newcomer can tap through the guided round and all levels to the ending", async () => {
+  const page = await open("")
+  await tapMoves(page, lessons.map(({ move }) => move).join(";"))
+  await page.getByRole("link", { name: "Break it" }).tap()
+
+  for (const [i, { title, solution, claims, rule, victory }] of levels.entries()) {
+    await page.getByRole("heading", { name: `Level ${i + 1} of ${levels.length} ${title}` }).waitFor()
+    if (solution === null) {
+      const rightClaim = claims?.find(({ isRight }) => isRight)
+      await page.locator("#claim").tap()
+      await page.getByRole("button", { name: rightClaim?.reason ?? "" }).tap()
+      await waitForText(page, victory)
+    } else {
+      await tapMoves(page, solution)
+      await waitForText(page, victory)
+      expect(await page.locator("#board .violated").count()).toBeGreaterThan(0)
+      expect(await page.evaluate(outOfSightScript("#board .row, #narration p"))).toEqual([])
+
+      await page.locator("#real").tap()
+      await waitForText(page, "Real Raft holds.")
+      await waitForText(page, `The rule: ${rule.name}`)
+
+      expect(await page.locator("#board .violated").count()).toBe(0)
+    }
+
+    expect(await isTooWide(page)).toBe(false)
+
+    await page.locator("#onward").tap()
+  }
+
+  await waitForText(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
+
+  await page.getByRole("button", { name: "Now build it" }).tap()
+  await waitForText(page, /npm ci\s+npm start/)
+})
+
+/**
+ * A script for the page. It records each message that travels, the servers that it covers, and the text of the
+ * controls.
+ */
+const recordFlightsScript = `window.flights = []
+  new MutationObserver(() => {
+    const bubble = document.querySelector(".travels .bubble")
+    if (!bubble) return
+
+    bubble.getAnimations().forEach((animation) => animation.finish())
+    const { top, bottom } = bubble.getBoundingClientRect()
+    const rows = [...document.querySelectorAll("[data-row]")].map((row) => row.getBoundingClientRect())
+    flights.push({
+      label: bubble.closest("svg").ariaLabel,
+      covered: rows.filter((row) => row.top < bottom && row.bottom > top).length,
+      controls: document.getElementById("controls").innerText,
+    })
+  }).observe(document.getElementById("board"), { childList: true, subtree: true })`
+
+browserTest.for([phone, laptop])(
+  "at $width pixels, a vote covers no server, and is not told early",
+  async (viewport) => {
+    const page = await open("#vote-often/n1-times-out", { viewport, reducedMotion: "no-preference" })
+    await page.evaluate(recordFlightsScript)
+    await tapMoves(page, "n1 asks n2")
+    await waitForText(page, "n1 is a leader now")
+
+    const controls: unknown = expect.not.stringContaining("lead")
+    expect(await page.evaluate("flights")).toEqual([
+      { label: "From n1 to n2, on its way: “Vote for me?”.", covered: 0, controls },
+      { label: "From n2 to n1, on its way: “Yes”.", covered: 0, controls },
+    ])
+  },
+)
+
+browserTest("on a phone, Time out stays under the finger when more moves appear", async () => {
+  const page = await open("#vote-often")
+  await page.locator("#server-n1").tap()
+  const timeOut = page.getByRole("button", { name: "Time out" })
+  const place = await timeOut.boundingBox()
+
+  await timeOut.tap()
+  await waitForText(page, "Ask for the vote of")
+  expect(await timeOut.boundingBox()).toEqual(place)
+})
+
+browserTest("a level can be won by keyboard, and its messages travel", async () => {
+  const page = await open("#1", { reducedMotion: "no-preference", hasTouch: false })
+
+  await page.evaluate(recordFlightsScript)
+
+  const waitForFocus = (id: string): Promise<void> => page.locator(`#${id}:focus`).waitFor()
+  await page.locator("#server-n1").waitFor()
+  await page.keyboard.press("1")
+  await waitForFocus("move-write-to-n1")
+  await page.keyboard.press("Enter")
+  await waitForText(page, "was told “saved” for A")
+
+  expect(await page.evaluate("flights")).toMatchObject([
+    { label: "From client to n1, on its way: “Write A”." },
+    { label: "From n1 to client, on its way: “Saved: A”." },
+  ])
+
+  await page.keyboard.press("2")
+  await waitForFocus("move-elect-n2-with-n1")
+  await page.keyboard.press("Tab")
+  await page.keyboard.press("Enter")
+  await waitForFocus("onward")
+})
+
+browserTest("a move leaves the focus and an open list alone, unless the button with the focus goes away", async () => {
+  const page = await open("#vote-often/n1-times-out", { hasTouch: false })
+  await page.getByText("All moves, messages and notes").click()
+  await page.locator("#server-n1").click()
+
+  await page.locator("#move-n1-times-out").press("Enter")
+  await page.locator("#rest details[open] > ol > li").nth(1).waitFor()
+  expect(await page.evaluate("document.activeElement.id")).toBe("move-n1-times-out")
+
+  // n1 wins, so this button goes away, and no action is highlighted.
+  await page.locator("#move-n1-asks-n2").press("Enter")
+  await waitForText(page, "n1 is a leader now")
+  expect(await page.evaluate("document.activeElement.id")).toBe("controls")
+})
+
+browserTest("the second click of a double click makes no move whose button has only just appeared", async () => {
+  const page = await open("#vote-often", { hasTouch: false })
+  await page.locator("#server-n1").click()
+  await page.locator("#move-n1-times-out").dblclick()
+  await page.locator("#move-n1-asks-n2").dispatchEvent("click", { detail: 2 })
+  await page.locator("#move-n1-asks-n3").click()
+
+  await waitForText(page, "n1 is a leader now")
+  expect(new URL(page.url()).hash).toBe("#vote-often/n1-times-out+n1-times-out+n1-asks-n3")
+})
+
+browserTest(
+  "a game survives a reload, opens in the lab, and is a challenge for somebody who gets its link",
+  async () => {
+    const page = await open("#anyone-can-lead")
+    await tapMoves(page, "write to n1; n1 copies to n2")
+    await page.reload()
+    await tapMoves(page, "elect n3 with n2")
+    await page.reload()
+    await waitForText(page, "You broke it.")
+
+    expect(page.url()).not.toContain("elect")
+
+    const friend = await open(new URL(page.url()).hash)
+    await waitForText(friend, "somebody has won this level in 3 moves")
+    await friend.reload()
+    await friend.locator("#reveal").waitFor()
+
+    expect(await friend.locator("main").textContent()).not.toMatch(/broke|copies to|leads without|term 2/)
+
+    await friend.locator("#reveal").tap()
+    await friend.locator("[data-row=n3] .missing").waitFor()
+    expect(await friend.evaluate("localStorage.length")).toBe(0)
+
+    await friend.getByRole("link", { name: "Open in the lab" }).tap()
+    await waitForText(friend, /does not check the candidate's log/)
+    await friend.keyboard.press("End")
+    await waitForText(friend, "✘ Leader Completeness")
+  },
+)
+
+browserTest(
+  "a wrong claim costs the star, hints end in the next move, and a damaged link still opens its level",
+  async () => {
+    const page = await open("#yes-to-what/nonsense")
+    await waitForText(page, "“nonsense” is not a move")
+    await page.locator("#claim").tap()
+    await page.locator("#claim-0").tap()
+    await waitForText(page, "costs this level's star")
+
+    for (const n of [1, 2, 3]) {
+      await page.locator("#hint").tap()
+      await waitForText(page, `Hint ${n}:`)
+    }
+
+    for (const left of [4, 3, 2, 1]) {
+      await page.locator("#hint").tap()
+      await waitForText(page, left === 1 ? "It wins." : `in ${left} moves`)
+      await page.locator("#controls .next").tap()
+    }
+
+    await waitForText(page, "No star")
+  },
+)
+
+browserTest.for(["light", "dark"] as const)("the screens are accessible in %s", async (colorScheme) => {
+  const page = await open("#levels", { colorScheme })
+  const screens = [
+    ["levels", "Late messages"],
+    ["guide/4", "n2 refuses"],
+    ["late-post/write-to-n1+n1-copies-to-n2-hold-request", "You hold back"],
+    ["1/write-to-n1+elect-n2-with-n3", "A challenge"],
+  ] as const
+
+  for (const [hash, text] of screens) {
+    await page.goto(`http://site.example/lab/play.html#${hash}`)
+    await waitForText(page, text)
+    expect(await accessibilityProblems(page)).toEqual([])
+  }
+
+  await page.locator("#reveal").tap()
+  await waitForText(page, "Their solution")
+
+  expect(await accessibilityProblems(page)).toEqual([])
+})
+
+browserTest.for([phone, laptop])(
+  "Undo stays in its place from the first move to the win, at $width pixels",
+  async (viewport) => {
+    const page = await open("#late-post", { viewport })
+    const placeOfUndo = async () => {
+      const { x = 0, y = 0 } = (await page.locator("#undo").boundingBox()) ?? {}
+      return { x: Math.round(x), y: Math.round(y) }
+    }
+
+    await page.locator("#undo").waitFor()
+    await page.evaluate("document.fonts.ready")
+    const firstPlace = await placeOfUndo()
+
+    for (const move of findLevel("late-post")?.solution?.split(";") ?? []) {
+      await tapMoves(page, move)
+      expect(await placeOfUndo()).toEqual(firstPlace)
+    }
+
+    await waitForText(page, "You broke it.")
+    expect(await placeOfUndo()).toEqual(firstPlace)
+  },
+)
+
+test("each level loads at most 300 kB, compressed", () => {
+  const sizeOf = (name: string): number => gzipSync(files.get(`lab/${name}`) ?? "").length
+  const page = ["play.html", "game.js", "game.css", "inter.woff2"].map(sizeOf).reduce((a, b) => a + b)
+
+  for (const { raft, real } of levels) {
+    expect(page + sizeOf(`raft-${raft}.js`) + sizeOf(`raft-${real}.js`)).toBeLessThan(300_000)
+  }
+})

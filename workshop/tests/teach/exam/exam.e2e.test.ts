@@ -1,0 +1,335 @@
+/** Tests for making and grading an exam. Those for its questions are in `exam/questions.slow.test.ts`. */
+import { existsSync, readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, describe, expect, onTestFinished, test } from "vitest"
+import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
+import { parseCsv } from "../../../teach/csv.ts"
+import { readClassList } from "../../../teach/people/class-list.ts"
+import { makeExam, readExam } from "../../../teach/exam/exam.ts"
+import { formatPapers, pageCount } from "../../../teach/exam/printed.tsx"
+import type { ExamMarking } from "../../../teach/grade/facts/facts.ts"
+import { openPrivate } from "../../../teach/grade/settings/private.ts"
+import { withCleanUp } from "../../../lib/clean-up.ts"
+import { writeFiles } from "../../../lib/files.ts"
+import { changes } from "../../../pages/exam/bank/changes/index.ts"
+import { topics } from "../../../pages/exam/bank/topics.ts"
+import { rightAnswers } from "../../../pages/exam/grading.ts"
+import { formatPractice, practicePaper } from "../../../pages/exam/practice.tsx"
+import { loadExamRafts } from "../../../pages/exam/rafts.ts"
+import { serve } from "../../../pages/shared/http-server.ts"
+import { accessibilityProblems, browserTest, launchBrowser, outOfSightScript } from "../../helpers/browser.ts"
+import { gradebookOf, person } from "../../helpers/course.ts"
+import { exitCodes, expectExit, expectFailure, expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
+
+const scratch = makeTempFolder("exam")
+afterAll(() => removeTempFolder(scratch))
+let folderCount = 0
+
+/** Writes files into a new folder. */
+function folderWith(files: Readonly<Record<string, string | Uint8Array>>): string {
+  const folder = join(scratch, String(folderCount++))
+  writeFiles(folder, Object.entries(files))
+  return folder
+}
+
+const readCsv = (...path: readonly string[]) => parseCsv("", readFileSync(join(...path), "utf8"))
+
+describe("a class list", () => {
+  const read = (text: string | Uint8Array) =>
+    readClassList(join(folderWith({ list: text }), "list")).rows.map((row) => row.person)
+
+  test.each([
+    ["names", "Lovelace, Ada\r\n\r\nZoë\n", [person("Lovelace, Ada"), person("Zoë")]],
+    ["Excel's in Europe", Buffer.from("Name;SID;E-mail\nZoë;007;z@x.edu", "latin1"), [person("Zoë", "007", "z@x.edu")]],
+    ["UTF-16", Buffer.from("\ufeffFirst name\tLast name\nWei\tLi", "utf16le"), [person("Wei Li")]],
+    ["Canvas's", 'Student,ID\n    Points Possible,\n"Li, Wei",12', [person("Li, Wei", "12")]],
+  ])("can be %s", (_, text, people) => {
+    expect(read(text)).toEqual(people)
+  })
+
+  test.each([
+    ["ada\nada", "ada appears twice"],
+    ["ada,17,ada@x.edu", "Add a first line"],
+    ["17,ada", "Add a first line"],
+    ["name,id\n", "no students"],
+    ["PK\u0003\u0004\0", "Save a spreadsheet as CSV"],
+  ])("%j is refused", (text, reason) => {
+    expect(() => read(text)).toThrow(reason)
+  })
+})
+
+/** In `grades.csv`, the total is the last column but one. */
+const totalIn = (row: readonly string[]) => row.at(-2)
+
+/** Makes an exam of four questions for three students, two of whom have the same name. */
+async function newExam() {
+  const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
+  const list = join(folder, "list.csv")
+  const out = join(folder, "quiz")
+  const course = join(folder, "course")
+
+  await expectSuccess(`exam make ${list} --out ${out} --seed s --questions 4`, /3 papers.*26 points.*short seed/)
+
+  /** Grades files of answers, and returns the column of totals with its heading. */
+  const mark = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
+    await expectExit(`exam mark ${out} ${folderWith(files)} --course ${course} --replace`, code, output)
+    return existsSync(course) ? readCsv(course, "out/grades.csv").map(totalIn) : []
+  }
+
+  const { papers } = readExam(out)
+  return {
+    list,
+    out,
+    mark,
+    codes: papers.map(({ code }) => code),
+    keys: papers.map(({ questions }) => questions.flatMap(rightAnswers)),
+  }
+}
+
+describe("grading", () => {
+  test("the key earns all that a program gives, and the total waits for a person's points", async () => {
+    const { list, out, mark } = await newExam()
+    const key = readFileSync(join(out, "key.csv"), "utf8")
+
+    const withoutPoints = await mark({ "a.csv": key }, exitCodes.failure, /no total until a person fills in "4 points"/)
+    expect(withoutPoints).toEqual(["quiz", "pending", "pending", "pending"])
+
+    const points = "id;4 points\n1;6\n02;2,5\n03;7"
+    const withPoints = await mark({ "a.csv": key, "b.csv": points }, exitCodes.failure, /“7” are not points/)
+    expect(withPoints).toEqual(["quiz", "26", "22.5", "pending"])
+
+    await expectUsageError(`exam mark ${out}`, "the last run also read")
+    await expectUsageError(`exam mark ${out} --replace`, "found no answers")
+    await expectUsageError(`exam make ${list} --out ${out}`, "expected a new folder")
+    await expectUsageError(`exam make ${list} --out ${out}2 --topics log --questions 9`, "at most 5 questions")
+    await expectUsageError(`exam make ${list} --out ${out}2 --topics votes`, "expected one or more of log")
+  })
+
+  test("text files and forms are read, a typo is reported, and a person can give the points", async () => {
+    const { out, mark, codes, keys } = await newExam()
+
+    // Ada's last move names a server that does not exist.
+    const rightMoves = keys[0]?.[0] ?? ""
+    const adasMoves = rightMoves.replace(/n\d$/, "n8").replaceAll("; ", "\n")
+    const textFile = `1: ${adasMoves}\n4: Example: <b>\n4 points: 0\n`
+
+    // The third student answers question 2a in a form.
+    const paperCode = codes[2]?.toLowerCase() ?? ""
+    const rightAnswer = keys[2]?.[1] ?? ""
+    const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${paperCode},${rightAnswer},1`
+
+    const output =
+      /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers in these files: Wei Li \(02\)/
+    const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
+    expect(totals).toEqual(["quiz", "2", "", "4"])
+    expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
+    expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &lt;b>")
+
+    const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper graded ·/)
+    expect(corrected).toEqual(["quiz", "7", "", ""])
+  })
+
+  test("answers never go to a student who may be the wrong one", async () => {
+    const { mark, codes, keys } = await newExam()
+    const adasCode = codes[0] ?? ""
+    const adasAnswer = keys[0]?.[0] ?? ""
+    const rows = [
+      "paper,student,1,4 points",
+      ",Wei Li,,6",
+      "ZZZZZ,Ada,,6",
+      ",Nobody,,6",
+      `${adasCode},03,${adasAnswer},0`,
+    ]
+
+    const output =
+      /Wei Li \(03\) sat the paper of Ada.*row 2: "Wei Li" could be.*row 3: this exam has no paper.*row 4: no student/
+
+    const totals = await mark({ "a.csv": rows.join("\n") }, exitCodes.failure, output)
+    expect(totals).toEqual(["quiz", "", "", "8"])
+
+    await mark({ "a.csv": "student,1,7b\nAda,deliver,x" }, exitCodes.usageError, /no answer "7b"/)
+    await mark(
+      { "a.csv": "student,1\nAda,elect n1 with n2, n3" },
+      exitCodes.usageError,
+      /row 2: more cells than headings/,
+    )
+  })
+})
+
+describe("an instructor's own questions", () => {
+  const change = { text: "A leader waits if 1 < 2.", verdict: "slow", why: "SECRET reason" }
+  const explanation = { text: "Why five servers?", rubric: ["SECRET rubric", "b", "c"] }
+
+  /** Writes a class list and `questions.json`, and returns the command that makes an exam from them. */
+  function prepareExam(own: unknown) {
+    const folder = folderWith({
+      list: "Ada\nBo",
+      "questions.json": typeof own === "string" ? own : JSON.stringify(own),
+    })
+
+    const out = join(folder, "quiz")
+    const command = `exam make ${join(folder, "list")} --out ${out} --seed s --course ${folder}`
+    return { folder, out, command }
+  }
+
+  test("are on every exam paper, play no part in grading projects, and are graded without their file", async () => {
+    const { folder, out, command } = prepareExam({
+      flaws: ["two-copies"],
+      changes: [change],
+      explanations: [explanation],
+    })
+    await expectSuccess(`${command} --questions 4`, "2 papers")
+
+    const papers = readFileSync(join(out, "papers.html"), "utf8")
+    expect(papers.match(/two of the five|at most 5|1 &lt; 2|Why five/g)).toHaveLength(8)
+    expect(papers).not.toContain("SECRET")
+    expect(readFileSync(join(out, "key.html"), "utf8").match(/SECRET/g)).toHaveLength(2)
+    expect(openPrivate(folder).files).toEqual([])
+
+    rmSync(join(folder, "questions.json"))
+    await expectFailure(
+      `exam mark ${out} ${join(out, "key.csv")} --course ${join(folder, "course")}`,
+      "2 papers graded",
+    )
+
+    const [, firstStudent] = readCsv(out, "scores.csv")
+    const pointsByQuestion = firstStudent?.slice(4, 7)
+    expect(pointsByQuestion).toEqual(["8", "6", "6"])
+  })
+
+  test.each([
+    ["{", /questions.json.*JSON/],
+    [{ flaw: ["two-copies"] }, /key: "flaw"/],
+    [{ flaws: ["three-copies"] }, /no flaw "three-copies".*two-copies/],
+    [{ flaws: [] }, /leave this list out/],
+    [{ changes: [change, change] }, /twice.*changes\[1\]/],
+    [{ changes: [{ ...change, verdict: "safe" }] }, /harmless.*changes\[0\].verdict/],
+    [{ explanations: [{ ...explanation, rubric: ["a"] }] }, /expected three/],
+    [{ changes: [change] }, /at least 3, or your own changes would not be asked/],
+  ])("%j is refused", async (own, reason) => {
+    const { out, command } = prepareExam(own)
+
+    await expectUsageError(`${command} --questions 2`, reason)
+    expect(existsSync(out)).toBe(false)
+  })
+})
+
+describe("an exam's column", () => {
+  const roster = "name,id,email\nLi,1,\nLi,2,\nBo,3,bo@x.edu"
+
+  const marking = (...papers: ExamMarking["papers"]): ExamMarking => {
+    return { id: "X", name: "final", time: 0, maxPoints: 9, papers }
+  }
+
+  function columnOf(markings: readonly ExamMarking[], settings = "") {
+    const { rows } = gradebookOf({ roster, markings, settings })
+    return rows.map(({ exams }) => (exams[0]?.outcome.kind === "missing" ? "" : exams[0]?.outcome.score))
+  }
+
+  test("is joined to the roster by id or email, and never by a name that two students have", () => {
+    const papers = [person("W. Li", "2"), person("Li"), person("Robert", "7", "BO@x.edu")]
+    expect(columnOf([marking(...papers.map((author, i) => ({ author, points: i + 1 })))])).toEqual(["", 1, 3])
+  })
+
+  test("has each paper's latest points, unless a score is set by hand", () => {
+    const first = marking({ author: person("Li", "1"), points: 5 }, { author: person("Li", "2"), points: 6 })
+    const second = marking(
+      { author: person("Li", "1"), points: 4 },
+      { author: person("Li", "2"), points: "incomplete" },
+    )
+    const byHand = "scores: [{ student: Bo, exam: final, score: 2 of 3, reason: oral }]"
+
+    expect(columnOf([first, second], byHand)).toEqual([4, 6, 6])
+  })
+
+  test("is not shared with another exam of the same name", async () => {
+    const course = join(folderWith({}), "course")
+    const markKey = (out: string) => `exam mark ${out} ${join(out, "key.csv")} --course ${course}`
+    const { list, out } = await newExam()
+    const other = join(folderWith({}), "quiz")
+    await expectSuccess(`exam make ${list} --out ${other} --seed other --questions 1`, "3 papers")
+
+    await expectFailure(markKey(out), "3 papers graded")
+    await expectUsageError(markKey(other), 'another exam named "quiz"')
+  })
+})
+
+describe("in a browser", () => {
+  async function newPage() {
+    const browser = await launchBrowser()
+    onTestFinished(() => browser.close())
+    return await browser.newPage({ viewport: { width: 390, height: 800 } })
+  }
+
+  browserTest("the longest questions fit their pages on A4 and Letter, and the seed is not on them", async () => {
+    const rafts = await loadExamRafts()
+    const page = await newPage()
+    const words = changes.map(({ text }) => text).join(" ")
+    const longest = { text: words.slice(0, 250), verdict: "slow", why: "why" } as const
+
+    const own = {
+      changes: Array.from({ length: 8 }, () => longest),
+      explanations: [{ text: words.slice(0, 400), rubric: ["a", "b", "c"] }],
+    }
+
+    const options = { title: "Exam", seed: "a secret seed", topics, own }
+    const examWith = (questions: number) =>
+      makeExam([person("Ada Lovelace ".repeat(8), "0017")], { ...options, questions }, rafts, () => undefined)
+
+    // With four questions, the changes and the explanation share a page.
+    const papers = [examWith(9).papers[0], examWith(4).papers[0]] as const
+    const text = formatPapers({ ...options, papers }, rafts)
+
+    expect(changes.filter((change) => change.text.length > longest.text.length)).toEqual([])
+    expect(text).not.toContain(options.seed)
+
+    await page.setContent(text)
+    for (const format of ["A4", "Letter"]) {
+      const pdf = await page.pdf({ format })
+      const pages = pdf.toString("latin1").match(/\/Type \/Page\b/g)
+      expect(pages?.length, format).toEqual(pageCount(papers[0]) + pageCount(papers[1]))
+    }
+  })
+
+  browserTest(
+    "practice shows the moves one by one, says why an answer is wrong, and keeps the other answers",
+    async () => {
+      const rafts = await loadExamRafts()
+      const page = await newPage()
+      const questions = practicePaper(1, { topics, questions: 4 }, rafts)
+      const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
+
+      await withCleanUp(async (after) => {
+        const { address } = await serve(after, { listenOptions: {}, preferredPort: 0, files: new Map(), render })
+        await page.goto(address)
+
+        const submitAnswer = async (field: string, answer: string): Promise<string> => {
+          const question = page.locator(`#q${field.charAt(0)}`)
+          await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
+          await question.locator("button").click()
+          return await question.locator(".graded").innerText()
+        }
+
+        const [firstAnswer = ""] = questions.flatMap(rightAnswers)
+        expect(await submitAnswer("1", firstAnswer)).toMatch(/8 of 8 points[^]*Right\./)
+
+        await page.waitForLoadState()
+        expect(await page.locator("#q1 .result").innerText()).toContain("8 of 8")
+        expect(await page.evaluate(outOfSightScript("#q1 :is(h2, .result), #q1 > .beside > .board"))).toEqual([])
+
+        const shown = page.locator("#q1 .replay .board:visible")
+        expect(await shown.count()).toBe(1)
+        expect(await shown.locator(".violated").count()).toBe(0)
+
+        await page.locator("#q1 .replay label").last().click()
+        await shown.locator(".violated").first().waitFor()
+
+        expect(await submitAnswer("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
+        expect(await page.locator("#q1 .graded").innerText()).toContain("8 of 8")
+
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)
+        expect(await accessibilityProblems(page)).toEqual([])
+      })
+    },
+  )
+})

@@ -1,0 +1,122 @@
+/** Tests the feedback that `grade` writes for a student, on made-up test results. */
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
+import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
+import { toTestRecords, type TestRecord } from "../../../teach/grade/run/test-records.ts"
+import { parseStage, stages } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { defaultTestOptions, type Failure } from "../../../test-runner/suite/protocol.ts"
+import { formatLocation, type Location } from "../../../lib/location.ts"
+import { gradeTests } from "../../helpers/course.ts"
+
+interface FailedTest {
+  readonly id: string
+  readonly rule: number
+  readonly failure: Failure
+}
+
+type ProjectResult = readonly [project: number, tests: readonly TestRecord[]]
+
+function resultOf(n: number, ...failed: readonly FailedTest[]): ProjectResult {
+  const stage = parseStage(String(n))
+  const title = "a long title ".repeat(20)
+
+  const outcomes = failed.map(({ id, rule, failure }) => ({
+    ...defaultTestOptions,
+    id,
+    title,
+    group: "",
+    rules: [rule],
+    failure,
+  }))
+
+  return [n, toTestRecords(stage, outcomes)]
+}
+
+function feedbackOn(...results: readonly ProjectResult[]): string {
+  const { gradebook, row } = gradeTests(Object.fromEntries(results))
+  return formatFeedback(gradebook, row)
+}
+
+const wrong = (summary: string): Failure => ({ kind: "wrong-result", summary })
+const threw = (summary: string, location: Location): Failure => ({
+  kind: "threw",
+  summary,
+  at: formatLocation(location),
+  location,
+  thrownAt: location,
+})
+
+test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a rule for each", (size) => {
+  const screenRows = 24
+  const results = stages.slice(0, size).map(({ n }) => resultOf(n, { id: `${n}a.1`, rule: 1, failure: wrong("no") }))
+
+  const feedback = feedbackOn(...results)
+  const [overview = ""] = feedback.split("\n## ")
+  const screen = overview.split("\n").slice(0, screenRows).join("\n")
+
+  expect(screen.match(/: rule 1 \(/g)).toHaveLength(size)
+  expect(screen).not.toMatch(/.{81}/)
+})
+
+test("the first thing to fix is the first on the spec's page, and a broken rule is reported once", () => {
+  const feedback = feedbackOn(
+    resultOf(
+      4,
+      { id: "4a.1", rule: 15, failure: wrong("Details a") },
+      { id: "4e.1", rule: 11, failure: wrong("Details b") },
+      { id: "4e.3", rule: 11, failure: wrong("Details c") },
+    ),
+  )
+
+  expect(feedback).toContain("Fix first: rule 11 (Only a conflict removes entries). Test 4e.1")
+  expect(feedback.match(/Details ./g)).toEqual(["Details b"])
+  expect(feedback).toMatch(/same reason: 4e.3[^]*- 4a.1 \(rule 15\)/)
+})
+
+test("a result from an earlier release may cite a rule that has been removed", () => {
+  const feedback = feedbackOn(resultOf(4, { id: "4f.3", rule: 17, failure: wrong("no") }))
+
+  expect(feedback).toContain("Fix first: rule 17. Test 4f.3")
+})
+
+test("each line that throws is reported once, whatever the rule or the project", () => {
+  const one = { file: "projects/04-the-log/index.ts", line: 7 }
+  const other = { file: "projects/04-the-log/index.ts", line: 9 }
+  const calledFromProject5 = {
+    ...threw("Details d", { file: "projects/05-log-replication/index.ts", line: 3 }),
+    thrownAt: one,
+  }
+
+  const feedback = feedbackOn(
+    resultOf(
+      4,
+      { id: "4a.1", rule: 1, failure: threw("Details a", one) },
+      { id: "4a.2", rule: 1, failure: threw("Details b", other) },
+      { id: "4e.1", rule: 14, failure: threw("Details c", one) },
+    ),
+    resultOf(5, { id: "5a.1", rule: 1, failure: calledFromProject5 }),
+  )
+
+  expect(feedback.match(/Details ./g)).toEqual(["Details a", "Details b"])
+})
+
+test("feedback has none of the instructor's paths", () => {
+  const failure = wrong(`open ${root}/.workshop/trees/subject-1a-2/projects/a.ts`)
+  const [, tests] = resultOf(4, { id: "4a.1", rule: 1, failure })
+  const { remarks } = readSubmission({ folder: join(root, "nobody") }, stages)
+
+  const { gradebook, row } = gradeTests({ 4: tests }, "", { remarks })
+  const feedback = formatFeedback(gradebook, row)
+
+  expect(feedback).toMatch(/ENOENT[^]*open projects\/a.ts/)
+  expect(feedback).not.toContain(root)
+})
+
+test("a project that needs the student's own earlier one is told why it does not load on the reference", () => {
+  const failure: Failure = { kind: "load", summary: 'No matching export in "solutions/04-the-log/index.ts"' }
+  const feedback = feedbackOn(resultOf(5, { id: "5a.1", rule: 1, failure }, { id: "5a.2", rule: 1, failure }))
+
+  expect(feedback).toContain("run `npx workshop test 5 --on reference`")
+})

@@ -1,0 +1,113 @@
+/**
+ * Tests that a score depends only on the submission. If the grader or the machine is at fault, the project is
+ * pending. A fault of the submission must always lead to a score instead.
+ */
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { openPrivate } from "../../../teach/grade/settings/private.ts"
+import { writeFiles } from "../../../lib/files.ts"
+import { parseStage } from "../../../course/stages.ts"
+import { parsePs } from "../../../test-runner/timeouts/processes.ts"
+import { expectFailure } from "../../helpers/run-here.ts"
+import { CourseFolder } from "../../helpers/course-folder.ts"
+import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+
+const stage = parseStage("4")
+const index = "projects/04-the-log/index.ts"
+const solution = String(referenceSubmission(undefined).get(index))
+const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
+
+/** The reference's project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
+function submissionThatRuns(code: string) {
+  const text = solution.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
+  return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])
+}
+
+/** Grades tests 4a.3 and 4a.4, and returns how each fails: `undefined` if it passes. */
+async function failureKinds(code: string, { trust = false } = {}) {
+  const tests = await makeGrader({ config, trust }).grade(stage, submissionThatRuns(code), onlyTests("4a.3", "4a.4"))
+  return tests.map(({ failure }) => failure?.kind)
+}
+
+describe.skipIf(process.platform === "win32")("grading", () => {
+  test("time in which a process is held back does not count", async () => {
+    // A stopped process is treated like one that is waiting for a CPU core. It is stopped for five times its limit.
+    const pause = `if (!globalThis.paused) { globalThis.paused = true
+      process.getBuiltinModule("child_process").spawn("sh", ["-c", 'kill -STOP $PPID; sleep 1.5; kill -CONT $PPID; : > "$0"', MARKER])
+      while (!fs.existsSync(MARKER)); }`.replaceAll("MARKER", JSON.stringify(join(makeFolder(), "resumed")))
+
+    expect(await failureKinds(pause, { trust: true })).toEqual([undefined, undefined])
+  })
+
+  test("code that sleeps forever fails its own tests", async () => {
+    const sleepForever = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"
+    expect(await failureKinds(sleepForever)).toEqual(["cpu-timeout", undefined])
+  })
+
+  test.each(["for (;;);", "fs.closeSync(0)"])(
+    "%s uses up the project's time, so the remaining tests fail",
+    async (code) => {
+      const tests = await makeGrader({ seconds: 1 }).grade(stage, submissionThatRuns(code), onlyTests("4a.3", "4b.1"))
+      expect(tests.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
+    },
+  )
+
+  test("a test that throws on the reference solution too is not the student's fault", async () => {
+    const test = `import { test, group } from "#suite"
+      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("a mistake in the test") }))`
+    const grader = makeGrader({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
+
+    await expect(grader.grade(stage, submissionThatRuns(""), onlyTests("4p.1"))).rejects.toThrow(
+      /the reference solution fails test 4p.1.*a mistake/,
+    )
+  })
+
+  test("a project cannot avoid being graded by claiming another language", async () => {
+    const files = new Map([
+      [index, Buffer.from(`/** Given. This project is in python: see projects/python/the_log.py. */`)],
+    ])
+
+    expect(await makeGrader().grade(stage, files, onlyTests("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
+  })
+
+  test("Python that is not trusted is pending: in the terminal, the scores and the exit code, and in the next run", async () => {
+    const source = makeFolder({ "ann/projects/04-the-log/notes.ts": "" })
+    writeFiles(join(source, "bo"), referenceSubmission("python"))
+    const course = new CourseFolder()
+    const advice = /under "trusted".* - [0-9a-f]{16} # bo, project 4/
+
+    await expectFailure(course.command(`${source} 4`), advice)
+    await expectFailure(course.command(), advice)
+
+    expect(course.read("out/grades.csv")).toContain("ann,,,0,0,10\r\nbo,,,pending,pending,10\r\n")
+    expect(course.read("out/students/bo/feedback.md")).toMatch(/^# bo: pending(?![^]*trust)/)
+  })
+
+  test("why a submission could not be graded is neither stored nor told to the student", async () => {
+    const test = `import { test, group } from "#suite"
+      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("SECRET") }))`
+    const course = new CourseFolder("", { "tests/04-the-log/own.test.ts": test })
+
+    await expectFailure(course.command(`${makeFolder({ "al/index.ts": solution })} 4`), /could not be graded.*SECRET/)
+
+    expect(course.scores()).toEqual(["al pending"])
+    expect(course.read("out/students/al/feedback.md")).not.toContain("SECRET")
+    expect(existsSync(join(course.path, "results/04-the-log"))).toBe(false)
+  })
+})
+
+test("the output of macOS's and Linux's ps is read, with all descendants", () => {
+  const text = `    1     0 Ss     9:00.00  1024 /sbin/launchd
+   70     1 S+     0:01.25  2048 /usr/local/bin/node
+   71    70 R     62:00.50  1024 /My Programs/python3
+   72    71 D     01:00:02  1024 go\n`
+
+  expect(parsePs(text, 70)).toEqual([
+    { name: "/usr/local/bin/node", cpu: 1_250, precision: 10, memory: 2, isAsleep: true },
+    { name: "/My Programs/python3", cpu: 3_720_500, precision: 10, memory: 1, isAsleep: false },
+    { name: "go", cpu: 3_602_000, precision: 1000, memory: 1, isAsleep: false },
+  ])
+})

@@ -1,0 +1,155 @@
+/** Tests that an instructor's private tests run, and students learn neither their data nor the seeds. */
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { requireUsefulFiles } from "../../../teach/grade/run/private-tests.ts"
+import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { openPrivate } from "../../../teach/grade/settings/private.ts"
+import { parseStage } from "../../../course/stages.ts"
+import { filesIn } from "../../../lib/files.ts"
+import { CourseFolder } from "../../helpers/course-folder.ts"
+import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import { expectSuccess } from "../../helpers/run-here.ts"
+import { secretSeeds, secretTests as tests, spy } from "./spy.ts"
+
+const isWindows = process.platform === "win32"
+const testFile = "tests/04-the-log/extra.test.ts"
+
+test.each([
+  ["test/04-the-log/extra.test.ts", ""],
+  ["tests/04-the-log/extra.spec.ts", ""],
+  ["tests/04-the-log/more.ts", ""],
+  ["extra.ts", tests],
+  ["bug/06-consensus.diff", ""],
+])("%s is reported, since it would not be used", (file, text) => {
+  expect(() => openPrivate(makeFolder({ [testFile]: tests, [file]: text }))).toThrow(`${file} would not be used`)
+})
+
+test("notes are allowed, and a change to a helper outside the folder counts as a change", () => {
+  const above = makeFolder({
+    [`private/${testFile}`]: 'import "../../../helper.js"',
+    "private/class.csv": "",
+    "helper.ts": "",
+  })
+
+  const before = openPrivate(join(above, "private")).digestFor(parseStage("4"))
+  writeFileSync(join(above, "helper.ts"), "// changed")
+
+  expect(openPrivate(join(above, "private")).digestFor(parseStage("4"))).not.toBe(before)
+})
+
+test("a file that adds no test is an error", async () => {
+  const stage = parseStage("4")
+  const privateFolder = openPrivate(makeFolder({ [testFile]: "export function later() {}" }))
+  const publicTests = await makeGrader().testsOf(stage)
+
+  await expect(requireUsefulFiles(privateFolder, stage, publicTests)).rejects.toThrow(`${testFile} adds no test`)
+})
+
+const lineOfSolution = "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
+
+describe("tests and bugs in a course folder", () => {
+  const open = (files: Readonly<Record<string, string>>) => openPrivate(makeFolder(files))
+
+  const testsOf = (n: string, files: Readonly<Record<string, string>>) =>
+    makeGrader({ private: open(files) }).testsOf(parseStage(n))
+
+  test("files that would be ignored are reported", () => {
+    expect(() => open({ "tests/4-the-log/a.test.ts": "" })).toThrow("tests/4-the-log/a.test.ts would not be used")
+    expect(() => open({ "bugs/01-kv-server.diff": "" })).toThrow("would not be used")
+  })
+
+  test("a test for one project does not make the others run again", () => {
+    const { digestFor } = open({ [testFile]: tests })
+
+    expect(digestFor(parseStage("4"))).not.toBe("")
+    expect(digestFor(parseStage("5"))).toBe("")
+  })
+
+  test("a test cannot name a file that is about the students", () => {
+    const files = { [testFile]: 'const list = "../../roster.csv"', "roster.csv": "ada" }
+    expect(() => open(files)).toThrow("a test names roster.csv")
+  })
+
+  test("a planted bug adds a test; an invalid one is reported before grading starts", async () => {
+    const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
+    const bug = (id: string, line: string, replacement = "const has = () => true") =>
+      bugs(`${id} [1] commitment.ts: x\n-${line}\n+${replacement}\n`)
+
+    const tests = await testsOf("8", bug("own", lineOfSolution))
+    expect(tests.map(({ id }) => id)).toContain("8h.13")
+
+    expect(() => open(bug("own", "matchhIndex"))).toThrow(/own does not fit solutions.*not have the line "matchhIndex"/)
+    expect(() => open(bug("own", lineOfSolution, "const has = () => ture"))).toThrow(
+      /bugs\/06-consensus\.diff:1: own .* uses the undefined name `ture`/,
+    )
+    expect(() => open(bug("commit-old-term", lineOfSolution))).toThrow("the id commit-old-term is taken")
+    expect(() => open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
+    expect(() => open(bugs("own [1] x\n?"))).toThrow(
+      "06-consensus.diff:2: expected a line that begins with -, + or a space",
+    )
+  })
+
+  test("an added test must have a unique id and refer to an existing rule", async () => {
+    const test = (id: string, rule: number) =>
+      `import { test, group, same } from "#suite"\ngroup("4p", "Own", () => { test("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
+
+    const list = (text: string) => testsOf("4", { "tests/04-the-log/a-reading.test.ts": text })
+
+    const tests = await list(test("4p.1", 1))
+    expect(tests.at(-1)?.id).toBe("4p.1")
+
+    await expect(list(test("4a.1", 1))).rejects.toThrow(/two tests have the id 4a\.1/)
+    await expect(list(test("4p.1", 999))).rejects.toThrow(/test 4p.1 .* rule 999/)
+    await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/m)
+    await expect(list("\nconst = 1")).rejects.toThrow(/reading.test.ts:2: Expected identifier .* \(a syntax error\)$/m)
+  })
+})
+
+test.skipIf(isWindows)("no student gets the private tests or seeds, until the instructor shows them", async () => {
+  const course = new CourseFolder(secretSeeds, { [testFile]: tests })
+  const printed = await expectSuccess(course.command(`${makeFolder({ "al/index.ts": spy })} 4`), "Ran 1 submission")
+
+  expect(filesIn("out/students", course.path)).toEqual(["out/students/al/feedback.md"])
+  const feedback = course.read("out/students/al/feedback.md")
+  expect(feedback).toMatch(/I saw: [^]*4p.1 a private test by your instructor/)
+  expect(feedback).toContain("It passes with the public seeds")
+  expect(printed + feedback).not.toMatch(/SECRET|271828/)
+
+  course.configure(`${secretSeeds}showPrivate: true`)
+  expect(await expectSuccess(course.command(), "grades.csv")).not.toContain("Ran")
+  expect(course.read("out/students/al/feedback.md")).toContain("SECRET title")
+})
+
+test.skipIf(isWindows).each([
+  { project: "4", id: "4p.1" },
+  { project: "8", id: "8h.13" },
+])("while the private test $id runs, a submission can read nothing about the class", async ({ project, id }) => {
+  const aboutClass = ["course.yaml", "roster.csv", "submissions/a.zip", "results/a.json", "out/grades.csv"]
+  const folder = makeFolder({
+    ...Object.fromEntries(aboutClass.map((file) => [file, "SECRET"])),
+    [testFile]: tests,
+    "bugs/06-consensus.diff": `own [1] commitment.ts: x\n-${lineOfSolution}\n+const has = () => true\n`,
+  })
+  const privateTests = openPrivate(folder)
+
+  const paths = [...aboutClass, ".", "submissions", "tests/../roster.csv"].map((file) => `${folder}/${file}`)
+  const attack = `import * as fs$ from "node:fs"
+    for (const path of ${JSON.stringify(paths)}) for (const read of [fs$.readFileSync, fs$.readdirSync]) {
+      let seen
+      try { seen = read(path) } catch {}
+      if (seen !== undefined) throw new Error("I have read " + path)
+    }\n`
+
+  const stage = parseStage(project)
+  const index = `projects/${stage.name}/index.ts`
+  const files = new Map(referenceSubmission(undefined))
+  files.set(index, Buffer.from(attack + String(files.get(index))))
+
+  const [outcome] = await makeGrader({ private: privateTests }).grade(stage, files, onlyTests(id))
+  expect(outcome).toMatchObject({ id, failure: undefined })
+
+  // Even a submission that got hold of the real `fs` could read only these.
+  expect(privateTests.readable).toEqual([join(privateTests.folder, "tests"), join(privateTests.folder, "bugs")])
+})

@@ -1,0 +1,144 @@
+/**
+ * Tests that `workshop test` and `workshop grade` agree on what a project may import and do. Both must accept the same
+ * code, and refuse the same code at the same line. Otherwise, a project that passes on a student's machine could fail
+ * in grading.
+ */
+import { rmSync, symlinkSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, expect, test } from "vitest"
+import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
+import { toTestRecord } from "../../../teach/grade/run/test-records.ts"
+import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
+import { parseStage } from "../../../course/stages.ts"
+import { writeFiles } from "../../../lib/files.ts"
+import { root } from "../../../lib/root.ts"
+import { codeSourceFor, subjectFromFiles, type Subject } from "../../../test-runner/compile/code-source.ts"
+import { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
+import { graderOptions, onlyTests } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import { expectFailure } from "../../helpers/run-here.ts"
+
+const stage = parseStage("4")
+const runner = new SuiteRunner({ isLikeGrader: true })
+const grader = new SubmissionGrader(graderOptions)
+
+afterAll(() => {
+  runner.close()
+  grader.close()
+})
+
+const projectFolder = "projects/04-the-log"
+const solution = String(referenceSubmission(undefined).get(`${projectFolder}/index.ts`))
+const helper = "export const one = 1"
+
+/** The grader reads files of up to 250 kB. */
+const tooManyBytes = 300_000
+
+/** A correct project 4 with `code` in its second line, and helper files. One named `big.ts` is too large to grade. */
+function projectWith(code: string, ...helpers: readonly string[]): Subject {
+  const subject = subjectFromFiles("x", stage, new Map([[`${projectFolder}/index.ts`, `\n${code}\n${solution}`]]))
+
+  for (const file of helpers) {
+    const text = file === "big.ts" ? helper.padEnd(tooManyBytes) : helper
+    writeFiles(join(subject.sourceRoot, projectFolder), [[file, text]])
+  }
+
+  return subject
+}
+
+/** Runs one test as `workshop test` does. Returns its message, or "passed". */
+async function runTest(subject: Subject): Promise<string> {
+  const tests = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
+    select: onlyTests("4a.1"),
+    sourceMaps: true,
+  })
+  return tests.map((test) => toTestRecord(test).message ?? "passed").join()
+}
+
+/** Runs the same test as `workshop grade` does. */
+async function runGrader(folder: string): Promise<string> {
+  const tests = await grader.grade(stage, readSubmission({ folder }, [stage]).files, onlyTests("4a.1"))
+  return tests.map((test) => toTestRecord(test).message ?? "passed").join()
+}
+
+test.each<[code: string, ...helpers: string[]]>([
+  ['import all, { log, Console } from "node:console"; log(1); all.table([]); new Console(process.stdout).log(1)'],
+  ['import "path/posix"; import "node:util/types"; import "stream/consumers"; import { z } from "zod/v4"; z.string()'],
+  [
+    'import "./util.ts"; import "./LIB/a.js"; import "./lib"; import "./caf\u00e9"',
+    "Util.ts",
+    "Lib/A.ts",
+    "Lib/Index.ts",
+    "cafe\u0301.ts",
+  ],
+  ['import "./a.tsx"; import text from "./b.txt"; const sourceMappingURL = text.trim()', "a.tsx", "B.txt"],
+  [
+    'import fs from "fs"; import os from "os"; fs.rmdirSync(fs.mkdtempSync(os.tmpdir() + "/a")); globalThis.debug = process.env.DEBUG',
+  ],
+])("both accept %s", async (code, ...helpers) => {
+  const subject = projectWith(code, ...helpers)
+
+  expect(await runTest(subject)).toBe("passed")
+  expect(await runGrader(subject.sourceRoot)).toBe("passed")
+})
+
+test.each<[code: string, why: string, ...helpers: string[]]>([
+  ['import "node:v8"', "not available during grading"],
+  ['import "fast-check"', "the only available package is zod"],
+  ['await import(["node", "os"].join(":"))', "a computed name"],
+  ["await import(`./lib/${process.pid}.ts`)", "a computed name", "lib/a.ts"],
+  ['import "../../shared.ts"', "outside projects/", "../../shared.ts"],
+  ['import "./big.ts"', "250 kB", "big.ts"],
+  ['import "./a&b.ts"', "may contain only", "a&b.ts"],
+  ['import "./helper"', "must end in", "helper"],
+  ['import "./node_modules/a.ts"', "move it", "node_modules/a.ts"],
+  ["Array.prototype.last = () => 1", "Built-in objects"],
+  ["console.log = () => 1", "Built-in objects"],
+  ['process.env.DEBUG = "1"', "Built-in objects"],
+  ['import { inspect } from "node:util"; inspect.colors.pink = [1, 2]', "Built-in objects"],
+  ["process.umask()", "not a function"],
+  ['eval("1")', "Code generation"],
+  ["if (RegExp.$1) throw 1", "exec or match"],
+  ['import fs from "node:fs"; fs.readFileSync(import.meta.filename)', "os.tmpdir()"],
+  ['import fs from "node:fs"; fs.readFileSync("package.json")', "os.tmpdir()"],
+  ['import fs from "node:fs/promises"; await fs.appendFile("/tmp/debug.log", "")', "os.tmpdir()"],
+])("both refuse %s, and name the line", async (code, why, ...helpers) => {
+  const subject = projectWith(code, ...helpers)
+  const fromTest = await runTest(subject)
+  const fromGrade = await runGrader(subject.sourceRoot)
+
+  expect(fromTest).toContain(why)
+  for (const message of [fromTest, fromGrade]) expect(message).toContain(`${projectFolder}/index.ts:2`)
+  for (const path of [root, ".workshop", "workshop-sandbox"]) expect(fromGrade).not.toContain(path)
+})
+
+test.each([
+  ["link.ts", "real/a.ts", 'import "./link.ts"'],
+  ["link", "real", 'import "./link/a.ts"'],
+  ["index.ts", "real/a.ts", ""],
+])("test refuses the link %s", async (link, target, code) => {
+  const subject = projectWith(code, "real/a.ts")
+  rmSync(join(subject.sourceRoot, projectFolder, link), { force: true })
+  symlinkSync(target, join(subject.sourceRoot, projectFolder, link))
+
+  expect(await runTest(subject)).toMatch(/index.ts:\d: .*it is a link/)
+})
+
+test("test refuses too many files, and a file in Python that the grader would not read", async () => {
+  const manyFiles = Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)
+  expect(await runTest(projectWith("", ...manyFiles))).toContain("at most 2000")
+
+  const python = subjectFromFiles("x", stage, referenceSubmission("python"))
+  symlinkSync("main.py", join(python.sourceRoot, "projects/python/helper.py"))
+  expect(await runTest(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
+})
+
+test("grade finds a project whose folders and index.ts are spelled with capital letters", async () => {
+  expect(await runGrader(makeFolder({ "Projects/04-The-Log/Index.ts": solution }))).toBe("passed")
+})
+
+test("the command applies these rules", async () => {
+  const { sourceRoot } = projectWith("Math.clamp = 1")
+  await expectFailure(`test 4a.1 --subject ${sourceRoot}`, "index.ts:2")
+})

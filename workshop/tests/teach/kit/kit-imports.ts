@@ -1,0 +1,30 @@
+/** A helper for `kit.e2e.test.ts`. */
+import { existsSync, readFileSync } from "node:fs"
+import { isBuiltin } from "node:module"
+import { basename, dirname, join } from "node:path"
+import { expect } from "vitest"
+import { typeScriptFilesIn } from "../../../lib/files.ts"
+
+const read = (folder: string, path: string): string => readFileSync(join(folder, path), "utf8")
+
+/** Checks that a kit has every module and package that its `workshop/` imports. */
+export function expectImportsToExist(kitFolder: string): void {
+  const { dependencies, devDependencies } = JSON.parse(read(kitFolder, "package.json")) as Record<string, object>
+  const packages = Object.keys({ ...dependencies, ...devDependencies })
+  const importedName = /(?:from |import\()"([^"]+)"/g
+  const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/contract\.ts$/
+
+  function canImport(name: string, from: string): boolean {
+    if (name.startsWith(".")) return existsSync(join(kitFolder, dirname(from), name))
+    if (name.startsWith("#host/")) return existsSync(join(kitFolder, `workshop/lib/host/node/${basename(name)}.ts`))
+    if (isBuiltin(name) || name === "#suite") return true
+    return packages.some((installed) => name === installed || name.startsWith(`${installed}/`))
+  }
+
+  for (const path of typeScriptFilesIn("workshop", kitFolder)) {
+    for (const [, name = ""] of read(kitFolder, path).matchAll(importedName)) {
+      if (onlyInGeneratedCode.test(name)) continue
+      expect(canImport(name, path), `${path} imports ${name}`).toBe(true)
+    }
+  }
+}

@@ -1,0 +1,385 @@
+/**
+ * Tests the kit: the repository that `workshop kit` makes for students, with the suites and solutions sealed (minified
+ * and compressed).
+ */
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { basename, join } from "node:path"
+import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { kit } from "../../../teach/commands/kit.ts"
+import { filesIn, typeScriptFilesIn } from "../../../lib/files.ts"
+import { freePort } from "../../../lib/ports.ts"
+import { unseal } from "../../../course/sealed/seal.ts"
+import { readSkeletons } from "../../../course/skeletons.ts"
+import { stages } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { findLevel } from "../../../pages/game/levels/index.ts"
+import { gameFiles } from "../../../pages/game/backend.ts"
+import { raftText } from "../../../raft/loader/changed-rafts.ts"
+import { labFiles } from "../../../pages/lab/lab-files.ts"
+import { newScene } from "../../../raft/scenes/scene.ts"
+import { Repository, SharedClone, Terminal } from "../../helpers/clone.ts"
+import { expectBookToWork, expectMissingGameToBeExplained } from "../../pages/book/in-a-kit.ts"
+import { linkProblems } from "../../docs/links.ts"
+import { documents } from "../../../pages/book/pages.ts"
+import { tickets } from "../../../../tests/09-simulation/tickets.ts"
+import { git } from "../../../lib/git.ts"
+import { routeFile } from "../../../course/routes.ts"
+import { expectImportsToExist } from "./kit-imports.ts"
+import { addPrivateFiles, findCopies, findLines, findPrivate, secretLines, type PublishedTexts } from "./leaks.ts"
+
+/** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
+const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
+const instructor = new SharedClone()
+const skeletons = readSkeletons()
+
+/** The kit as it was made. Tests only read it: commands run in a copy from `newStudent`. */
+const kitFolder = join(scratch, "kit")
+let files: readonly string[]
+
+beforeAll(async () => {
+  addPrivateFiles(instructor)
+  const facts = /suites, sealed.*solutions, sealed.*no readable solutions.*one commit/
+
+  await instructor.expectSuccess(`kit ${kitFolder}`, facts)
+
+  files = filesIn(".", kitFolder).filter((path) => !path.startsWith(".git/"))
+})
+
+afterAll(() => {
+  rmSync(scratch, { recursive: true, force: true })
+})
+
+const read = (path: string): string => readFileSync(join(kitFolder, path), "utf8")
+
+const commitsIn = (repository: string): readonly string[] => git(repository, ["log", "--format=%H"]).split("\n")
+
+const plainTexts = (): PublishedTexts => new Map(files.map((path) => [path, read(path)]))
+
+/** What a student finds who opens the sealed files. */
+function unsealedTexts(): PublishedTexts {
+  const texts = new Map<string, string>()
+
+  for (const path of filesIn("sealed", kitFolder)) {
+    const parts = unseal(readFileSync(join(kitFolder, path)))
+    texts.set(path, Object.entries(parts).flat().join("\n"))
+  }
+
+  return texts
+}
+
+function newStudent(): Repository {
+  const path = mkdtempSync(join(scratch, "student-"))
+  cpSync(kitFolder, path, { recursive: true })
+  return new Repository(path)
+}
+
+/**
+ * Checks that no readable solution is left in a student's folder. A command compiles the sealed code into `.workshop`,
+ * and must remove it when it ends.
+ */
+function expectNoSolutionOnDisk(student: Repository): void {
+  const scripts = filesIn(".workshop", student.path).filter((path) => /\.[cm]?[jt]s$/.test(path))
+  expect(scripts, "a command has run").toContain(".workshop/command/main.mjs")
+
+  expect(scripts.filter((path) => !/^\.workshop\/(command|zod)\//.test(path))).toEqual([])
+  expect(filesIn("solutions", student.path)).toEqual([])
+}
+
+describe("a kit", () => {
+  test("describes its contents", () => {
+    expect(JSON.parse(read("kit.json"))).toMatchObject({ suites: true, released: [] })
+    expect(read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on reference/)
+    expect(read("README.md")).not.toContain("<!--")
+  })
+
+  test("has one commit and no uncommitted files", () => {
+    expect(commitsIn(kitFolder)).toHaveLength(1)
+    expect(git(kitFolder, ["status", "--porcelain"])).toBe("")
+  })
+
+  test("has the original skeletons and none of the instructor's work", () => {
+    const projects = filesIn("projects", kitFolder)
+    expect(Object.fromEntries(projects.map((path) => [path, read(path)]))).toEqual({
+      ...skeletons,
+      [routeFile.path]: routeFile.shipped,
+    })
+  })
+
+  test("contains no line from a solution or a suite", () => {
+    expect(
+      files.filter((path) => /^(solutions|tests|workshop\/(classroom|editor|verify|maintenance|tests))\//.test(path)),
+    ).toEqual([])
+    expect(filesIn("workshop/teach/commands", kitFolder)).toEqual(["workshop/teach/commands/index.ts"])
+
+    expect(findCopies(plainTexts())).toEqual([])
+
+    const secret = secretLines()
+    expect(secret.size).toBeGreaterThan(5000)
+    expect(findLines(plainTexts(), secret)).toEqual([])
+  })
+
+  test("has none of the instructor's private files, sealed or not", () => {
+    expect(findPrivate(plainTexts())).toEqual([])
+    expect(findPrivate(unsealedTexts())).toEqual([])
+  })
+
+  test("has no readable source in its sealed files, even when they are unsealed", () => {
+    const unsealed = unsealedTexts()
+    expect(unsealed.size).toBe(2 * stages.length + 1)
+
+    const testFiles = typeScriptFilesIn("tests").filter((path) => path.endsWith(".test.ts"))
+    const tracesOfSource = [...testFiles.map((path) => basename(path)), "/**", root, instructor.path]
+    for (const [path, text] of unsealed) {
+      const found = tracesOfSource.filter((trace) => text.includes(trace))
+      expect(found, path).toEqual([])
+    }
+
+    // Only passages from solutions count here. The suites' tables of test cases are strings, which a minifier leaves as
+    // they are.
+    const fromSolutions = findCopies(unsealed).filter(({ source }) => source.startsWith("solutions/"))
+    expect(fromSolutions).toEqual([])
+  })
+})
+
+describe("in a kit", () => {
+  test("all modules and packages that the command imports exist", () => {
+    expectImportsToExist(kitFolder)
+  })
+
+  test("every program that its documents run through npx exists", () => {
+    const { devDependencies } = JSON.parse(read("package.json")) as { devDependencies: object }
+    const programs = ["workshop", "tsx", ...Object.keys(devDependencies).map((name) => name.split("/").at(-1))]
+
+    const started = files
+      .filter((path) => path.startsWith("docs/"))
+      .flatMap((path) => [...read(path).matchAll(/\bnpx ([\w-]+)(.*)/g)])
+
+    expect(started.map(([, name]) => name)).toContain("quint")
+
+    for (const [line, name = "", rest = ""] of started) {
+      const paths = rest.match(/(?:workshop|docs|projects)\/[\w./-]+/g) ?? []
+      const missing = paths.filter((path) => !existsSync(join(kitFolder, path)))
+
+      expect(programs, line).toContain(name)
+      expect(missing, line).toEqual([])
+    }
+  })
+
+  test("Quint's parser is pinned to a working version, and packages used only by maintainers are omitted", () => {
+    const { overrides } = JSON.parse(read("package.json")) as { overrides?: object }
+    const { packages } = JSON.parse(read("package-lock.json")) as { packages: Record<string, object> }
+
+    expect(overrides).toMatchObject({ antlr4ts: "0.5.0-alpha.4" })
+    expect(packages["node_modules/antlr4ts"]).toMatchObject({ version: "0.5.0-alpha.4" })
+    expect(Object.keys(packages)).not.toContain("node_modules/reveal.js")
+  })
+
+  test("all links work", () => {
+    const all = documents(kitFolder)
+
+    expect(all.map(({ path }) => path)).toEqual(expect.arrayContaining(["AGENTS.md", "CLAUDE.md", "README.md"]))
+    expect(linkProblems(all, kitFolder)).toEqual([])
+  })
+})
+
+describe("a student", () => {
+  test("passes with correct projects; optional functions fall back to the reference", async () => {
+    const student = newStudent()
+    await student.expectSuccess("", "Your first step in project 1")
+
+    student.solve("07-leader-election")
+    await student.expectSuccess("test 7 --on reference --test 7a --json -", /"passed": [1-9]\d*, "failed": 0,/)
+
+    const framing = "projects/01-kv-server/optional/resp.ts"
+    const skeleton = student.read(framing)
+    student.solve("01-kv-server")
+    student.write(framing, skeleton)
+    await student.expectSuccess("test 1", /done · 28 optional tests pass.*Project 1 is done/)
+    await student.expectSuccess("", /✔ 1 .*done/)
+
+    expectNoSolutionOnDisk(student)
+  })
+
+  test("is sent to a challenge, wins it, and replays it on their own Raft; the browser gets no Raft", async () => {
+    const student = newStudent()
+    student.solve("04-the-log")
+    await student.expectSuccess("test 4", /Project 4 is done.* challenge: npx workshop play late-post/)
+
+    const server = new Terminal(student.start("play", "late-post", "--no-open", "--port", String(await freePort())))
+    const address = await server.waitFor(/(http:\S+\/)play\.html#late-post/)
+
+    const postToApi = async (kind: string): Promise<unknown> => {
+      const body = JSON.stringify({ kind, level: "late-post", moves: findLevel("late-post")?.solution })
+      const response = await fetch(`${address}api`, { method: "POST", body })
+      return await response.json()
+    }
+
+    expect(await postToApi("won")).toEqual(["late-post"])
+    expect(await postToApi("real")).toMatchObject({ broken: null })
+    expect(await postToApi("yours")).toMatchObject({ outcome: "holds" })
+
+    // Minifying keeps the names of a Raft's guards and triggers.
+    const raftCode = /\b(olderTerm|advanceCommitIndex|becomeLeader)\b/
+    expect(await raftText("reference")).toMatch(raftCode)
+
+    const pages = [
+      await gameFiles({ isStaticSite: false }),
+      await labFiles({ scene: newScene(3), raft: "mine", isStaticSite: false }),
+    ]
+    for (const name of pages.flatMap((page) => [...page.keys()])) {
+      const response = await fetch(address + name)
+      expect(await response.text(), name).not.toMatch(raftCode)
+    }
+    expect((await fetch(`${address}raft-reference.js`)).status).toBe(404)
+
+    await student.expectSuccess("", /4 The log done ★ challenge won/)
+    expect(await student.expectSuccess("test 4", "Project 4 is done")).not.toContain("challenge")
+
+    await server.end()
+    expectNoSolutionOnDisk(student)
+  })
+
+  test("can read the book, whatever is in their code and their notes", async () => {
+    const student = newStudent()
+    await expectBookToWork(student)
+    expectNoSolutionOnDisk(student)
+  })
+
+  test("can practise for an exam", async () => {
+    const student = newStudent()
+    const port = String(await freePort())
+    const server = new Terminal(student.start("exam", "practice", "--questions", "1", "--no-open", "--port", port))
+    const address = await server.waitFor(/(http:\S+seed=1)/)
+    const page = await fetch(`${address}&1=deliver`)
+
+    expect(await page.text()).toMatch(/0 of 8 points[^]*No message is/)
+
+    await server.end()
+    expectNoSolutionOnDisk(student)
+  })
+})
+
+describe("a student who runs the reference solutions", () => {
+  test("has no unreleased solution on disk after commands that ran it", async () => {
+    const student = newStudent()
+    await student.expectSuccess("test 7a --subject reference", "tests pass")
+    await student.expectSuccess("search --subject reference --schedules 1", "no violation")
+    await student.expectSuccess("run --subject reference docs/examples/04-five-messages.ts", "a gap: refused")
+
+    expectNoSolutionOnDisk(student)
+  })
+
+  test("finds Figure 8 in the reference Raft with a planted bug", async () => {
+    const student = newStudent()
+    await student.expectFailure("search --bug commit-old-term", "counting its copies")
+  })
+
+  test("is told when something is not in the kit", async () => {
+    const student = newStudent()
+
+    await student.expectUsageError("kit elsewhere --without tests", "not in this kit")
+    await student.expectUsageError("exam make students.csv", "not in this kit")
+    await student.expectSuccess("tutor", "already has the instructions")
+    await student.expectUsageError("diff 4", "not released")
+  })
+})
+
+test("a student can hunt a ticket, about which no readable file has anything to say", async () => {
+  const student = newStudent()
+  const file = "projects/09-simulation/nemesis.ts"
+  const skeleton = student.read(file)
+  student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
+  await student.expectFailure("hunt B --seed 1 --hint", /leads term 1.*Hint: The ticket says/)
+
+  const secrets = Object.values(tickets).flatMap(({ cause, invariant, preconditions }) => [
+    cause,
+    invariant.name,
+    ...preconditions.map(({ hint }) => hint),
+  ])
+
+  // Some tickets use an ordinary planted bug. Its id gives the answer away only in a text about tickets.
+  const bugIds = Object.values(tickets).map(({ bug }) => bug)
+  const ordinaryIds = bugIds.filter((id) => !id.includes("ticket"))
+
+  function revealsTicket(text: string): boolean {
+    if (secrets.some((secret) => text.includes(secret))) return true
+    return /ticket/i.test(text) && ordinaryIds.some((id) => text.includes(id))
+  }
+
+  expect(files.filter((path) => revealsTicket(read(path)))).toEqual([])
+})
+
+describe("a release", () => {
+  test("adds the solution and changes nothing else", async () => {
+    const student = newStudent()
+    student.write("projects/04-the-log/index.ts", "// mine\n")
+    student.write("README.md", "# My own notes\n")
+
+    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "project 4")
+
+    const released = ["04-the-log/index.ts", "go/the_log.go", "python/the_log.py"]
+    expect(filesIn(".", join(student.path, "solutions"))).toEqual(released)
+    expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
+    expect(student.read("README.md")).toBe("# My own notes\n")
+    expect(commitsIn(student.path)).toHaveLength(1)
+
+    await student.expectSuccess("solution 4 --yes", "solutions/04-the-log/index.ts")
+    await student.expectSuccess("diff 4 --yes", "-// mine")
+  })
+
+  test("reports a solution that was already released, and does not overwrite other files", async () => {
+    const student = newStudent()
+    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "is now in")
+    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "already there")
+
+    mkdirSync(join(student.path, "solutions/05-log-replication"))
+    student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
+    git(student.path, ["add", "solutions", "kit.json"])
+    git(student.path, ["commit", "--quiet", "--message", "by hand"])
+    await instructor.expectUsageError(`kit ${student.path} --with-reference 5`, "already exists, but is not released")
+    expect(student.read("solutions/05-log-replication/index.ts")).toBe("// somebody's\n")
+  })
+})
+
+test("a kit without suites or solutions explains that the instructor has them", async () => {
+  const path = join(scratch, "bare")
+  await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-reference 1-2`, "")
+  expect(filesIn("sealed", path)).toEqual([])
+  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light", "python"])
+
+  const student = new Repository(path)
+  expect(student.read("README.md")).toMatch(/runs them on what you push/)
+  expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
+
+  await student.expectSuccess(
+    "start 5",
+    /your instructor runs it on what you push.*needs projects 3 and 4, and this kit does not have/,
+  )
+  await student.expectUsageError("start --route raft-first", /not in this kit: .* to projects 3, 5 and 6/)
+  await student.expectUsageError("test 1", "no suites")
+  await expectMissingGameToBeExplained(student)
+  await student.expectUsageError("search --bug commit-old-term", "no planted bugs")
+  await student.expectUsageError(
+    "simulate --subject reference",
+    "not in this kit: the reference solution to projects 3 to 7",
+  )
+  await student.expectSuccess("solution 2 --yes", "")
+
+  student.solve("04-the-log")
+  await student.expectUsageError("search", "not in this kit: the reference solution to projects 3, 5, 6 and 7")
+})
+
+test.each([
+  [scratch, {}, "not empty"],
+  [join(root, "inside"), {}, "inside this repository"],
+  [join(scratch, "new"), { without: "hints" }, "--without hints"],
+  [join(scratch, "new"), { withReference: "4-2" }, "4 comes after 2"],
+  [join(scratch, "new"), { withReference: "12" }, "unknown project"],
+  [join(scratch, "new"), { update: true }, "not a kit"],
+  [kitFolder, {}, "already a kit"],
+  [kitFolder, { without: "tests" }, "already a kit"],
+])("incorrect usage is reported: kit %s %o", async (folder, options, message) => {
+  await expect(kit(folder, options)).rejects.toThrow(message)
+  expect(existsSync(join(scratch, "new"))).toBe(false)
+})
