@@ -12,7 +12,7 @@ import { messageOf } from "../../lib/text/style.ts"
 import { formatDocument, Styles } from "../shared/document.tsx"
 import type { FindFile, ListenOptions } from "../shared/http-server.ts"
 import { sharedFile, standaloneStyles } from "../shared/page-files.ts"
-import { findInEditor } from "./editor.ts"
+import { findInEditor } from "../../editor/build/find-in-editor.ts"
 import { builderFor, ServedBook } from "./served-book.ts"
 import { bookSources } from "./sources.ts"
 

@@ -1,7 +1,7 @@
 /** Tests the CLI's help, and the options with which several commands choose a Raft. */
 import { expect, test } from "vitest"
 import { parseDocument } from "../../pages/book/markdown.ts"
-import { createProgram } from "../../cli/main.ts"
+import { createProgram } from "../../cli/program.ts"
 import { changedRafts } from "../../raft/loader/changed-rafts.ts"
 import { commandProblems } from "../docs/commands.ts"
 import { exitCodes, expectExit, expectSuccess, expectUsageError, runInProcess } from "../helpers/run-here.ts"

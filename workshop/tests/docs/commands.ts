@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { CommanderError } from "commander"
 import { vi } from "vitest"
 import type { Document } from "../../pages/book/markdown.ts"
-import { createProgram } from "../../cli/main.ts"
+import { createProgram } from "../../cli/program.ts"
 import { root } from "../../lib/root.ts"
 import { commandsIn, shellProblem, wordsOf } from "./shell.ts"
 

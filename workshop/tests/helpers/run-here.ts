@@ -1,7 +1,7 @@
 /** Runs `workshop …` in the test's own process, and checks what it prints. */
 import { stripVTControlCharacters } from "node:util"
 import { expect, vi } from "vitest"
-import { main } from "../../cli/main.ts"
+import { main } from "../../cli/program.ts"
 import { root } from "../../lib/root.ts"
 import { sceneStorage } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"

@@ -5,7 +5,7 @@ let building: Promise<Files> | undefined
 
 /** Builds the editor when a reader first opens it, so that the book starts no later for it. */
 export async function findInEditor(path: string): Promise<string | Uint8Array | undefined> {
-  building ??= import("../../editor/build/editor-files.ts").then(({ editorFiles }) => editorFiles({ isInClone: true }))
+  building ??= import("./editor-files.ts").then(({ editorFiles }) => editorFiles({ isInClone: true }))
 
   try {
     return (await building).get(path)
