@@ -1,4 +1,4 @@
-/** The entry point of the `workshop` CLI: defines its commands, and turns errors into messages and exit codes. */
+/** Defines the commands of the `workshop` CLI, runs one, and turns errors into messages and exit codes. */
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"
 import { notWritableCodes, diskFullCodes, hasCode, workshopVersion } from "../lib/files.ts"
@@ -13,11 +13,18 @@ import { addBugFindingCommands } from "./commands/find-bugs/index.ts"
 import { addLearnCommands } from "./commands/learn/index.ts"
 import { refuseRepeatedOptions } from "./options.ts"
 import { addSeeCommands } from "./commands/see/index.ts"
-import { addTeachCommands } from "../teach/commands/index.ts"
 import { fullEffort } from "../test-runner/effort.ts"
+import type { FindFile } from "../pages/shared/http-server.ts"
+
+/** What the CLI of a clone and that of a kit do not have in common. `bin/main.ts` passes it in. */
+export interface Edition {
+  readonly addTeachCommands: (program: Command) => void
+  /** Finds the files of the editor, which is served together with the book, the lab and the game. */
+  readonly findInEditor?: FindFile
+}
 
 /** Defines all commands and their options. */
-export function createProgram(effort = fullEffort): Command {
+export function createProgram({ addTeachCommands, findInEditor }: Edition, effort = fullEffort): Command {
   const program = new Command("workshop")
     .description("Build Raft in eleven projects. Without a command, shows your next step.")
     .showSuggestionAfterError()
@@ -38,6 +45,7 @@ export function createProgram(effort = fullEffort): Command {
   addExamples(program)
 
   program.hook("preAction", refuseRepeatedOptions)
+  for (const command of program.commands) command.setOptionValue("findInEditor", findInEditor)
 
   // The main help has one line for each command. This comes last, since a command inherits the settings that exist when
   // it is added.
@@ -58,10 +66,10 @@ export function createProgram(effort = fullEffort): Command {
  * @param args  the arguments after `workshop`
  * @param effort  limits the work that `workshop test` does
  */
-export async function main(args: readonly string[], effort = fullEffort): Promise<void> {
+export async function runProgram(edition: Edition, args: readonly string[], effort = fullEffort): Promise<void> {
   try {
     if (args.length > 0) {
-      await createProgram(effort).parseAsync(args, { from: "user" })
+      await createProgram(edition, effort).parseAsync(args, { from: "user" })
     } else {
       const { overview } = await import("./commands/learn/overview.ts")
       print(overview())

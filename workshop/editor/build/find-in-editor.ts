@@ -1,4 +1,4 @@
-/** Gives the book's server the files of the editor. A kit has `editor-in-kits.ts` in place of this file. */
+/** Gives the book's server the files of the editor. A kit has no editor, because it contains the suites. */
 import type { Files } from "../../lib/files.ts"
 
 let building: Promise<Files> | undefined

@@ -24,6 +24,9 @@ export function descendantsOf(node: AnyNode): readonly AnyNode[] {
   return childrenOf(node).flatMap((child) => [child, ...descendantsOf(child)])
 }
 
+export const isFunction = (node: AnyNode) =>
+  node.type === "FunctionDeclaration" || node.type === "FunctionExpression" || node.type === "ArrowFunctionExpression"
+
 export const isLoop = (node: AnyNode) =>
   node.type === "ForStatement" ||
   node.type === "ForInStatement" ||

@@ -12,9 +12,13 @@ import { messageOf } from "../../lib/text/style.ts"
 import { formatDocument, Styles } from "../shared/document.tsx"
 import type { FindFile, ListenOptions } from "../shared/http-server.ts"
 import { sharedFile, standaloneStyles } from "../shared/page-files.ts"
-import { findInEditor } from "../../editor/build/find-in-editor.ts"
 import { builderFor, ServedBook } from "./served-book.ts"
 import { bookSources } from "./sources.ts"
+
+export interface ServeOptions extends ListenOptions {
+  /** Without this, the editor is not served. */
+  readonly findInEditor?: FindFile | undefined
+}
 
 /**
  * Serves the book, the lab and the game.
@@ -23,13 +27,13 @@ import { bookSources } from "./sources.ts"
  */
 export async function serveCourse(
   after: After,
-  listenOptions: ListenOptions,
+  { findInEditor, ...listenOptions }: ServeOptions,
   lab: Lab,
   book?: ServedBook,
 ): Promise<string> {
   const find: FindFile = async (path) => {
     if (path.startsWith("lab/")) return await findBesideLab(path.slice("lab/".length))
-    if (path.startsWith("editor/")) return await findInEditor(path)
+    if (path.startsWith("editor/")) return await findInEditor?.(path)
 
     const deck = /^slides\/([\w-]+)\.html$/.exec(path)?.[1]
     if (deck !== undefined) {

@@ -2,7 +2,7 @@
  * Loads the Raft and the tools that a command's options select. The "tools" are project 8's fuzzer and model checker,
  * and project 9's simulator.
  */
-import { openProgram } from "#host/processes"
+import { openProgram } from "#host/program"
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../test-runner/progress/progress.ts"
 import { type CodeSource, referenceSource } from "../../test-runner/compile/code-source.ts"

@@ -129,40 +129,19 @@ function withoutDeadLinks(path: string, text: string, files: Files): string {
 }
 
 /** The folders of `workshop/` that students get. A new folder stays out of kits until it is listed here. */
-const studentFolders = [
-  "bin",
-  "languages",
-  "lib",
-  "host/node",
-  "course",
-  "suite",
-  "run",
-  "raft",
-  "web",
-  "lab",
-  "game",
-  "book",
-  "exam",
-  "commands",
-]
+const studentFolders = ["bin", "cli", "pages", "raft", "test-runner", "course", "lib", "languages"]
 
-const teachFolder = "workshop/teach/commands/"
+/** A kit has neither the editor nor Vitest, so it does not get the folders that adapt our code to them. */
+const adapterFolder = /\/(browser|vitest)\//
 
-/** A file with this ending replaces the one without it. */
-const versionForKits = /-in-kits\.ts$/
-
-/** The files of the `workshop` CLI that a kit has. The commands for instructors and the editor are left out. */
+/** The files of the `workshop` CLI that a kit has. */
 export function commandFiles(): Files {
-  const paths = studentFolders
-    .flatMap((name) => filesIn(`workshop/${name}`))
-    .filter((path) => !path.startsWith(teachFolder) || versionForKits.test(path))
+  const paths = studentFolders.flatMap((name) => filesIn(`workshop/${name}`))
+  const files: Files = new Map(paths.filter((path) => !adapterFolder.test(path)).map((path) => [path, read(path)]))
 
-  const files: Files = new Map(paths.map((path) => [path, read(path)]))
-  for (const path of paths.filter((each) => versionForKits.test(each))) {
-    files.delete(path)
-    files.set(path.replace(versionForKits, ".ts"), read(path))
-  }
-  return files
+  const entryPoint = "workshop/bin/main-in-kit.ts"
+  files.delete(entryPoint)
+  return files.set("workshop/bin/main.ts", read(entryPoint))
 }
 
 /** The reference solution to a project, in every language that has one. */

@@ -22,7 +22,7 @@ export class BrokenSuite extends UsageError {
 
 export const suiteName = "suite.mjs"
 
-const entryFolder = join(root, "workshop/test-runner")
+const entryFolder = join(root, "workshop/test-runner/bundle")
 
 /** The files in a project's suite, relative to the root. Saved results depend on them. */
 export function suiteSources(stage: Stage): readonly string[] {
@@ -57,9 +57,9 @@ export async function bundleTestFiles(testFiles: readonly string[]): Promise<str
 }
 
 function entryFor(testFiles: readonly string[], extraFiles: readonly string[]): string {
-  const files = [...testFiles.map((path) => `../../${path}`), ...extraFiles]
+  const files = [...testFiles.map((path) => `../../../${path}`), ...extraFiles]
   const imports = files.map((path) => `import ${JSON.stringify(path)}`)
-  return ['import { serve } from "./process/node/worker.ts"', ...imports, "serve()"].join("\n")
+  return ['import { serve } from "../process/node/worker.ts"', ...imports, "serve()"].join("\n")
 }
 
 async function bundleProgram(entry: string, extraFiles: readonly string[], sealed: boolean): Promise<CompileResult> {

@@ -4,7 +4,7 @@
  */
 import type { AnyNode, Program } from "acorn"
 import { probeName } from "../suite/protocol.ts"
-import { childrenOf, isLoop } from "../../lib/syntax/syntax-tree.ts"
+import { childrenOf, isLoop, isFunction } from "../../lib/syntax/syntax-tree.ts"
 
 interface ProbedFile {
   /** The file with its probes. Every line keeps its number, so stack traces stay right. */
@@ -73,9 +73,6 @@ function resumptionsIn(node: AnyNode): readonly AnyNode[] {
     return previous !== undefined && (previous.type === "IfStatement" || isLoop(previous))
   })
 }
-
-export const isFunction = (node: AnyNode) =>
-  node.type === "FunctionDeclaration" || node.type === "FunctionExpression" || node.type === "ArrowFunctionExpression"
 
 const statementsWithExpression: readonly string[] = [
   "ExpressionStatement",

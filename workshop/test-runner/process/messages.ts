@@ -6,6 +6,7 @@ import { hasCode } from "../../lib/files.ts"
 import type { TestInfo, Failure, RunSettings, SerializedRun } from "../suite/protocol.ts"
 import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "../compile/code-source.ts"
+import { isSandboxed } from "../sandbox/is-sandboxed.ts"
 
 /** What a suite's process is asked to do: load a project, or run a test. */
 export type WorkerTask = { readonly load: RunSettings } | { readonly run: string }
@@ -51,9 +52,6 @@ export type SuiteReport =
     }
 
 export type TestReport = Extract<SuiteReport, { ran: string }>
-
-/** Whether this process runs in the grader's sandbox, where it cannot start a bundler: see `../sandbox/`. */
-export const isSandboxed = "permission" in process
 
 /** The first byte of a report. Anything before it is output from the project. */
 const reportStart = "\0"

@@ -1,6 +1,8 @@
 /** Defines `group` and `test`, with which a suite declares its tests, and runs a single test within its time limits. */
 import { onUncaught } from "#host/event-loop"
+import { dirname, join } from "#host/files"
 import { breakInStudentCode } from "#host/runtime"
+import { stages } from "../../course/stages.ts"
 import type { After } from "../../lib/clean-up.ts"
 import { withTimeLimit } from "./time-limit.ts"
 import { describePendingCall, running } from "./calls.ts"
@@ -102,7 +104,7 @@ async function runTest({ id, rules, timeFactor }: TestInfo, body: Body): Promise
 
   try {
     await withBuildFor(id, async () => {
-      if (settings().inspect) await breakInStudentCode()
+      if (settings().inspect) await setBreakpoints()
       await runBody(body, timeFactor)
     })
   } catch (thrown) {
@@ -181,4 +183,9 @@ function catchUncaughtErrors(): { readonly error: Promise<never>; stop(): void }
   error.catch(() => undefined)
 
   return { error, stop: onUncaught(report) }
+}
+
+function setBreakpoints(): Promise<void> {
+  const { module, sourceRoot, kind, stage } = settings()
+  return breakInStudentCode(dirname(module), join(sourceRoot, kind, stages[stage - 1]?.name ?? ""))
 }

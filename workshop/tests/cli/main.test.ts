@@ -5,6 +5,7 @@ import { createProgram } from "../../cli/program.ts"
 import { changedRafts } from "../../raft/loader/changed-rafts.ts"
 import { commandProblems } from "../docs/commands.ts"
 import { exitCodes, expectExit, expectSuccess, expectUsageError, runInProcess } from "../helpers/run-here.ts"
+import { edition } from "../../bin/main.ts"
 
 test("--help has every command, in four groups, on 40 lines of 80 columns", async () => {
   const { out } = await runInProcess("--help")
@@ -15,12 +16,12 @@ test("--help has every command, in four groups, on 40 lines of 80 columns", asyn
   expect(headings).toEqual(["Learn", "See", "Break", "Teach"])
 
   const listed = out.match(/(?<=^ {2})\w+/gm)
-  const names = createProgram().commands.map((command) => command.name())
+  const names = createProgram(edition).commands.map((command) => command.name())
   expect(listed?.toSorted()).toEqual(names.toSorted())
 })
 
 test("every command's --help has an example that is valid in every shell", async () => {
-  const names = createProgram().commands.map((command) => command.name())
+  const names = createProgram(edition).commands.map((command) => command.name())
 
   // `tutor` has no arguments or options to show.
   for (const name of names.filter((each) => each !== "tutor")) {

@@ -7,6 +7,7 @@ import type { Document } from "../../pages/book/markdown.ts"
 import { createProgram } from "../../cli/program.ts"
 import { root } from "../../lib/root.ts"
 import { commandsIn, shellProblem, wordsOf } from "./shell.ts"
+import { edition } from "../../bin/main.ts"
 
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: object }
 
@@ -14,7 +15,7 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
 const wouldRun = new Error("the command would run")
 let isChecking = false
 
-const program = createProgram()
+const program = createProgram(edition)
 program.hook("preAction", () => {
   if (isChecking) throw wouldRun
 })

@@ -6,12 +6,12 @@ import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
 import { afterAll, beforeEach, expect, vi, onTestFinished } from "vitest"
-import type { main } from "../../cli/program.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
 import type { Effort } from "../../test-runner/effort.ts"
+import type { main } from "../../bin/main.ts"
 
 /** How long a test waits for a command's output. Even on a busy machine, only a process that hangs takes this long. */
 export const hangTimeoutMs = 600_000

@@ -1,7 +1,6 @@
 /** Made-up courses and facts, for testing how scores are computed without running a suite. */
 import { join } from "node:path"
 import type { Collection, Entry, ExamMarking, Result } from "../../teach/grade/facts/facts.ts"
-import type { TestRecord } from "../../teach/grade/run/test-records.ts"
 import { computeGradebook, type Gradebook } from "../../teach/grade/score/gradebook.ts"
 import { nothingPrivate } from "../../teach/grade/settings/private.ts"
 import { parseSettings } from "../../teach/grade/settings/settings.ts"
@@ -9,6 +8,7 @@ import { readClassList } from "../../teach/people/class-list.ts"
 import type { Person } from "../../teach/people/person.ts"
 import { Roster } from "../../teach/people/roster.ts"
 import { makeFolder } from "./folder.ts"
+import type { TestRecord } from "../../teach/grade/facts/test-record.ts"
 
 export function person(student: string, id: string | null = null, email: string | null = null): Person {
   return { student, id, email }

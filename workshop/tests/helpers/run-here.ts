@@ -1,10 +1,10 @@
 /** Runs `workshop …` in the test's own process, and checks what it prints. */
 import { stripVTControlCharacters } from "node:util"
 import { expect, vi } from "vitest"
-import { main } from "../../cli/program.ts"
 import { root } from "../../lib/root.ts"
 import { sceneStorage } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"
+import { main } from "../../bin/main.ts"
 
 // Commands save counterexamples as scenes. In a test that imports this file, they must not replace the student's.
 sceneStorage.folder = makeFolder()

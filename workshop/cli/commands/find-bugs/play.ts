@@ -5,12 +5,12 @@ import { bold } from "../../../lib/text/style.ts"
 import { guide } from "../../../pages/game/guide.ts"
 import { findLevel, levels, numberOf } from "../../../pages/game/levels/index.ts"
 import { gamePage } from "../../../pages/game/backend.ts"
-import { serveCourse } from "../../../pages/book/server.tsx"
+import { serveCourse, type ServeOptions } from "../../../pages/book/server.tsx"
 import { newScene } from "../../../raft/scenes/scene.ts"
 import { servePage, type PageCommandOptions } from "../../../pages/shared/serve-page.ts"
 
 /** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
-export async function play(name: string | undefined, options: PageCommandOptions): Promise<void> {
+export async function play(name: string | undefined, options: PageCommandOptions & ServeOptions): Promise<void> {
   const level = name === undefined ? undefined : requireLevel(name)
   const page = level ? `${gamePage}#${level.id}` : gamePage
   if (kit?.suites === false) {

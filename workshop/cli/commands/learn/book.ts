@@ -1,6 +1,6 @@
 /** The command `workshop book`, which shows the course's pages in the browser. */
 import { builderFor, ServedBook } from "../../../pages/book/served-book.ts"
-import { serveCourse } from "../../../pages/book/server.tsx"
+import { serveCourse, type ServeOptions } from "../../../pages/book/server.tsx"
 import { bookSources } from "../../../pages/book/sources.ts"
 import { folder, titleOf } from "../../../course/stages.ts"
 import { print, withElapsedTime } from "../../../lib/text/output.ts"
@@ -11,7 +11,10 @@ import { requireFreePort } from "../../../pages/shared/http-server.ts"
 import { servePage, type PageCommandOptions } from "../../../pages/shared/serve-page.ts"
 
 /** `workshop book`: serves the course's pages, the game and the lab. Runs until Ctrl-C. */
-export async function book(projectArgument: string | undefined, options: PageCommandOptions): Promise<void> {
+export async function book(
+  projectArgument: string | undefined,
+  options: PageCommandOptions & ServeOptions,
+): Promise<void> {
   const stage = namedStage(projectArgument)
   await requireFreePort(options.port) // before the student has waited for a build
 

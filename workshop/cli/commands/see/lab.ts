@@ -21,12 +21,12 @@ import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../../raf
 import { serveCluster, type ServerProgram } from "../../../pages/lab/cluster/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../../raft/loader/find-code.ts"
 import { servePage, type PageCommandOptions } from "../../../pages/shared/serve-page.ts"
-import { serveCourse } from "../../../pages/book/server.tsx"
+import { serveCourse, type ServeOptions } from "../../../pages/book/server.tsx"
 import { refuseOtherSubject } from "../../../raft/choose/choose.ts"
 import { print } from "../../../lib/text/output.ts"
 import { findSubject } from "../../../test-runner/compile/code-source.ts"
 
-interface LabOptions extends PageCommandOptions, ProgramChoice {
+interface LabOptions extends PageCommandOptions, ServeOptions, ProgramChoice {
   readonly subject: string | undefined
   readonly bug: string | undefined
   readonly on: CodeOwner | undefined

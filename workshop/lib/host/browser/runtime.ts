@@ -11,7 +11,7 @@ export type { Interruption }
 export { stoppedLoop } from "./loop-guards.ts"
 
 /** Only `--inspect` asks for this, and that option needs a terminal. */
-export const breakInStudentCode = (): Promise<void> => Promise.resolve()
+export const breakInStudentCode = (_bundleFolder: string, _projectFolder: string): Promise<void> => Promise.resolve()
 
 /** Code has a source map if a student has written any of it. */
 const sourceMapComment = /\n\/\/# sourceMappingURL=data:application\/json;base64,(\S+)/

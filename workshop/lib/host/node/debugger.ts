@@ -1,10 +1,8 @@
 /** Lets a debugger attach to a suite's process, and stops it in the student's own code. */
 import { findSourceMap } from "node:module"
-import { dirname, join, sep } from "node:path"
+import { sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { Debugger, Session } from "node:inspector"
-import { stages } from "../../../course/stages.ts"
-import { settings } from "../../../test-runner/suite/settings.ts"
 
 /** The port on which debuggers look for Node. */
 const usualPort = 9229
@@ -28,8 +26,10 @@ export async function waitForDebugger(announce: (url: string) => void): Promise<
  * Makes the debugger pause at the next line of the student's own code that runs. That line is not known in advance,
  * because the export that a test calls may be provided code, as `step = compose(…)` is. So every line of the student's
  * files gets a breakpoint, and all of these breakpoints are removed when the first is reached.
+ * @param bundleFolder  where the project's bundles are
+ * @param projectFolder  where its sources are
  */
-export async function breakInStudentCode(): Promise<void> {
+export async function breakInStudentCode(bundleFolder: string, projectFolder: string): Promise<void> {
   const inspector = await import("node:inspector")
   const session = new inspector.Session()
   const scripts: Debugger.ScriptParsedEventDataType[] = []
@@ -41,15 +41,15 @@ export async function breakInStudentCode(): Promise<void> {
   })
   session.post("Debugger.enable") // a session in the same thread answers at once
 
-  const bundles = dirname(settings().module) + sep
   for (const script of scripts) {
-    if (script.url.startsWith("file:") && fileURLToPath(script.url).startsWith(bundles)) setBreakpoints(session, script)
+    const isBundle = script.url.startsWith("file:") && fileURLToPath(script.url).startsWith(bundleFolder + sep)
+    if (isBundle) setBreakpoints(session, script, projectFolder)
   }
 }
 
-function setBreakpoints(session: Session, { url, scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
-  const { sourceRoot, kind, stage } = settings()
-  const folder = join(sourceRoot, kind, stages[stage - 1]?.name ?? "") + sep
+function setBreakpoints(session: Session, script: Debugger.ScriptParsedEventDataType, projectFolder: string): void {
+  const { url, scriptId, endLine } = script
+  const folder = projectFolder + sep
   const map = findSourceMap(url)
 
   const isStudentLine = (line: number): boolean => {

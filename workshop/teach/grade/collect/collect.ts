@@ -1,8 +1,8 @@
 /** Turns what was found in a source into facts: a collection for each project, and the submissions that it names. */
 import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles, hashOf } from "../../../lib/files.ts"
-import type { Collection, Entry } from "../facts/facts.ts"
-import { readSubmission, type ProjectFiles, type SubmittedFiles } from "./read-submission.ts"
+import type { Collection, Entry, ProjectFiles } from "../facts/facts.ts"
+import { readSubmission, type SubmittedFiles } from "./read-submission.ts"
 import type { FoundWork, Source } from "./source.ts"
 
 export interface Collected {

@@ -4,8 +4,15 @@
  */
 import * as z from "zod"
 import { person } from "../../people/person.ts"
-import { doubts } from "../collect/source.ts"
-import { testRecord } from "../run/test-records.ts"
+import { testRecord } from "./test-record.ts"
+
+/** A submission's files, keyed by paths that start with `projects/`. */
+export type ProjectFiles = ReadonlyMap<string, Buffer>
+
+/** The reasons why work must not simply count as its author's, and as on time. The instructor then has to decide. */
+export const doubts = ["never pushed", "shared repository", "marked late"] as const
+
+export type Doubt = (typeof doubts)[number]
 
 /** What a collection found for one student, or for a pair. */
 const entry = z.object({

@@ -7,9 +7,9 @@ import { formatDocument, Styles } from "../../../pages/shared/document.tsx"
 import { courseTitle } from "../../../pages/shared/navigation.ts"
 import { standaloneStyles } from "../../../pages/shared/page-files.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
-import type { TestRecord } from "../run/test-records.ts"
 import { rulesBrokenIn } from "./causes.ts"
 import { formatRules } from "./safety.ts"
+import type { TestRecord } from "../facts/test-record.ts"
 
 export function pageStyles(): string {
   return standaloneStyles() + readFileSync(join(root, "workshop/teach/grade/out/report.css"), "utf8")

@@ -1,11 +1,12 @@
 /** Sums up a project for the whole class. */
-import { commonFailureOf, type TestRecord } from "../run/test-records.ts"
+import { commonFailureOf } from "../run/test-records.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import { roundToHundredths } from "../score/points.ts"
 import type { GradedProject, ProjectScore } from "../score/project-score.ts"
 import type { Student } from "../../people/roster.ts"
 import { causesOf } from "./causes.ts"
 import { stateOf, type State } from "./sentences.ts"
+import type { TestRecord } from "../facts/test-record.ts"
 
 interface ProjectSummary {
   readonly project: GradedProject

@@ -2,8 +2,7 @@
  * Finds the submissions that may or may not deserve their score. A guess either way could be wrong without anybody
  * noticing, so such a score is pending until the instructor gives the submission a time, or voids it.
  */
-import type { Doubt } from "../collect/source.ts"
-import type { Collection } from "../facts/facts.ts"
+import type { Collection, Doubt } from "../facts/facts.ts"
 import type { Arrival, Deadline, Sighting } from "./lateness.ts"
 
 export type ReasonToDecide = Doubt | "after the deadline"

@@ -1,7 +1,8 @@
 /** Turns the verdicts of a project's tests into a share of its points. */
 import { pointsOf } from "../../../course/required.ts"
-import { requiredAndOptionalIn, type TestRecord } from "../run/test-records.ts"
+import { requiredAndOptionalIn } from "../run/test-records.ts"
 import type { Settings } from "../settings/settings.ts"
+import type { TestRecord } from "../facts/test-record.ts"
 
 /** A share is 1 if all required tests pass, and can be more with the bonus. */
 export interface Points {

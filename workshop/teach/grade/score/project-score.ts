@@ -6,7 +6,6 @@ import type { Stage } from "../../../course/stages.ts"
 import type { Student } from "../../people/roster.ts"
 import type { Collection, Facts, Result, RunId } from "../facts/facts.ts"
 import { runIdFor } from "../run/run-id.ts"
-import type { TestRecord } from "../run/test-records.ts"
 import type { Course } from "../settings/course-folder.ts"
 import type { ProjectSettings } from "../settings/settings.ts"
 import type { Decisions } from "./decisions.ts"
@@ -22,6 +21,7 @@ import {
   type Sighting,
 } from "./lateness.ts"
 import { pointsFor, scoreFor, type Points } from "./points.ts"
+import type { TestRecord } from "../facts/test-record.ts"
 
 /** A project that has been collected, and so has a column in the gradebook. */
 export interface GradedProject {

@@ -16,12 +16,10 @@ const folders = [
   "solutions",
   "workshop/teach/grade/run",
   "workshop/course",
-  "workshop/lib/host/node",
   "workshop/languages",
   "workshop/lib",
   "workshop/raft",
   "workshop/test-runner",
-  "workshop/test-runner/suite",
 ]
 
 /** Pages are left out, and so is what an editor or a file manager leaves behind. */

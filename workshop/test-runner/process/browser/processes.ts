@@ -1,5 +1,4 @@
 /** Starts the web workers in which a suite runs, and bundles projects for them. */
-import type { Program, ProgramChoice } from "../../../raft/program/index.ts"
 import { compile } from "../../compile/compile.ts"
 import type { BundleProject, RunnerOptions, SuiteHost } from "../suite-host.ts"
 import { join, writeFile } from "../../../lib/host/browser/files.ts"
@@ -8,9 +7,6 @@ import { SuiteWorker } from "./suite-worker.ts"
 export const availableParallelism = (): number => navigator.hardwareConcurrency
 
 export const canMeasureTime = (): Promise<boolean> => Promise.resolve(false)
-
-/** The editor has no `--program`. */
-export const openProgram = (_choice: ProgramChoice): Program | undefined => undefined
 
 export function createSuiteHost(_folder: string, _options: RunnerOptions): SuiteHost {
   return { start: ({ n }) => Promise.resolve(new SuiteWorker(`suite-${n}.js`)), bundle }

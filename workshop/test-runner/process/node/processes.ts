@@ -1,4 +1,4 @@
-/** Starts other processes: those in which a suite runs, and the adapter of `--program`. */
+/** Starts the processes in which a suite runs, and bundles projects for them. */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Stage } from "../../../course/stages.ts"
@@ -11,7 +11,6 @@ import type { RunnerOptions, SuiteHost } from "../suite-host.ts"
 import { SuiteProcess } from "./suite-process.ts"
 
 export { availableParallelism } from "node:os"
-export { openProgram } from "../../../raft/program/index.ts"
 export { canMeasureTime } from "../../timeouts/stopwatch.ts"
 
 /** @param folder  a temporary folder for the bundles of the suites, which are made once */

@@ -3,12 +3,13 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
-import { toTestRecords, type TestRecord } from "../../../teach/grade/run/test-records.ts"
+import { toTestRecords } from "../../../teach/grade/run/test-records.ts"
 import { parseStage, stages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { defaultTestOptions, type Failure } from "../../../test-runner/suite/protocol.ts"
 import { formatLocation, type Location } from "../../../lib/location.ts"
 import { gradeTests } from "../../helpers/course.ts"
+import type { TestRecord } from "../../../teach/grade/facts/test-record.ts"
 
 interface FailedTest {
   readonly id: string

@@ -4,8 +4,7 @@
  */
 import fc from "fast-check"
 import { collect, type Collected } from "../../../teach/grade/collect/collect.ts"
-import type { ProjectFiles } from "../../../teach/grade/collect/read-submission.ts"
-import type { Result } from "../../../teach/grade/facts/facts.ts"
+import type { Result, ProjectFiles } from "../../../teach/grade/facts/facts.ts"
 import { stagesOf, type Stage } from "../../../course/stages.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { makeFolder } from "../../helpers/folder.ts"

@@ -7,7 +7,7 @@ import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
 import { stateOf } from "../../../teach/grade/out/sentences.ts"
 import { pointsFor } from "../../../teach/grade/score/points.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
-import { toTestRecord, withWhatCounts, type TestRecord } from "../../../teach/grade/run/test-records.ts"
+import { toTestRecord, withWhatCounts } from "../../../teach/grade/run/test-records.ts"
 import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
 import { isOptional } from "../../../course/required.ts"
 import { isSafetyId, safetyTests } from "../../../course/safety.ts"
@@ -22,6 +22,7 @@ import { applyEdits, parseMutants } from "../../../test-runner/suite/mutants.ts"
 import { defaultTestOptions, type Failure, type FailureKind } from "../../../test-runner/suite/protocol.ts"
 import { gradeTests } from "../../helpers/course.ts"
 import { graderOptions } from "../../helpers/fixtures.ts"
+import type { TestRecord } from "../../../teach/grade/facts/test-record.ts"
 
 const grader = new SubmissionGrader(graderOptions)
 afterAll(() => grader.close())

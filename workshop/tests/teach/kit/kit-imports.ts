@@ -1,7 +1,7 @@
 /** A helper for `kit.e2e.test.ts`. */
 import { existsSync, readFileSync } from "node:fs"
-import { isBuiltin } from "node:module"
-import { basename, dirname, join } from "node:path"
+import { isBuiltin, createRequire } from "node:module"
+import { dirname, join } from "node:path"
 import { expect } from "vitest"
 import { typeScriptFilesIn } from "../../../lib/files.ts"
 
@@ -11,13 +11,14 @@ const read = (folder: string, path: string): string => readFileSync(join(folder,
 export function expectImportsToExist(kitFolder: string): void {
   const { dependencies, devDependencies } = JSON.parse(read(kitFolder, "package.json")) as Record<string, object>
   const packages = Object.keys({ ...dependencies, ...devDependencies })
+  const requireInKit = createRequire(join(kitFolder, "package.json"))
   const importedName = /(?:from |import\()"([^"]+)"/g
   const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/contract\.ts$/
 
   function canImport(name: string, from: string): boolean {
     if (name.startsWith(".")) return existsSync(join(kitFolder, dirname(from), name))
-    if (name.startsWith("#host/")) return existsSync(join(kitFolder, `workshop/lib/host/node/${basename(name)}.ts`))
-    if (isBuiltin(name) || name === "#suite") return true
+    if (name.startsWith("#")) return existsSync(requireInKit.resolve(name))
+    if (isBuiltin(name)) return true
     return packages.some((installed) => name === installed || name.startsWith(`${installed}/`))
   }
 

@@ -108,9 +108,8 @@ describe("a kit", () => {
 
   test("contains no line from a solution or a suite", () => {
     expect(
-      files.filter((path) => /^(solutions|tests|workshop\/(classroom|editor|verify|maintenance|tests))\//.test(path)),
+      files.filter((path) => /^(solutions|tests|workshop\/(teach|editor|maintenance|tests))\//.test(path)),
     ).toEqual([])
-    expect(filesIn("workshop/teach/commands", kitFolder)).toEqual(["workshop/teach/commands/index.ts"])
 
     expect(findCopies(plainTexts())).toEqual([])
 

@@ -6,7 +6,7 @@ import { makeTempFolder } from "#host/temp-folders"
 import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
 import { toTestRecord } from "../../../teach/grade/run/test-records.ts"
 import { nothingPrivate } from "../../../teach/grade/settings/private.ts"
-import { readSubmission, type ProjectFiles } from "../../../teach/grade/collect/read-submission.ts"
+import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import type { TestOutcome } from "../../../test-runner/run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../../../test-runner/bundle/bundle.ts"
 import { limitBundler } from "../../../test-runner/compile/node/bundler-process.ts"
@@ -20,6 +20,7 @@ import { attacks, type Attack } from "./attacks.ts"
 import { outsidePaths, secretTexts } from "./outside-paths.ts"
 import { graderOptions, makeGrader, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import type { ProjectFiles } from "../../../teach/grade/facts/facts.ts"
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
