@@ -1,4 +1,5 @@
 // `npm test` runs this file first. If the packages are not installed, it says so more clearly than the shell would.
-import { requireSetup } from "./setup.js"
+import { requireDevelopmentPackages, requireSetup } from "./setup.js"
 
 requireSetup()
+requireDevelopmentPackages()

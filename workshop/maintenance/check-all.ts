@@ -1,5 +1,5 @@
 /**
- * `npm run check`: runs all the scripts below, even after a failure, then prints the tail of each failed script's
+ * `npm run check`: runs all the commands below, even after a failure, then prints the tail of each failed command's
  * output and a table.
  */
 import { spawn } from "node:child_process"
@@ -7,17 +7,17 @@ import { once } from "node:events"
 import { root } from "../lib/root.ts"
 import { bold, icon, red } from "../lib/text/style.ts"
 
-const quick = ["tidy", "lint", "typecheck", "format:check"]
+const quick = ["npm run tidy", "npm run lint", "npm run typecheck", 'npx prettier --check . "!projects/**"']
 
 /**
  * `verify` keeps all cores busy for minutes, so it runs last and alone, and its output is shown live. Running the
  * others beside it at a low priority does not work: they get so little time that Vitest gives up waiting for its own
  * workers to start.
  */
-const slow = "verify -- --quick"
+const slow = "npx workshop verify --quick"
 
 /**
- * How many lines of a failed script's output are shown. This is enough for a failed test, or for the table of `verify`
+ * How many lines of a failed command's output are shown. This is enough for a failed test, or for the table of `verify`
  * and its problems.
  */
 const tailLines = 60
@@ -28,32 +28,32 @@ interface Result {
   readonly report: string
 }
 
-async function run(script: string): Promise<Result> {
+async function run(command: string): Promise<Result> {
   const start = performance.now()
   const env = process.stdout.isTTY ? { ...process.env, FORCE_COLOR: "1" } : process.env
-  const child = spawn(`npm run --silent ${script} 2>&1`, { cwd: root, shell: true, env })
+  const child = spawn(`${command} 2>&1`, { cwd: root, shell: true, env })
   child.stdin.end()
 
   let output = ""
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     output += text
-    if (script === slow) process.stdout.write(text)
+    if (command === slow) process.stdout.write(text)
   })
   await once(child, "close")
 
   const passed = child.exitCode === 0
   const seconds = ((performance.now() - start) / 1000).toFixed(1)
-  const line = `${passed ? icon.pass : icon.fail} ${script.padEnd(18)}${seconds.padStart(7)} s\n`
+  const line = `${passed ? icon.pass : icon.fail} ${command.padEnd(40)}${seconds.padStart(7)} s\n`
   process.stdout.write(line)
 
-  const heading = bold(red(`npm run ${script} failed`))
+  const heading = bold(red(`${command} failed`))
   const tail = output.trimEnd().split("\n").slice(-tailLines).join("\n")
   return { passed, line, report: `\n${heading}\n${tail}\n` }
 }
 
 async function buildAndVisitSite(): Promise<readonly Result[]> {
-  const built = await run("docs")
-  return built.passed ? [built, await run("docs:links")] : [built]
+  const built = await run("npm run docs")
+  return built.passed ? [built, await run("npm run test:site")] : [built]
 }
 
 const quickResults = await Promise.all([...quick.map(run), buildAndVisitSite()])

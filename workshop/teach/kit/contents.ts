@@ -152,28 +152,41 @@ export function referencePaths(stage: Stage): readonly string[] {
 
 export const referenceFiles = (stage: Stage): Files => readFiles(referencePaths(stage))
 
-/** The development dependencies needed by a kit and by a student's editor. */
-const keptDevDependencies = [
+/** The packages that a kit's folders and sealed suites need, and the tools that a student runs through npm. */
+const keptPackages = [
   "@eslint/js",
   "@informalsystems/quint",
   "@redis/client",
+  "@sveltejs/acorn-typescript",
   "@types/node",
+  "acorn",
+  "commander",
   "esbuild",
   "eslint",
   "fast-check",
   "markdown-it",
+  "picocolors",
+  "preact",
+  "preact-render-to-string",
   "prettier",
+  "tsx",
   "typescript",
   "typescript-7",
   "typescript-eslint",
   "vitepress",
+  "zod",
 ]
 
-const packageJson = z.looseObject({ devDependencies: z.record(z.string(), z.string()) })
+const versionsByName = z.record(z.string(), z.string())
+const packageJson = z.looseObject({ dependencies: versionsByName, devDependencies: versionsByName })
+
+function onlyKept(versions: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(versions).filter(([name]) => keptPackages.includes(name)))
+}
 
 /** The kit's `package.json`: fewer packages and different scripts. */
 function packageFor(text: string): string {
-  const { devDependencies, ...rest } = packageJson.parse(JSON.parse(text))
+  const { dependencies, devDependencies, ...rest } = packageJson.parse(JSON.parse(text))
   const forKit = {
     ...rest,
     description: "Build the Raft consensus algorithm in TypeScript, in eleven projects (student copy)",
@@ -181,13 +194,12 @@ function packageFor(text: string): string {
       preinstall: "node workshop/bin/preinstall.js",
       start: "node workshop/bin/workshop.js",
       test: "node workshop/bin/workshop.js test",
-      typecheck: "tsc -p projects",
+      typecheck: "node node_modules/typescript-7/bin/tsc -p projects",
       lint: "eslint projects",
       format: "prettier --write projects",
     },
-    devDependencies: Object.fromEntries(
-      Object.entries(devDependencies).filter(([name]) => keptDevDependencies.includes(name)),
-    ),
+    dependencies: onlyKept(dependencies),
+    devDependencies: onlyKept(devDependencies),
   }
   return formatJson(forKit)
 }

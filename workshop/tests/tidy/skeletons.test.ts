@@ -1,5 +1,5 @@
 /**
- * Holds the skeletons to our own rules. `npm run typecheck`, `lint` and `format:check` cannot do that, because they
+ * Holds the skeletons to our own rules. `npm run typecheck`, `lint` and `check` cannot do that, because they
  * must accept whatever correct code a student has written in the same files. These tests read the recorded skeletons.
  */
 import { spawnSync } from "node:child_process"
