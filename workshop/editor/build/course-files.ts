@@ -16,6 +16,7 @@ import { suiteSources } from "../../test-runner/bundle/bundle-suite.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { mutantsOfExports } from "../../test-runner/bundle/load-mutants.ts"
 import { editorStages, examplePath, isInEditor, planningIndex, stageOfFile } from "../projects.ts"
+import { entriesFolder } from "../../raft/loader/entry-points.ts"
 
 /** Removes the exports of project 3's optional parts, which need sockets, from its `index.ts`. */
 const withoutOptionalParts = (index: string): string =>
@@ -54,6 +55,7 @@ export async function courseFiles(): Promise<Texts> {
     "projects/tsconfig.json": "",
     ...editorExamples(),
     ...Object.fromEntries(readTexts(filesIn("docs/scenes"))),
+    ...Object.fromEntries(readTexts(filesIn(entriesFolder))),
     ...suiteVersions(),
     ...(await sealedReferences()),
     [sealedPath.rafts]: JSON.stringify(await sealedRafts()),

@@ -10,7 +10,8 @@ import { minified } from "../../test-runner/bundle/bundle.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import { bundleDefaults } from "../../test-runner/compile/compile.ts"
 import { codeSourceOf, mutantName, type Mutants } from "../../test-runner/bundle/load-mutants.ts"
-import { bundleEntryText, entryFor, type EntryName } from "./loader.ts"
+import { bundleEntryText, entryFor } from "./loader.ts"
+import type { EntryName } from "./entry-points.ts"
 
 /** Minifies each file separately, since any of its exports can be the fallback for a student's unwritten one. */
 export async function referenceTexts(stage: Stage): Promise<Texts> {

@@ -6,11 +6,11 @@ import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
 import { stages, fullStage } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
-import { allEntries } from "../../raft/loader/loader.ts"
 import { bundleMinified, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
 import { bundleSuite, suiteName } from "../../test-runner/bundle/bundle-suite.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { mixtures, loadMutants, raftMutants } from "../../test-runner/bundle/load-mutants.ts"
+import { allEntries } from "../../raft/loader/entry-points.ts"
 
 export async function sealSuites(): Promise<Files> {
   const files: Files = new Map()

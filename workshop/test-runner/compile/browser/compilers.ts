@@ -22,7 +22,9 @@ const isInProjects = (path: string): boolean => path.startsWith(`${courseFolder}
 const filesInMemory: esbuild.Plugin = {
   name: "files in memory",
   setup: (builder) => {
-    builder.onResolve({ filter: /.*/ }, ({ path, importer, resolveDir }) => {
+    builder.onResolve({ filter: /.*/ }, ({ path, importer, resolveDir, kind }) => {
+      if (kind === "entry-point") return { path }
+
       if (!path.startsWith(".")) {
         const why = "the browser has neither packages nor Node's modules. A project's name begins with #"
         return { errors: [{ text: `cannot import "${path}": ${why}` }] }

@@ -1,0 +1,2 @@
+/** Project 9's simulator. */
+export * from "#09-simulation"
