@@ -2,7 +2,7 @@
 import { logStage, replicationStage, electionStage, raftStages, fullStage, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
-import { StudentCode, type Line } from "../../test-runner/diagnosis/student-code.ts"
+import { StudentCode, type Line } from "../../test-runner/student-code/student-code.ts"
 import { stepName, tableName, tables } from "./function-tables.ts"
 
 export interface LocatedFunction extends Location {

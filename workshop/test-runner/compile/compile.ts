@@ -10,7 +10,7 @@ import type { Fallback } from "./fallbacks.ts"
 import { Imports } from "./imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
 import { readFilesPlugin, type FormatPath, type ProbedTexts } from "./read-files.ts"
-import { findUnmatched } from "../../lib/syntax/brackets.ts"
+import { findUnmatched } from "./brackets.ts"
 import { StudentFiles } from "./student-files.ts"
 
 export const bundleDefaults = {

@@ -1,7 +1,7 @@
 /** Parses one file into an outline: what it imports, declares and exports. */
 import type { AnyNode, ImportDeclaration, Program } from "acorn"
 import { transform } from "#host/compilers"
-import { childrenOf, nameOf } from "../../lib/syntax/syntax-tree.ts"
+import { childrenOf, nameOf } from "../../lib/syntax-tree.ts"
 
 export interface Outline {
   /** The local name behind each exported name. */

@@ -10,8 +10,8 @@ import type { Stage } from "../../course/stages.ts"
 import { readTexts } from "../../lib/files.ts"
 import type { Location } from "../../lib/location.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
-import { descendantsOf, nameOf } from "../../lib/syntax/syntax-tree.ts"
-import { namedFunctionsIn, type NamedFunction } from "../../lib/syntax/named-functions.ts"
+import { descendantsOf, nameOf } from "../../lib/syntax-tree.ts"
+import { namedFunctionsIn, type NamedFunction } from "../student-code/named-functions.ts"
 import { insertProbes } from "./probes.ts"
 
 export interface StudentFunction extends Pick<NamedFunction, "name" | "isTopLevel" | "part" | "mentions"> {

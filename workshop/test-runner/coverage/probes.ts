@@ -4,7 +4,7 @@
  */
 import type { AnyNode, Program } from "acorn"
 import { probeName } from "../suite/protocol.ts"
-import { childrenOf, isLoop, isFunction } from "../../lib/syntax/syntax-tree.ts"
+import { childrenOf, isLoop, isFunction } from "../../lib/syntax-tree.ts"
 
 interface ProbedFile {
   /** The file with its probes. Every line keeps its number, so stack traces stay right. */

@@ -6,7 +6,7 @@ import { groupOf } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { CallTrace } from "../suite/protocol.ts"
 import { isWrong, type TestOutcome, type SuiteOutcome } from "../run/outcome.ts"
-import type { StudentCode, Line, Part } from "./student-code.ts"
+import type { StudentCode, Line, Part } from "../student-code/student-code.ts"
 import { findStudentVersion, skeletonFunctionsOf, type SkeletonFunction } from "./skeleton-functions.ts"
 
 const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]

@@ -3,7 +3,7 @@ import { languageOf } from "../../course/project-files.ts"
 import { rulesIn } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import { skeletonIn } from "../progress/language.ts"
-import { declaredIn, linesIn, type StudentCode, type Line } from "./student-code.ts"
+import { declaredIn, linesIn, type StudentCode, type Line } from "../student-code/student-code.ts"
 
 export interface SkeletonFunction {
   readonly file: string

@@ -7,7 +7,7 @@ import { prefer } from "../../lib/prefer.ts"
 import type { CallTrace } from "../suite/protocol.ts"
 import { brokenRules, type TestOutcome, type SuiteOutcome } from "../run/outcome.ts"
 import { Evidence } from "./evidence.ts"
-import type { StudentCode, Line } from "./student-code.ts"
+import type { StudentCode, Line } from "../student-code/student-code.ts"
 import type { SkeletonFunction } from "./skeleton-functions.ts"
 
 const emptyCallTrace: CallTrace = { called: [], events: [], acted: [], probes: [] }

@@ -7,7 +7,7 @@
  * slow device, their result is undecided.
  */
 import { parse, type AnyNode } from "acorn"
-import { childrenOf, isLoop } from "../../syntax/syntax-tree.ts"
+import { childrenOf, isLoop } from "../../syntax-tree.ts"
 import { StoppedLoop } from "../stopped-loop.ts"
 
 const limits = {

@@ -1,6 +1,6 @@
 /** Finds the functions of a file that a student would know by name. */
 import type { AnyNode, ObjectExpression, Program } from "acorn"
-import { childrenOf, descendantsOf, nameOf, isFunction } from "./syntax-tree.ts"
+import { childrenOf, descendantsOf, nameOf, isFunction } from "../../lib/syntax-tree.ts"
 
 export interface NamedFunction {
   readonly name: string

@@ -1,6 +1,6 @@
 /** Tests that an unmatched bracket is reported at the line where the mistake is. */
 import { expect, test } from "vitest"
-import { findUnmatched } from "../../../lib/syntax/brackets.ts"
+import { findUnmatched } from "../../../test-runner/compile/brackets.ts"
 
 /** In `source`, each "|" stands for a line break. */
 const cases = [
