@@ -40,5 +40,6 @@ const isNode = (value: unknown): value is AnyNode => typeof value === "object" &
 export function nameOf(node: AnyNode): string {
   if (node.type === "Identifier") return node.name
   if (node.type === "PrivateIdentifier") return `#${node.name}`
+  if (node.type === "TemplateLiteral" && node.expressions.length === 0) return node.quasis[0]?.value.cooked ?? ""
   return node.type === "Literal" ? String(node.value) : ""
 }

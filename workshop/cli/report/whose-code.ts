@@ -13,7 +13,8 @@ import { canBuildOn, isStarted, wasDone } from "../../test-runner/progress/progr
 import { laterProjects, projectsInUse } from "../../test-runner/progress/project-fallbacks.ts"
 import { describeBegun, toReplace } from "../../test-runner/compile/fallbacks.ts"
 import { StudentFiles, type StudentExport } from "../../test-runner/compile/student-files.ts"
-import { importedStages, isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
+import { isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
+import { importedStages } from "../../course/imported-stages.ts"
 
 /** Returns wrapped lines: first the warnings, then the notes that need no action. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {

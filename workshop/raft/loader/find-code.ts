@@ -2,7 +2,6 @@
  * Finds the code that a command or a page is asked to run: the student's, the reference solution, or the code in a
  * folder.
  */
-import { importedStages } from "../../course/project-files.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import {
   findSubject,
@@ -16,6 +15,7 @@ import { bundleServer } from "../../test-runner/bundle/bundle.ts"
 import { codeSourceOf } from "../../test-runner/bundle/load-mutants.ts"
 import { findBug } from "./changed-rafts.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
+import { importedStages } from "../../course/imported-stages.ts"
 
 /**
  * Finds the code that a tool runs. The functions that the student has not written yet fall back to the reference.

@@ -2,7 +2,7 @@
 import { logStage, replicationStage, electionStage, raftStages, fullStage, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
-import { StudentCode, type Line } from "../../test-runner/student-code/student-code.ts"
+import { StudentCode } from "../../test-runner/student-code/student-code.ts"
 import { stepName, tableName, tables } from "./function-tables.ts"
 
 export interface LocatedFunction extends Location {
@@ -30,22 +30,19 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
   return (parts) => {
     const located: Record<string, LocatedFunction> = {}
     for (const { stage, code } of projects) {
-      const add = (name: string, line: Line | undefined): void => {
-        if (line) located[name] ??= { ...line.location, project: stage.n }
+      const add = (name: string, location: Required<Location> | undefined): void => {
+        if (location) located[name] ??= { file: location.file, line: location.line, project: stage.n }
       }
 
-      for (const name of new Set([...parts, ...helpers.keys()])) add(name, findLine(name, stage, code))
-      add(stepName(stage.n), code.findTopLevel("step", ""))
-      for (const table of tables) {
-        const firstLine = code.lines.find((line) => line.table === table)
-        add(tableName(table, stage.n), firstLine)
-      }
+      for (const name of new Set([...parts, ...helpers.keys()])) add(name, locate(name, stage, code))
+      add(stepName(stage.n), code.findTopLevel("step"))
+      for (const table of tables) add(tableName(table, stage.n), code.findTable(table))
     }
     return located
   }
 }
 
-function findLine(name: string, stage: Stage, code: StudentCode): Line | undefined {
-  if (helpers.has(name)) return helpers.get(name) === stage ? code.findTopLevel(name, "") : undefined
-  return code.findPart(name)?.line
+function locate(name: string, stage: Stage, code: StudentCode): Required<Location> | undefined {
+  if (helpers.has(name)) return helpers.get(name) === stage ? code.findTopLevel(name) : undefined
+  return code.findPart(name)?.declaration
 }

@@ -3,16 +3,15 @@
  * to a failure. The suite's process reports the numbers of the probes that ran (see `test-runner/suite/call-trace.ts`), and this
  * file knows which function each probe is in.
  */
-import { tsPlugin } from "@sveltejs/acorn-typescript"
-import { Parser, type Program } from "acorn"
 import { isGiven, isInAnotherLanguage, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { readTexts } from "../../lib/files.ts"
 import type { Location } from "../../lib/location.ts"
-import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
 import { descendantsOf, nameOf } from "../../lib/syntax-tree.ts"
 import { namedFunctionsIn, type NamedFunction } from "../student-code/named-functions.ts"
 import { insertProbes } from "./probes.ts"
+import { parseTypeScript } from "../student-code/parse.ts"
+import { hasIdentifier } from "../../lib/tokens.ts"
 
 export interface StudentFunction extends Pick<NamedFunction, "name" | "isTopLevel" | "part" | "mentions"> {
   readonly location: Location
@@ -40,7 +39,7 @@ export function instrumentProject(stage: Stage, sourceRoot: string): Instrumente
   let first = 0
 
   for (const { file, text } of files) {
-    const program = file.endsWith(".ts") && !isGiven(file) ? parse(text) : undefined
+    const program = file.endsWith(".ts") && !isGiven(file) ? parseTypeScript(text)?.program : undefined
     if (!program) continue
 
     const probed = insertProbes(text, program, first)
@@ -76,18 +75,5 @@ export function instrumentProject(stage: Stage, sourceRoot: string): Instrumente
 /** Whether a name occurs anywhere but in its declaration. The other files include the project's contract. */
 function isMentioned(name: string, namesInFile: readonly string[], otherTexts: readonly string[]): boolean {
   if (namesInFile.indexOf(name) !== namesInFile.lastIndexOf(name)) return true
-
-  const word = new RegExp(`\\b${escapeRegExp(name)}\\b`)
-  return otherTexts.some((text) => word.test(text))
-}
-
-const parser = Parser.extend(tsPlugin())
-
-/** @returns `undefined` if the text does not parse. The bundler reports the syntax error */
-function parse(text: string): Program | undefined {
-  try {
-    return parser.parse(text, { ecmaVersion: "latest", sourceType: "module", locations: true })
-  } catch {
-    return undefined
-  }
+  return otherTexts.some((text) => hasIdentifier(text, name))
 }

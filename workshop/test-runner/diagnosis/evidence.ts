@@ -1,15 +1,16 @@
 /**
- * Relates the names in a run's call traces, and the skeleton's functions, to the student's lines. A "part" here is a
+ * Relates the names in a run's call traces, and the skeleton's functions, to the student's code. A "part" here is a
  * guard, handler or trigger of a feature, and it has "acted" if a step listed it in `because`.
  */
 import { groupOf } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { CallTrace } from "../suite/protocol.ts"
 import { isWrong, type TestOutcome, type SuiteOutcome } from "../run/outcome.ts"
-import type { StudentCode, Line, Part } from "../student-code/student-code.ts"
+import type { StudentCode, Part } from "../student-code/student-code.ts"
 import { findStudentVersion, skeletonFunctionsOf, type SkeletonFunction } from "./skeleton-functions.ts"
+import type { Declaration } from "../student-code/source-file.ts"
 
-const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]
+const unique = (declarations: readonly Declaration[]): readonly Declaration[] => [...new Set(declarations)]
 
 const shareAny = (a: readonly number[], b: readonly number[]): boolean => a.some((rule) => b.includes(rule))
 
@@ -18,7 +19,7 @@ export class Evidence {
   /** The files that the skeleton has for the rules of the test's group. */
   readonly filesOfGroup: readonly string[]
   readonly #tests: readonly TestOutcome[]
-  readonly #skeletonFunctions: ReadonlyMap<SkeletonFunction, Line | undefined>
+  readonly #skeletonFunctions: ReadonlyMap<SkeletonFunction, Declaration | undefined>
   /** The guards, handlers and triggers that have acted in any test, by their names in `because`. */
   readonly #parts = new Map<string, Part>()
 
@@ -31,7 +32,7 @@ export class Evidence {
       .map(({ file }) => file)
 
     // Ignore the files of other chapters, because a chapter's tests run the reference solution in their place.
-    const isOfOtherChapter = ({ file }: Pick<Line, "file">): boolean =>
+    const isOfOtherChapter = ({ file }: Pick<Declaration, "file">): boolean =>
       hasChapters && !this.filesOfGroup.includes(file) && skeletonFunctions.some((original) => original.file === file)
 
     this.#tests = hasChapters ? tests.filter((other) => groupOf(other) === groupOf(test)) : tests
@@ -44,36 +45,38 @@ export class Evidence {
     const acted = this.#tests.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.callTrace?.acted ?? [])])
     for (const name of new Set(acted)) {
       const part = code.findPart(name)
-      if (part && !isOfOtherChapter(part.line)) this.#parts.set(name, part)
+      if (part && !isOfOtherChapter(part.declaration)) this.#parts.set(name, part)
     }
   }
 
   /** The functions that a test calls by this name, such as `lead` or `queue.push`. */
-  calledAs(called: string): readonly Line[] {
+  calledAs(called: string): readonly Declaration[] {
     const lastName = called.split(".").at(-1)
-    return this.#linesOf(({ name, label, table }) => table === undefined && (label === called || name === lastName))
+    return this.#declarationsOf(
+      ({ name, label, table }) => table === undefined && (label === called || name === lastName),
+    )
   }
 
   /** The functions that were called, were given an event, or have acted. */
-  ranIn(callTrace: CallTrace): readonly Line[] {
+  ranIn(callTrace: CallTrace): readonly Declaration[] {
     const { called, events } = callTrace
     return unique([
       ...called.flatMap((name) => this.calledAs(name)),
-      ...this.#linesOf(({ name = "", table }) => table === "handlers" && events.includes(name)),
-      ...this.actedIn(callTrace).map(({ line }) => line),
+      ...this.#declarationsOf(({ name, table }) => table === "handlers" && events.includes(name)),
+      ...this.actedIn(callTrace).map(({ declaration }) => declaration),
     ])
   }
 
-  ranInAllFailures(line: Line): boolean {
+  ranInAllFailures(declaration: Declaration): boolean {
     const callTraces = this.#tests.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
-    return callTraces.every((callTrace) => this.ranIn(callTrace).includes(line))
+    return callTraces.every((callTrace) => this.ranIn(callTrace).includes(declaration))
   }
 
   /**
    * The skeleton's functions for any of these rules, each with just those rules. Handlers of other events are left out.
    */
   skeletonFunctionsFor(rules: readonly number[], { events }: CallTrace): readonly SkeletonFunction[] {
-    const couldRun = ({ name = "", table }: SkeletonFunction): boolean =>
+    const couldRun = ({ name, table }: SkeletonFunction): boolean =>
       table !== "handlers" || events.length === 0 || events.includes(name)
 
     return [...this.#skeletonFunctions.keys()]
@@ -89,28 +92,28 @@ export class Evidence {
    * among their own parts in the same table (`guards`, `handlers` or `triggers`). It prefers parts that acted in the
    * failure, and among those the part that correlates best with the tests of the function's rules.
    */
-  studentVersionsOf(original: SkeletonFunction, { acted }: CallTrace): readonly Line[] {
-    const kept = this.#linesOf((other) => isSameFunction(other, original))
+  studentVersionsOf(original: SkeletonFunction, { acted }: CallTrace): readonly Declaration[] {
+    const kept = this.#declarationsOf((other) => isSameFunction(other, original))
     if (kept.length > 0) return kept
 
     const replacements = [...this.#parts].filter(([, part]) => this.#mayReplace(part, original))
     const acting = replacements.filter(([name]) => acted.includes(name))
-    const scored = (acting.length > 0 ? acting : replacements).map(([name, { line }]) => ({
-      line,
+    const scored = (acting.length > 0 ? acting : replacements).map(([name, { declaration }]) => ({
+      declaration,
       score: this.#correlation(name, original.rules),
     }))
 
     const best = Math.max(...scored.map(({ score }) => score))
-    return scored.filter(({ score }) => score === best).map(({ line }) => line)
+    return scored.filter(({ score }) => score === best).map(({ declaration }) => declaration)
   }
 
   /**
    * The parts that the student has added to the table of a skeleton's function. They may have taken over some of its
    * rules.
    */
-  addedBeside(original: SkeletonFunction): readonly Line[] {
+  addedBeside(original: SkeletonFunction): readonly Declaration[] {
     const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, original))
-    return parts.map(({ line }) => line).filter((line) => this.isAdded(line))
+    return parts.map(({ declaration }) => declaration).filter((declaration) => this.isAdded(declaration))
   }
 
   /** The guards, handlers and triggers that have acted. */
@@ -119,14 +122,14 @@ export class Evidence {
   }
 
   /** Whether this is a part that the skeleton does not have, and that replaces none of the skeleton's. */
-  isAdded(line: Line): boolean {
-    const part = [...this.#parts.values()].find((each) => each.line === line)
-    if (!part || this.#isFromSkeleton(line)) return false
+  isAdded(declaration: Declaration): boolean {
+    const part = [...this.#parts.values()].find((each) => each.declaration === declaration)
+    if (!part || this.#isFromSkeleton(declaration)) return false
     return ![...this.#skeletonFunctions].some(([original, kept]) => !kept && this.#mayReplace(part, original))
   }
 
-  #mayReplace({ line, table }: Part, original: SkeletonFunction): boolean {
-    return !this.#isFromSkeleton(line) && table === original.table && line.file === original.file
+  #mayReplace({ declaration, table }: Part, original: SkeletonFunction): boolean {
+    return !this.#isFromSkeleton(declaration) && table === original.table && declaration.file === original.file
   }
 
   /**
@@ -139,12 +142,16 @@ export class Evidence {
     return citing.length ** 2 / Math.max(1, actedIn.length)
   }
 
-  #isFromSkeleton(line: Line): boolean {
-    return [...this.#skeletonFunctions.values()].includes(line)
+  #isFromSkeleton(declaration: Declaration): boolean {
+    return [...this.#skeletonFunctions.values()].includes(declaration)
   }
 
-  #linesOf(matches: (original: SkeletonFunction) => boolean): readonly Line[] {
-    return unique([...this.#skeletonFunctions].flatMap(([original, line]) => (line && matches(original) ? [line] : [])))
+  #declarationsOf(matches: (original: SkeletonFunction) => boolean): readonly Declaration[] {
+    return unique(
+      [...this.#skeletonFunctions].flatMap(([original, declaration]) =>
+        declaration && matches(original) ? [declaration] : [],
+      ),
+    )
   }
 }
 

@@ -7,14 +7,15 @@ import { prefer } from "../../lib/prefer.ts"
 import type { CallTrace } from "../suite/protocol.ts"
 import { brokenRules, type TestOutcome, type SuiteOutcome } from "../run/outcome.ts"
 import { Evidence } from "./evidence.ts"
-import type { StudentCode, Line } from "../student-code/student-code.ts"
+import type { StudentCode } from "../student-code/student-code.ts"
 import type { SkeletonFunction } from "./skeleton-functions.ts"
+import type { Declaration } from "../student-code/source-file.ts"
 
 const emptyCallTrace: CallTrace = { called: [], events: [], acted: [], probes: [] }
 
 /** The functions that a failure may come from, and the file to name if they are not exactly one. */
 interface Suspects {
-  readonly functions: readonly Line[]
+  readonly functions: readonly Declaration[]
   readonly file: string | undefined
 }
 
@@ -41,19 +42,20 @@ export function findSuspects(outcome: SuiteOutcome, test: TestOutcome, code: Stu
 /** Narrows the possible culprits down by what has run. A filter that would leave none of them has no effect. */
 function mostLikely(
   evidence: Evidence,
-  possibleCulprits: readonly Line[],
-  otherSuspects: readonly Line[],
+  possibleCulprits: readonly Declaration[],
+  otherSuspects: readonly Declaration[],
   callTrace: CallTrace,
-): readonly Line[] {
+): readonly Declaration[] {
   const ran = evidence.ranIn(callTrace)
-  const hasRun = (line: Line): boolean => ran.includes(line)
+  const hasRun = (declaration: Declaration): boolean => ran.includes(declaration)
 
   // One mistake usually causes all the failures, so prefer a function that ran in all of them. A function that is not
   // in the call trace stays a suspect too, because a guard or a trigger that wrongly does nothing is never recorded.
-  const mayExplainAll = (line: Line): boolean => !hasRun(line) || evidence.ranInAllFailures(line)
+  const mayExplainAll = (declaration: Declaration): boolean =>
+    !hasRun(declaration) || evidence.ranInAllFailures(declaration)
   let functions = prefer(possibleCulprits, mayExplainAll)
 
-  const hasOtherSuspect = functions.some((line) => otherSuspects.includes(line))
+  const hasOtherSuspect = functions.some((declaration) => otherSuspects.includes(declaration))
   if (!hasOtherSuspect) functions = prefer(functions, hasRun)
 
   // An exported function keeps no state, so a wrong result must come from the last call. A method is different: an
@@ -63,7 +65,7 @@ function mostLikely(
   if (isMethod) return functions
 
   const inLastCall = evidence.calledAs(lastCalled)
-  return prefer(functions, (line) => inLastCall.includes(line))
+  return prefer(functions, (declaration) => inLastCall.includes(declaration))
 }
 
 /**
@@ -75,7 +77,7 @@ function responsibleFunctions(
   evidence: Evidence,
   skeletonFunctions: readonly SkeletonFunction[],
   callTrace: CallTrace,
-): readonly Line[] | undefined {
+): readonly Declaration[] | undefined {
   const byOriginal = skeletonFunctions.map((original) => responsibleFor(evidence, original, callTrace))
   return byOriginal.every((functions) => functions !== undefined) ? byOriginal.flat() : undefined
 }
@@ -84,17 +86,17 @@ function responsibleFor(
   evidence: Evidence,
   original: SkeletonFunction,
   callTrace: CallTrace,
-): readonly Line[] | undefined {
+): readonly Declaration[] | undefined {
   const functions = evidence.studentVersionsOf(original, callTrace)
   if (functions.length === 0) return undefined
 
   const ran = evidence.ranIn(callTrace)
-  if (functions.some((line) => ran.includes(line))) return functions
+  if (functions.some((declaration) => ran.includes(declaration))) return functions
 
   // The student may have split the function, and kept its name for one of the halves.
   const added = evidence.addedBeside(original)
   if (added.length > 0) {
-    const acting = added.filter((line) => ran.includes(line))
+    const acting = added.filter((declaration) => ran.includes(declaration))
     return acting.length > 0 ? acting : undefined
   }
 
@@ -106,21 +108,23 @@ function responsibleFor(
 /** The functions that may have caused the failure, although the broken rules are not their job. */
 function otherSuspectsOf(
   evidence: Evidence,
-  responsible: readonly Line[],
+  responsible: readonly Declaration[],
   skeletonFunctions: readonly SkeletonFunction[],
   callTrace: CallTrace,
-): readonly Line[] {
+): readonly Declaration[] {
   // A part that the student has added may have any job.
   const ran = evidence.ranIn(callTrace)
-  const added = ran.filter((line) => evidence.isAdded(line))
+  const added = ran.filter((declaration) => evidence.isAdded(declaration))
 
   const acted = evidence.actedIn(callTrace)
-  if (acted.some(({ line }) => responsible.includes(line))) return added
+  if (acted.some(({ declaration }) => responsible.includes(declaration))) return added
 
   // The responsible function has done nothing. A guard may have kept the event from it. And a trigger has nothing to
   // react to if the handler has ignored the event.
-  const guards = acted.filter(({ table }) => table === "guards").map(({ line }) => line)
-  const idleHandlers = ran.filter((line) => line.table === "handlers" && !acted.some((part) => part.line === line))
+  const guards = acted.filter(({ table }) => table === "guards").map(({ declaration }) => declaration)
+  const idleHandlers = ran.filter(
+    (declaration) => declaration.table === "handlers" && !acted.some((part) => part.declaration === declaration),
+  )
   const isTrigger = skeletonFunctions.some(({ table }) => table === "triggers")
   return [...added, ...guards, ...(isTrigger ? idleHandlers : [])]
 }

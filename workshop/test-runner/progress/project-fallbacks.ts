@@ -3,7 +3,7 @@
  * projects that come later on the student's route, and the optional parts of earlier projects. Such work falls back
  * until it passes its own tests. Otherwise, beginning it could make a finished project fail. See ADR 9.
  */
-import { importedStages, isInAnotherLanguage } from "../../course/project-files.ts"
+import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { stagesOnRoute } from "../../course/routes.ts"
 import { hasReference } from "../../course/sealed/kit-info.ts"
 import { changedFiles } from "../../course/skeletons.ts"
@@ -14,6 +14,7 @@ import { optionalPartsOf } from "../compile/optional-parts.ts"
 import { isStarted } from "./progress.ts"
 import { passingMilestones } from "./saved-results.ts"
 import type { Milestone } from "./milestones.ts"
+import { importedStages } from "../../course/imported-stages.ts"
 
 /** A student's route, and their progress on it. */
 interface StudentProgress {

@@ -5,7 +5,7 @@
 import * as z from "zod"
 import { join, readText, writeAtomically } from "#host/files"
 import { notWritableCodes, hasCode, hashFiles, readTexts } from "../../lib/files.ts"
-import { importedStages, ownFiles, projectFiles } from "../../course/project-files.ts"
+import { ownFiles, projectFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { stateFolder } from "../../lib/root.ts"
 import type { TestInfo } from "../suite/protocol.ts"
@@ -14,6 +14,7 @@ import type { CodeSource } from "../compile/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import { brokenRules, doesNotLoad, type NextAction, type SuiteOutcome } from "../run/outcome.ts"
 import { milestonesOf, type Milestone } from "./milestones.ts"
+import { importedStages } from "../../course/imported-stages.ts"
 
 /**
  * A milestone (the required tests, a chapter, an optional part or an exercise) that has passed: see `milestones.ts`.

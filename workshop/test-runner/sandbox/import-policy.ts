@@ -7,12 +7,13 @@ import { isBuiltin } from "node:module"
 import { isAbsolute } from "node:path"
 import type { OnResolveArgs, PartialMessage, Plugin } from "esbuild"
 import { dirname, join, relative, sep } from "#host/files"
-import { buildsOn, isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
+import { isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../compile/code-source.ts"
 import { StudentFiles } from "../compile/student-files.ts"
 import { isAvailable, isZod, refuse } from "./sandboxed-imports.ts"
 import { isTooLarge, limits, sourcesBelow, whyFileIsNotGraded } from "./graded-files.ts"
+import { buildsOn } from "../../course/imported-stages.ts"
 
 /**
  * The student's projects that a build of `stage` contains, and for which `matches` is true. `matches` is tested first,

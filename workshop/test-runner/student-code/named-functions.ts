@@ -1,6 +1,8 @@
 /** Finds the functions of a file that a student would know by name. */
-import type { AnyNode, ObjectExpression, Program } from "acorn"
+import type { AnyNode, Program } from "acorn"
 import { childrenOf, descendantsOf, nameOf, isFunction } from "../../lib/syntax-tree.ts"
+import { tablesIn } from "./features.ts"
+import { lastLineOf, lineOf, withoutTypes } from "./parse.ts"
 
 export interface NamedFunction {
   readonly name: string
@@ -31,12 +33,12 @@ export function namedFunctionsIn(program: Program): readonly NamedFunction[] {
   const visit = (node: AnyNode, isNested: boolean): void => {
     const { name, definition } = declarationAt(node) ?? {}
     const isMember = "key" in node
-    const isOneLiner = node.loc?.start.line === node.loc?.end.line
+    const isOneLiner = lineOf(node) === lastLineOf(node)
 
     if (name && definition && isFunction(definition) && (isMember || !isNested || !isOneLiner)) {
       functions.push({
         name: nameOf(name),
-        line: name.loc?.start.line ?? 1,
+        line: lineOf(name),
         start: definition.start,
         end: definition.end,
         isTopLevel: !isMember && !isNested,
@@ -57,42 +59,45 @@ const mentionedBy = (node: AnyNode): string => {
   return node.type === "Identifier" ? node.name : ""
 }
 
-/** If a node gives something a name, returns both. */
-function declarationAt(node: AnyNode) {
-  if (node.type === "FunctionDeclaration") return { name: node.id, definition: node }
-  if (node.type === "VariableDeclarator") return { name: node.id, definition: node.init }
-
-  const isMember = node.type === "Property" || node.type === "MethodDefinition" || node.type === "PropertyDefinition"
-  return isMember && !node.computed ? { name: node.key, definition: node.value } : undefined
+interface Naming {
+  readonly name: AnyNode
+  /** `undefined` for a variable or a field that gets its value later. */
+  readonly definition: AnyNode | undefined
 }
 
-const tables = ["guards", "handlers", "triggers"]
+/** If a node gives something a name, returns both. */
+export function declarationAt(node: AnyNode): Naming | undefined {
+  const naming = (name: AnyNode, value?: AnyNode | null): Naming => ({
+    name,
+    definition: value ? withoutTypes(value) : undefined,
+  })
+
+  switch (node.type) {
+    case "FunctionDeclaration":
+    case "ClassDeclaration":
+      return node.id ? naming(node.id, node) : undefined
+    case "VariableDeclarator":
+      return naming(node.id, node.init)
+    case "Property":
+    case "MethodDefinition":
+    case "PropertyDefinition":
+      return node.computed && node.key.type !== "Literal" ? undefined : naming(node.key, node.value)
+    default:
+      return undefined
+  }
+}
 
 /**
- * Finds the guards, handlers and triggers of the file's features, and returns their names in `because`. The key is the
- * function's definition or, if the feature only refers to the function, its name.
+ * Returns the names in `because` of the file's guards, handlers and triggers. The key is the function's definition or,
+ * if the feature only refers to the function, its name.
  */
 function listedParts(program: Program): ReadonlyMap<AnyNode | string, string> {
   const parts = new Map<AnyNode | string, string>()
 
-  for (const feature of descendantsOf(program).filter((node) => node.type === "ObjectExpression")) {
-    const fields = fieldsOf(feature)
-    const featureName = fields.get("name")
-    if (!featureName) continue
-
-    const prefix = featureName.type === "Literal" ? nameOf(featureName) : ""
-    for (const table of tables.map((name) => fields.get(name))) {
-      if (table?.type !== "ObjectExpression") continue
-      for (const [key, value] of fieldsOf(table)) {
-        parts.set(value.type === "Identifier" ? value.name : value, `${prefix}.${key}`)
-      }
-    }
+  for (const { part, property } of tablesIn(program).flatMap(({ entries }) => entries)) {
+    const value = withoutTypes(property.value)
+    parts.set(value.type === "Identifier" ? value.name : value, part)
   }
 
   return parts
-}
-
-function fieldsOf({ properties }: ObjectExpression): ReadonlyMap<string, AnyNode> {
-  const fields = properties.filter((property) => property.type === "Property")
-  return new Map(fields.map(({ key, value }) => [nameOf(key), value]))
 }

@@ -1,112 +1,92 @@
-/**
- * Finds a function in a project's files by its name. This reads lines and not syntax, so that it works in every
- * language.
- */
+/** Finds a function in a project's files by its name. */
 import { isGiven, nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { readTexts } from "../../lib/files.ts"
-import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
 import type { Location } from "../../lib/location.ts"
-
-export interface Line {
-  readonly file: string
-  readonly text: string
-  readonly location: Location
-  /** The name of the top-level declaration that contains the line. */
-  readonly owner: string
-  /**
-   * `guards`, `handlers` or `triggers`, if the line is in the object of that name in a feature. Such an object is a
-   * table.
-   */
-  readonly table: string | undefined
-}
+import type { TableKind } from "./features.ts"
+import { readPythonOrGo } from "./read-python-or-go.ts"
+import { readTypeScript } from "./read-typescript.ts"
+import type { Declaration, SourceFile } from "./source-file.ts"
 
 /** A guard, handler or trigger. */
 export interface Part {
-  readonly line: Line
-  readonly table: Line["table"]
+  readonly declaration: Declaration
+  readonly table: TableKind | undefined
 }
 
-const topLevelDeclaration = /^(?:export )?(?:async )?(?:function|def|func|const|class)\b\W*(\w+)/
-
-const startOfTable = /^\s+(guards|handlers|triggers): \{/
-
-/** The patterns for the first line of a method, and of a property whose value is a function. */
-const memberDeclarations = [
-  /^\s+(?:async |get )?(?!(?:if|for|while|switch)\b)(\w+)\(.*\)(?::.*)? \{$/,
-  /^\s+["']?(\w[\w -]*)["']?: (?:async )?(?:\(|function\b|\w+ =>)/,
-]
-
-export function declaredIn({ text }: Line): string | undefined {
-  return [topLevelDeclaration, ...memberDeclarations].map((pattern) => pattern.exec(text)?.[1]).find(Boolean)
-}
-
-/** The lines of those files that are the student's to write. */
-export function linesIn(stage: Stage, files: Iterable<readonly [string, string]>, sourceRoot: string): readonly Line[] {
-  const nonTypeScriptSource = nonTypeScriptSourceOf(stage, sourceRoot)
-  const lines: Line[] = []
-
-  for (const [file, contents] of files) {
-    const isStudents = nonTypeScriptSource === undefined ? !isGiven(file) : file === nonTypeScriptSource
-    if (!isStudents) continue
-
-    let owner = ""
-    let table: string | undefined
-    for (const [i, text] of contents.split(/\r?\n/).entries()) {
-      owner = topLevelDeclaration.exec(text)?.[1] ?? owner
-      const isTopLevel = /^\S/.test(text)
-      table = isTopLevel ? undefined : (startOfTable.exec(text)?.[1] ?? table)
-      lines.push({ file, text, location: { file, line: i + 1 }, owner, table })
-    }
-  }
-
-  return lines
-}
-
-/** A student's files for one project. */
+/** The files of one project that are the student's to write. */
 export class StudentCode {
   readonly sourceRoot: string
-  readonly lines: readonly Line[]
+  readonly files: readonly SourceFile[]
+  readonly #declarations: readonly Declaration[]
 
-  constructor(stage: Stage, sourceRoot: string) {
+  /** @param texts  by path. Default: the student's files as they are now */
+  constructor(stage: Stage, sourceRoot: string, texts?: Iterable<readonly [string, string]>) {
+    const nonTypeScriptSource = nonTypeScriptSourceOf(stage, sourceRoot)
+    const isTypeScript = nonTypeScriptSource === undefined
+    const isStudents = (path: string): boolean => (isTypeScript ? !isGiven(path) : path === nonTypeScriptSource)
+    const read = isTypeScript ? readTypeScript : readPythonOrGo
+    const all = texts ?? readTexts(ownFiles(stage, sourceRoot), sourceRoot)
+
     this.sourceRoot = sourceRoot
-    this.lines = linesIn(stage, readTexts(ownFiles(stage, sourceRoot), sourceRoot), sourceRoot)
+    this.files = [...all].filter(([path]) => isStudents(path)).map(([path, text]) => read(path, text))
+    this.#declarations = this.files.flatMap(({ declarations }) => declarations)
   }
 
   /**
    * Finds a top-level declaration by its name. It looks in `file` first, but the student may have moved it to another
    * file.
    */
-  findTopLevel(name: string, file: string): Line | undefined {
-    const found = this.lines.filter(({ text }) => topLevelDeclaration.exec(text)?.[1] === name)
-    return found.find((line) => line.file === file) ?? found[0]
+  findTopLevel(name: string, file?: string): Declaration | undefined {
+    const found = this.#declarations.filter((each) => each.scope === "top-level" && each.name === name)
+    return found.find((each) => each.file === file) ?? found[0]
   }
 
-  /**
-   * Finds a method of an object or a class. If the object only refers to a function, as in `{ vote: onVote }`, this
-   * returns the declaration of that function.
-   */
-  findMember({ file, owner }: Line, name: string): Part | undefined {
-    const inOwner = this.lines.filter((line) => line.file === file && line.owner === owner)
-    const declared = inOwner.find((line) => declaredIn(line) === name)
-    if (declared) return { line: declared, table: declared.table }
-
-    const listed = new RegExp(`(?:^|[{,])\\s*["']?${escapeRegExp(name)}["']?(?::\\s*(?<value>\\w*)|\\s*[,}]|$)`)
-    for (const line of inOwner) {
-      const match = listed.exec(line.text)
-      if (!match) continue
-
-      const declaration = this.findTopLevel(match.groups?.["value"] ?? name, file)
-      return { line: declaration ?? line, table: line.table }
-    }
-    return undefined
+  /** Finds a method of an object or a class, anywhere inside a top-level declaration. */
+  findMember(owner: Declaration, name: string): Declaration | undefined {
+    const members = this.#withOwnerOf(owner).filter((each) => each.scope === "member" && each.name === name)
+    const definitions = members.map((member) => this.#definitionOf(member))
+    return definitions.find(({ isFunction }) => isFunction) ?? definitions[0]
   }
 
   /** Finds a guard, handler or trigger by its name in `because`, such as `election.becomeLeader`. */
-  findPart(qualifiedName: string): Part | undefined {
-    const [featureName = "", ...rest] = qualifiedName.split(".")
-    const naming = new RegExp(`\\bname: ["'\`]${escapeRegExp(featureName)}["'\`]`)
-    const feature = this.lines.find(({ text }) => naming.test(text))
-    return feature && this.findMember(feature, rest.join("."))
+  findPart(name: string): Part | undefined {
+    const entry = this.#declarations.find(({ part }) => part === name)
+    return entry && { declaration: this.#definitionOf(entry), table: entry.table }
+  }
+
+  findTable(kind: TableKind): Required<Location> | undefined {
+    return this.#locate(({ tables }) => tables.find((table) => table.kind === kind))
+  }
+
+  /** Finds the call of `notImplemented` that reports this name. */
+  findStub(label: string): Required<Location> | undefined {
+    return this.#locate(({ notes }) => notes.find((note) => note.label === label))
+  }
+
+  isInThrowStatement({ file, line = 0 }: Location): boolean {
+    const statements = this.files.find(({ path }) => path === file)?.throwStatements ?? []
+    return statements.some((statement) => statement.line <= line && line <= statement.lastLine)
+  }
+
+  /** If a member only refers to a function, as in `{ vote: onVote }`, returns that function. */
+  #definitionOf(member: Declaration): Declaration {
+    const { refersTo, file } = member
+    if (refersTo === undefined) return member
+
+    const local = this.#withOwnerOf(member).find(({ scope, name }) => scope === "local" && name === refersTo)
+    return local?.isFunction ? local : (this.findTopLevel(refersTo, file) ?? member)
+  }
+
+  #withOwnerOf({ file, owner }: Declaration): readonly Declaration[] {
+    return this.#declarations.filter((each) => each.file === file && each.owner === owner)
+  }
+
+  #locate(find: (file: SourceFile) => { readonly line: number } | undefined): Required<Location> | undefined {
+    for (const file of this.files) {
+      const found = find(file)
+      if (found) return { file: file.path, line: found.line }
+    }
+    return undefined
   }
 }

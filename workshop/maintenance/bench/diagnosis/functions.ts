@@ -1,7 +1,6 @@
 /**
  * Decides whether the line that `workshop test` points to would lead a student to a planted bug. `workshop test` finds
- * that line with regular expressions. This file uses TypeScript's parser instead, so that the two cannot make the same
- * mistake.
+ * that line with acorn. This file uses TypeScript's own parser, so that the two cannot make the same mistake.
  */
 import ts from "typescript"
 

@@ -1,0 +1,63 @@
+/** Finds a file's features, which are the objects that project 3's `compose` takes, and the functions that they list. */
+import type { AnyNode, Program, Property } from "acorn"
+import { descendantsOf, nameOf } from "../../lib/syntax-tree.ts"
+import { lineOf, topLevelStatements, withoutTypes } from "./parse.ts"
+
+const tableKinds = ["guards", "handlers", "triggers"] as const
+
+export type TableKind = (typeof tableKinds)[number]
+
+/** One of the three objects in which a feature lists its functions. */
+export interface Table {
+  readonly kind: TableKind
+  readonly line: number
+  readonly entries: readonly TableEntry[]
+}
+
+export interface TableEntry {
+  /**
+   * The function's name in `because`, such as `election.becomeLeader`. If the feature's name is computed, this is only
+   * the end: `.becomeLeader`.
+   */
+  readonly part: string
+  readonly property: Property
+}
+
+export function tablesIn(program: Program): readonly Table[] {
+  const tables: Table[] = []
+
+  for (const feature of descendantsOf(program).filter((node) => node.type === "ObjectExpression")) {
+    const fields = new Map(propertiesOf(feature).map((property) => [nameOf(property.key), property]))
+    const nameField = fields.get("name")
+    if (!nameField) continue
+
+    const name = valueOf(nameField, program)
+    const prefix = name.type === "Identifier" ? "" : nameOf(name)
+
+    for (const kind of tableKinds) {
+      const field = fields.get(kind)
+      if (!field) continue
+
+      const table = valueOf(field, program)
+      const entries = propertiesOf(table).map((property) => ({ part: `${prefix}.${nameOf(property.key)}`, property }))
+      tables.push({ kind, line: lineOf(table), entries })
+    }
+  }
+
+  return tables
+}
+
+function propertiesOf(node: AnyNode): readonly Property[] {
+  return node.type === "ObjectExpression" ? node.properties.filter((property) => property.type === "Property") : []
+}
+
+/** Returns a property's value. If that is the name of a top-level variable, returns the variable's value. */
+function valueOf(property: Property, program: Program): AnyNode {
+  const value = withoutTypes(property.value)
+  if (value.type !== "Identifier") return value
+
+  const variables = topLevelStatements(program).flatMap((node) =>
+    node.type === "VariableDeclaration" ? node.declarations : [],
+  )
+  return withoutTypes(variables.find(({ id }) => nameOf(id) === value.name)?.init ?? value)
+}
