@@ -1,6 +1,6 @@
 /**
- * The game's part of the local HTTP backend: the page's files, and the handlers of its requests. `pages/lab/lab-server.ts`
- * serves both.
+ * The game's part of the local HTTP backend: the page's files, and the handlers of its requests.
+ * `pages/lab/lab-server.ts` serves both.
  */
 import * as z from "zod"
 import { join } from "#host/files"

@@ -14,6 +14,7 @@ import type {
   Term,
 } from "../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import type { AnyMessage } from "../../raft/scenes/scene.ts"
 
 export type GameEffect = Effect | Extract<FullEffect, { readonly type: "readable" | "notReadable" | "declined" }>
 
@@ -96,7 +97,7 @@ export function messagesIn({ effects }: Pick<StepResult, "effects">): readonly M
   return effects.filter((effect) => effect.type === "send").map(({ message }) => message)
 }
 
-export const isReply = ({ type }: Pick<Message, "type">): boolean => type.endsWith("Response")
+export const isReply = ({ type }: Pick<AnyMessage, "type">): boolean => type.endsWith("Response")
 
 /** The reply that a step sends to the sender of `request`. */
 export const replyTo = (request: Pick<Message, "from">, result: Pick<StepResult, "effects">): Message | undefined =>

@@ -4,24 +4,27 @@
  */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
-import { commonPrefixLength } from "../../lib/common-prefix.ts"
 import { entryAt, majorityOf } from "../../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
 import type { MoveFailure, PlayedMove, Step } from "./play.ts"
-import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type GameState } from "./game-state.ts"
+import { isReply, newReadAnswers, nodeIn, writesIn, type GameState, messagesIn } from "./game-state.ts"
 import { copiesOf, describeRefusal, describeUncounted, describeUnsaved, describeWaiting } from "./reasons.ts"
 import { describeMismatch, entryNames } from "../../raft/scenes/replies.ts"
+import { analyzeStep, type ServerStep } from "../../raft/scenes/server-step.ts"
 
 /**
  * Returns the sentences that describe one step of one server.
  * @param earlier  the game state before the step
  */
 export function describeStep(step: Step, earlier: GameState): readonly string[] {
+  const { input, before, result } = step
+  const changes = analyzeStep({ before, after: result.state, event: input, sent: messagesIn(result) })
+
   const clauses = [
     describeRestart(step),
-    describeAnswer(step),
-    describeRole(step) ?? describeVoteCount(step),
-    describeLog(step),
+    describeAnswer(changes),
+    describeRole(changes) ?? describeVoteCount(step),
+    describeLog(changes),
     describeMembers(step),
     ...describeSaved(step, earlier),
     ...describeReads(step, earlier),
@@ -39,41 +42,42 @@ function describeRestart({ input, before, result: { state } }: Step): string | n
   return `${id} restarts as a follower in term ${currentTerm}, with its log and ${vote}${forgets}`
 }
 
-function describeAnswer({ input, before, result }: Step): string | null {
-  if (!("from" in input) || isReply(input)) return null
+function describeAnswer({ received, accepts, before, after }: ServerStep): string | null {
+  if (!received || isReply(received)) return null
 
-  const reply = replyTo(input, result)
   // The reference Raft ignores a Confirm from an older term, whereas it refuses an AppendEntries. Either is correct.
-  if (!reply && input.type.startsWith("Confirm")) {
+  if (accepts === undefined && received.type.startsWith("Confirm")) {
     return `${before.id} does not confirm: it is in term ${before.currentTerm}`
   }
-  if (!reply) return `${before.id} does not reply`
+  if (accepts === undefined) return `${before.id} does not reply`
 
   // A flawed server may adopt the request's older term. Then "the message is from an older term" would be a false
   // reason for its refusal, so none is given.
-  const termWentBack = result.state.currentTerm < before.currentTerm
-  if (!isYes(reply)) return termWentBack ? null : describeRefusal(before, input)
-  if (input.type === "RequestVote") return `${before.id} votes for ${input.from}`
+  const termWentBack = after.currentTerm < before.currentTerm
+  if (!accepts) return termWentBack ? null : describeRefusal(before, received)
+  if (received.type === "RequestVote") return `${before.id} votes for ${received.from}`
 
-  const mismatch = describeMismatch(before, input)
+  const mismatch = describeMismatch(before, received)
   return mismatch === null ? null : `${before.id} says yes, although ${mismatch}`
 }
 
-function describeRole({ input, before, result: { state } }: Step): string | null {
-  if (input.type === "restart") return null
-
-  const { id, role, currentTerm } = state
-  const stepsDown = before.role === "leader" && role !== "leader"
-  const andStops = stepsDown ? ", and stops leading" : ""
-
+function describeRole({ before, after: { id, currentTerm }, roleChange }: ServerStep): string | null {
+  const andStops = roleChange === "stepped down" ? ", and stops leading" : ""
   if (currentTerm < before.currentTerm) return `${id} goes back to term ${currentTerm}${andStops}`
-  if (role === "candidate" && currentTerm > before.currentTerm) {
-    return `${id} starts an election for term ${currentTerm}, and votes for itself`
+
+  switch (roleChange) {
+    case "started election":
+      return `${id} starts an election for term ${currentTerm}, and votes for itself`
+    case "won":
+      return `${id} has won the election, and leads term ${currentTerm}`
+    case "stepped down":
+      return `${id} hears of term ${currentTerm}${andStops}`
+    case "gave up":
+      return `${id} gives up its election`
+    case "leads another term":
+    case undefined:
+      return null
   }
-  if (role === "leader" && before.role !== "leader") return `${id} has won the election, and leads term ${currentTerm}`
-  if (stepsDown) return `${id} hears of term ${currentTerm}${andStops}`
-  if (role === "follower" && before.role === "candidate") return `${id} gives up its election`
-  return null
 }
 
 function describeVoteCount({ input, before, result: { state } }: Step): string | null {
@@ -90,15 +94,14 @@ function describeVoteCount({ input, before, result: { state } }: Step): string |
   return `${id} counts ${votesGranted.length} votes, and needs ${majorityOf(state)} of ${voters.length}${old}`
 }
 
-function describeLog({ before, result: { state } }: Step): string | null {
-  const keys = ({ log }: RaftNode): readonly string[] => log.entries.map((entry) => JSON.stringify(entry))
-  const kept = commonPrefixLength(keys(before), keys(state))
-  const removed = entryNames(before.log.entries.slice(kept))
-  const added = entryNames(state.log.entries.slice(kept))
+function describeLog(step: ServerStep): string | null {
+  const { id } = step.after
+  const removed = entryNames(step.removed)
+  const added = entryNames(step.added)
 
-  if (removed && added) return `${state.id} replaces ${removed} with ${added}`
-  if (removed) return `${state.id} deletes ${removed}`
-  if (added) return `${state.id} adds ${added} to its log`
+  if (removed && added) return `${id} replaces ${removed} with ${added}`
+  if (removed) return `${id} deletes ${removed}`
+  if (added) return `${id} adds ${added} to its log`
   return null
 }
 

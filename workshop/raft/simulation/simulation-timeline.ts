@@ -1,7 +1,8 @@
 /** Formats the events of a simulation with random faults as a table for the terminal. */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Fault, Summary, TraceEvent } from "../../../projects/09-simulation/contract.ts"
-import { formatCell, formatTable, type Row, type FaultState, describeFaultState } from "./table.ts"
+import { formatCell, formatTable, type Row, type FaultState, describeFaultState, describeRoleChange } from "./table.ts"
+import { roleChangeBetween } from "../scenes/server-step.ts"
 
 /** Longer timelines omit their first rows, since failures appear at the end. */
 const maxRows = 120
@@ -46,10 +47,11 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
       const before = seen.get(server) ?? newServer
       seen.set(server, { ...before, node })
 
-      const wasLeader = before.node?.role === "leader"
-      const isLeader = node.role === "leader"
-      if (isLeader && (!wasLeader || before.node?.term !== node.term)) return `${server} leads term ${node.term}`
-      return wasLeader && !isLeader ? `${server} steps down` : undefined
+      // A server that has just started is a follower.
+      const { role = "follower", term = node.term } = before.node ?? {}
+      const change = roleChangeBetween({ role, currentTerm: term }, { role: node.role, currentTerm: node.term })
+      const concernsLeader = role === "leader" || node.role === "leader"
+      return change && concernsLeader ? describeRoleChange(server, change, node.term) : undefined
     }
     case "fault": {
       const { fault, begins } = event

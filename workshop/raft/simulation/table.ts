@@ -4,6 +4,7 @@ import { stdout } from "#host/terminal"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { columns, count } from "../../lib/text/style.ts"
 import type { Summary } from "../../../projects/09-simulation/contract.ts"
+import type { RoleChange } from "../scenes/server-step.ts"
 
 /** Printed above every timeline. */
 export const legend =
@@ -87,4 +88,18 @@ export function formatTable(servers: readonly ServerId[], rows: readonly Row[], 
 
   if (to < rows.length) lines.push(`  … ${count(rows.length - to, "later row")} omitted`)
   return lines.join("\n")
+}
+
+export function describeRoleChange(server: ServerId, change: RoleChange, term: number): string {
+  switch (change) {
+    case "started election":
+      return `${server} is a candidate in term ${term}`
+    case "won":
+    case "leads another term":
+      return `${server} leads term ${term}`
+    case "stepped down":
+      return `${server} steps down`
+    case "gave up":
+      return `${server} gives up`
+  }
 }

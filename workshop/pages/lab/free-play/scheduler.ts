@@ -90,6 +90,6 @@ export function changesCluster(states: readonly ClusterState[], at: number): boo
   const step = serverStepAt(states, at)
   if (!step) return false
 
-  const isDeposed = step.hasSteppedDown && step.before.role === "leader"
+  const isDeposed = step.roleChange === "stepped down"
   return isDeposed || [step.added, step.removed, step.committed].some((entries) => entries.length > 0)
 }

@@ -67,7 +67,8 @@ const stopLeader: Task = (run, since) => {
     ({ sceneAction }, at) => sceneAction?.type === "stop" && serverStepAt(states, at)?.before.role === "leader",
   )
 
-  const wonAt = stoppedAt === -1 ? -1 : findStep(run, stoppedAt, (_, at) => serverStepAt(states, at)?.hasWon === true)
+  const wonAt =
+    stoppedAt === -1 ? -1 : findStep(run, stoppedAt, (_, at) => serverStepAt(states, at)?.roleChange === "won")
   if (wonAt !== -1) {
     const [stopped, winner = ""] = [stoppedAt, wonAt].map((at) => serverStepAt(states, at)?.after.id)
     return { at: wonAt, outcome: `${winner} ${winner === stopped ? "was elected again" : "took over as the leader"}.` }

@@ -5,7 +5,8 @@
  */
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { ClusterState } from "../../../raft/scenes/replay.ts"
-import { serverStepAt, type ServerStep } from "../trace/step.ts"
+import { serverStepAt } from "../trace/step.ts"
+import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 /** A leader's heartbeat timer, or any other server's election timer. */
 export interface Timer {

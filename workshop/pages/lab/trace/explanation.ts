@@ -8,7 +8,8 @@ import { followsFigure2 } from "../../../raft/scenes/replayer.ts"
 import { expectedReply } from "../../../raft/scenes/replies.ts"
 import { describeStep } from "./headline.ts"
 import { reasonsFor, type Reason } from "./reasons.ts"
-import { sendingStepOf, serverStepAt, type ServerStep } from "./step.ts"
+import { sendingStepOf, serverStepAt } from "./step.ts"
+import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 export interface Explanation {
   readonly headline: string

@@ -7,7 +7,8 @@ import { serverOf, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { requestOf, type OutageAction } from "../../../raft/scenes/scene-action.ts"
 import { isYes, type AnyMessage } from "../../../raft/scenes/scene.ts"
 import { isOutage } from "../../../raft/scenes/outages.ts"
-import { formatEntries, messageName, nameCommand, serverStepAt, type ServerStep } from "./step.ts"
+import { formatEntries, messageName, nameCommand, serverStepAt } from "./step.ts"
+import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 export function describeStep(states: readonly ClusterState[], at: number): string {
   const { action, stepRecord, sceneAction, testAction } = states[at] ?? {}
@@ -57,9 +58,10 @@ function changeClauses(step: ServerStep): readonly string[] {
   const { before, after, received, accepts, removed, added, committed } = step
   const clauses: string[] = []
 
-  if (step.hasSteppedDown) clauses.push(before.role === "leader" ? "steps down" : "gives up its election")
-  if (step.hasStartedElection) clauses.push(`starts an election for term ${after.currentTerm}`)
-  if (step.hasWon) clauses.push(`wins term ${after.currentTerm}`)
+  if (step.roleChange === "stepped down") clauses.push("steps down")
+  if (step.roleChange === "gave up") clauses.push("gives up its election")
+  if (step.roleChange === "started election") clauses.push(`starts an election for term ${after.currentTerm}`)
+  if (step.roleChange === "won") clauses.push(`wins term ${after.currentTerm}`)
 
   if (received?.type === "RequestVote" && accepts !== undefined) {
     clauses.push(accepts ? `votes for ${received.from}` : `refuses to vote for ${received.from}`)

@@ -7,7 +7,8 @@ import { formatList } from "../../../lib/text/list.ts"
 import { isOutage } from "../../../raft/scenes/outages.ts"
 import type { ClusterState } from "../../../raft/scenes/replay.ts"
 import { describeStep } from "./headline.ts"
-import { formatEntries, serverStepAt, type ServerStep } from "./step.ts"
+import { formatEntries, serverStepAt } from "./step.ts"
+import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 /** The steps from `first` to `last`. */
 export interface Section {
@@ -28,7 +29,9 @@ export function isMilestone(states: readonly ClusterState[], at: number): boolea
   if (stepRecord && stepRecord.reads.length > 0) return true
 
   const step = serverStepAt(states, at)
-  return step !== undefined && (step.hasWon || (step.after.role === "leader" && step.committed.length > 0))
+  return (
+    step !== undefined && (step.roleChange === "won" || (step.after.role === "leader" && step.committed.length > 0))
+  )
 }
 
 /** More steps than this get a section of their own, or they would seem to be a part of the write that follows. */
@@ -68,7 +71,7 @@ export function describeSection(states: readonly ClusterState[], { first, last }
   const taken = steps.filter((step) => step !== undefined)
 
   const ending = serverStepAt(states, last)
-  const winner = ending?.hasWon ? ending.after.id : undefined
+  const winner = ending?.roleChange === "won" ? ending.after.id : undefined
   const sentences = [
     ...describeStepDowns(taken),
     ...describeLosses(taken),
@@ -92,7 +95,7 @@ interface Sentence {
 
 /** @param winner  the server whose election the section's last sentence already reports */
 function describeElections(steps: readonly ServerStep[], winner: string | undefined): readonly Sentence[] {
-  const elections = steps.filter((step) => step.hasStartedElection && step.after.id !== winner)
+  const elections = steps.filter((step) => step.roleChange === "started election" && step.after.id !== winner)
   const [since] = elections
   if (!since) return []
 
@@ -103,7 +106,7 @@ function describeElections(steps: readonly ServerStep[], winner: string | undefi
 }
 
 function describeStepDowns(steps: readonly ServerStep[]): readonly Sentence[] {
-  const deposed = steps.filter(({ hasSteppedDown, before }) => hasSteppedDown && before.role === "leader")
+  const deposed = steps.filter(({ roleChange }) => roleChange === "stepped down")
   return deposed.map((step) => ({ text: `${step.after.id} steps down.`, since: step }))
 }
 

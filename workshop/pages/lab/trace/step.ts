@@ -1,28 +1,11 @@
-/** One step of a replay, seen from the server that took it: its state before and after, and what it has changed. */
-import type { Entry, Index, Json, Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
+/** Finds the step that a server took at a position of a replay, and names its entries and messages. */
+import type { Entry, Json } from "../../../../projects/03-planning/contract.ts"
 import { isSame } from "../../../lib/is-same.ts"
 import { formatList } from "../../../lib/text/list.ts"
-import { deliveredMessage, entryAt, lastIndex, type ClusterState } from "../../../raft/scenes/replay.ts"
-import { isYes, type AnyMessage } from "../../../raft/scenes/scene.ts"
+import { deliveredMessage, type ClusterState } from "../../../raft/scenes/replay.ts"
+import type { AnyMessage } from "../../../raft/scenes/scene.ts"
 import { truncate } from "../../shared/board/draw-row.ts"
-
-export interface ServerStep {
-  readonly before: RaftNode
-  readonly after: RaftNode
-  /** The message that the server has received, if any. */
-  readonly received: AnyMessage | null
-  readonly sent: readonly Message[]
-  /** Whether its reply to `received` says yes; `undefined` if it has not replied. */
-  readonly accepts: boolean | undefined
-  readonly hasWon: boolean
-  readonly hasStartedElection: boolean
-  /** Whether a leader or a candidate has become a follower, other than by crashing. */
-  readonly hasSteppedDown: boolean
-  /** The entries that have left its log (other than for a snapshot), come into it, and been committed. */
-  readonly removed: readonly Entry[]
-  readonly added: readonly Entry[]
-  readonly committed: readonly Entry[]
-}
+import { analyzeStep, type ServerStep } from "../../../raft/scenes/server-step.ts"
 
 /** Every part of the page asks for every step, and comparing two long logs is slow. */
 const known = new WeakMap<ClusterState, ServerStep | undefined>()
@@ -37,40 +20,19 @@ export function serverStepAt(states: readonly ClusterState[], at: number): Serve
   return known.get(state)
 }
 
+/** The events behind those actions that `analyzeStep` must tell from the others. */
+const eventTypes = new Map<string | undefined, string>([
+  ["timeout", "electionTimeout"],
+  ["crash", "restart"],
+])
+
 function compareStates(previous: ClusterState, { action, stepRecord }: ClusterState): ServerStep | undefined {
   const after = stepRecord?.after
   const before = previous.nodes.find(({ id }) => id === after?.id)
   if (!stepRecord || !after || !before) return undefined
 
-  const received = deliveredMessage(action)
-  const reply = stepRecord.sent.find(({ to, type }) => to === received?.from && type === `${received.type}Response`)
-  const isNewTerm = after.currentTerm !== before.currentTerm
-  const firstChanged = firstChangedIndex(before, after)
-
-  return {
-    before,
-    after,
-    received,
-    sent: stepRecord.sent,
-    accepts: reply && isYes(reply),
-    hasWon: after.role === "leader" && (before.role !== "leader" || (action?.type === "timeout" && isNewTerm)),
-    hasStartedElection: action?.type === "timeout" && after.role === "candidate" && stepRecord.sent.length > 0,
-    hasSteppedDown: before.role !== "follower" && after.role === "follower" && action?.type !== "crash",
-    removed: entriesBetween(before, firstChanged, lastIndex(before.log)),
-    added: entriesBetween(after, firstChanged, lastIndex(after.log)),
-    committed: entriesBetween(after, before.commitIndex + 1, after.commitIndex),
-  }
-}
-
-function firstChangedIndex({ log: old }: RaftNode, { log }: RaftNode): Index {
-  let index = Math.max(old.base.index, log.base.index) + 1
-  while (index <= lastIndex(old) && isSame(entryAt(old, index), entryAt(log, index))) index++
-  return index
-}
-
-/** Those of the entries from `first` to `last` that the server's log has. */
-export function entriesBetween({ log: { base, entries } }: RaftNode, first: Index, last: Index): readonly Entry[] {
-  return entries.slice(Math.max(0, first - base.index - 1), Math.max(0, last - base.index))
+  const event = deliveredMessage(action) ?? { type: eventTypes.get(action?.type) ?? "other" }
+  return analyzeStep({ before, after, event, sent: stepRecord.sent })
 }
 
 const maxNamedEntries = 3

@@ -4,7 +4,8 @@ import type { BrokenRule } from "../../../raft/loader/rule-checker.ts"
 import { stepName, tableName, type tables } from "../../../raft/scenes/function-tables.ts"
 import type { LocatedFunctions } from "../../../raft/scenes/locate-functions.ts"
 import type { ClusterState } from "../../../raft/scenes/replay.ts"
-import { serverStepAt, type ServerStep } from "../trace/step.ts"
+import { serverStepAt } from "../trace/step.ts"
+import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 /** The projects of the reference solution's features. A student's are found in their files. */
 const projectsOfFeatures: Readonly<Record<string, number>> = { replication: 5, commitment: 6, election: 7 }
@@ -41,8 +42,8 @@ export function suspectsFor(
   if (!step) return []
 
   const acted = [...new Set(states[at]?.stepRecord?.because)]
-  if (isAmong(broken, rulesOfEverybody)) return step.hasWon ? [...acted, "lead"] : acted
-  if (project === 5 && step.hasWon) return ["lead"]
+  if (isAmong(broken, rulesOfEverybody)) return step.roleChange === "won" ? [...acted, "lead"] : acted
+  if (project === 5 && step.roleChange === "won") return ["lead"]
 
   // The guard at fault has often let the event through, and so is not among the functions that have acted.
   if (isAmong(broken, rulesOfGuards)) return [wholeTable("guards", project, located)]
@@ -54,7 +55,7 @@ export function suspectsFor(
 
   // Who wins is decided by a handler and a trigger together.
   if (isAmong(broken, ruleAboutWinning)) {
-    return step.hasWon ? inProject : [...handlers, wholeTable("triggers", project, located)]
+    return step.roleChange === "won" ? inProject : [...handlers, wholeTable("triggers", project, located)]
   }
 
   if (isAmong(broken, rulesOfTriggers)) {

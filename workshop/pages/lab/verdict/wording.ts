@@ -6,8 +6,9 @@ import { serverOf, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { expectedReply } from "../../../raft/scenes/replies.ts"
 import { countedCopies, highlightsAt } from "../../shared/board/highlights.ts"
 import type { Citation } from "../trace/reasons.ts"
-import { entriesBetween, formatEntries, serverStepAt, type ServerStep } from "../trace/step.ts"
+import { formatEntries, serverStepAt } from "../trace/step.ts"
 import { stepErrors, type Mistake, type ViolationAt } from "./findings.ts"
+import { entriesBetween, type ServerStep } from "../../../raft/scenes/server-step.ts"
 
 export const formatCitation = ({ project, rules }: Citation): string =>
   `project ${project}, ${formatNumbered("rule", rules.map(String))}`
@@ -71,8 +72,8 @@ const staleMessage: Clause = ({ received }) => {
   return `${what} from the stale term ${received?.term ?? 0}`
 }
 
-const wrongWinner: Clause = ({ hasWon, after }, { expected }) => {
-  if (hasWon) return `becomes the leader of term ${after.currentTerm} without a majority`
+const wrongWinner: Clause = ({ roleChange, after }, { expected }) => {
+  if (roleChange === "won") return `becomes the leader of term ${after.currentTerm} without a majority`
   return expected === "role leader" && "has a majority, but doesn't become the leader"
 }
 

@@ -6,9 +6,18 @@ import type { Happening, Hunted } from "../../../../projects/09-simulation/given
 import { cyan, red, yellow } from "../../../lib/text/style.ts"
 import { isSnapshotCall } from "../../program/program-node.ts"
 import { isAboutProgress } from "../runs.ts"
-import { formatCell, formatTable, legend, type Row, type FaultState, describeFaultState } from "../table.ts"
+import {
+  formatCell,
+  formatTable,
+  legend,
+  type Row,
+  type FaultState,
+  describeFaultState,
+  describeRoleChange,
+} from "../table.ts"
 import type { TicketRun } from "./judge-ticket.ts"
 import { lastIndex, lastTerm } from "../../scenes/replay.ts"
+import { analyzeStep, type ServerStep } from "../../scenes/server-step.ts"
 
 export const huntLegend = `${legend} A line with ! is an attack.`
 
@@ -92,9 +101,10 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
   switch (happening.type) {
     case "step": {
       const { seen, attacks } = happening
-      const notable = describeElection(seen) ?? describeLoss(seen)
+      const step = analyzeStep(seen)
+      const notable = describeElection(step) ?? describeLoss(step)
       if (notable !== undefined) return notable
-      return attacks.length > 0 || isWanted ? describeRoutine(seen) : undefined
+      return attacks.length > 0 || isWanted ? describeRoutine(step, seen.event) : undefined
     }
     case "begins": // the attack has its own row
       return isWanted ? describeFaultState(happening.server, faultStates[happening.kind], true) : undefined
@@ -105,32 +115,25 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
   }
 }
 
-function describeElection({ before, after, sent }: Seen): string | undefined {
-  const { id, role, currentTerm } = after
-  const isNew = role !== before.role || currentTerm !== before.currentTerm
-  if (isNew && role === "leader") return `${id} leads term ${currentTerm}`
-  if (isNew && role === "candidate") return `${id} is a candidate in term ${currentTerm}`
-
+function describeElection({ after, sent, roleChange }: ServerStep): string | undefined {
+  // If a request for a vote makes a server step down, its answer matters more.
   const reply = sent.find((message) => message.type === "RequestVoteResponse" && "voteGranted" in message)
-  if (reply) return `${id} ${reply.voteGranted ? "votes for" : "refuses"} ${reply.to}`
+  if (reply && roleChange !== "leads another term") {
+    return `${after.id} ${reply.voteGranted ? "votes for" : "refuses"} ${reply.to}`
+  }
 
-  if (role === before.role) return undefined
-  return before.role === "leader" ? `${id} steps down` : `${id} gives up`
+  return roleChange && describeRoleChange(after.id, roleChange, after.currentTerm)
 }
 
-function describeLoss({ before, after }: Seen): string | undefined {
-  if (before.log === after.log) return undefined
-  const lost = before.log.entries.findIndex(({ term }, i) => after.log.entries[i]?.term !== term)
-  return lost === -1 ? undefined : `${after.id} replaces entry ${before.log.base.index + lost + 1}`
+function describeLoss({ after, removed, firstChanged }: ServerStep): string | undefined {
+  return removed.length > 0 ? `${after.id} replaces entry ${firstChanged}` : undefined
 }
 
-function describeRoutine({ event, before, after }: Seen): string {
+function describeRoutine({ before, after, added, committed }: ServerStep, event: Seen["event"]): string {
   const { id, log } = after
   if (isSnapshotCall({ before, after })) return `${id} is asked to take a snapshot`
-  if (before.log.entries.length !== log.entries.length) {
-    return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${lastIndex(log)}`
-  }
-  if (after.commitIndex > before.commitIndex) return `${id} commits up to ${after.commitIndex}`
+  if (added.length > 0) return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${lastIndex(log)}`
+  if (committed.length > 0) return `${id} commits up to ${after.commitIndex}`
   if ("from" in event) return `${id} hears from ${event.from}`
   if (event.type === "propose") return `${id} refuses a client`
   return event.type === "heartbeatTimeout" ? `${id}'s heartbeat is due` : `${id}'s timer fires`
