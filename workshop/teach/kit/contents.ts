@@ -11,6 +11,7 @@ import { formatJson } from "../../lib/text/style.ts"
 import { routeFile } from "../../course/routes.ts"
 import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
+import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
 
 /**
  * Which parts a kit has in sealed form. A sealed file is minified and compressed, so that the workshop can run it, but
@@ -113,18 +114,14 @@ function sectionsFor(facts: readonly string[], text: string): string {
   return kept.join("\n")
 }
 
-/** Captures the text and the target of a Markdown link that is not a picture. */
-const markdownLink = /(?<!!)\[([^\]]*)\]\(([^)\s]+)\)/g
-
 /** Turns links into plain text if their target is not in the kit. */
 function withoutDeadLinks(path: string, text: string, files: Files): string {
-  return text.replace(markdownLink, (link, words: string, target: string) => {
-    const isUrlOrAnchor = /^([a-z]+:|#)/.test(target)
-    if (isUrlOrAnchor) return link
+  return replaceLinks(text, (link) => {
+    if (link.isPicture || !isRelative(link)) return link.source
 
-    const targetPath = posix.join(posix.dirname(path), target.split("#")[0] ?? "").replace(/\/$/, "")
+    const targetPath = posix.join(posix.dirname(path), link.target).replace(/\/$/, "")
     const isInKit = [...files.keys()].some((file) => file === targetPath || file.startsWith(`${targetPath}/`))
-    return isInKit ? link : words
+    return isInKit ? link.source : link.label
   })
 }
 

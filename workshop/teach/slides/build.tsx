@@ -8,6 +8,7 @@ import { root } from "../../lib/root.ts"
 import { stepAttributes } from "./steps.ts"
 import { formatDocument } from "../../pages/shared/document.tsx"
 import { InlinePicture } from "../../pages/shared/inline-picture.tsx"
+import { isRelative, linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 
 const docs = join(root, "docs")
 const decks = join(docs, "teach/days/slides")
@@ -55,16 +56,16 @@ export async function slideFiles(
 /** Returns the Markdown name of the site's page for a file in the repository. */
 type PageOf = (path: string) => string | undefined
 
-/** Captures a link's label, its Markdown file and its anchor. */
-const linkToDocument = /\[([^[\]]*)\]\(([\w./-]+\.md)(#[\w-]*)?\)/g
-
 /**
  * Points links to documents at the site's pages. Where the slides are shown without the site, only the text remains.
  */
 function linkToPages(text: string, pageOf: PageOf): string {
-  return text.replace(linkToDocument, (_, label: string, file: string, anchor: string | undefined) => {
-    const page = pageOf(posix.join("docs/teach/days/slides", file))
-    return page === undefined ? label : `[${label}](../${page.replace(/\.md$/, ".html")}${anchor ?? ""})`
+  return replaceLinks(text, (link) => {
+    const { label, target, anchor } = link
+    if (!isRelative(link) || !target.endsWith(".md")) return link.source
+
+    const page = pageOf(posix.join("docs/teach/days/slides", target))
+    return page === undefined ? label : `[${label}](../${page.replace(/\.md$/, ".html")}${anchor})`
   })
 }
 
@@ -84,14 +85,20 @@ const roomHeight = 520
  */
 const scales = { handout: 0.8, flat: 1.5, max: 1.75 }
 
-/** Captures a picture's description, and its path below `docs/`. */
-const coursePicture = /!\[(.*)\]\((?:\.\.\/){3}(.*)\)/g
-const paragraphOfPictures = /^(?:!\[.*\]\(\.\.\/\.\.\/.*\)\n)+/gm
+/** The start of a path from a deck to one of the course's pictures. */
+const pathToDocs = "../../../"
+
+const isCoursePicture = ({ isPicture, target }: MarkdownLink): boolean => isPicture && target.startsWith(pathToDocs)
+
+function hasOnlyPictures(paragraph: string): boolean {
+  const rest = replaceLinks(paragraph, (link) => (isCoursePicture(link) ? "" : link.source))
+  return rest !== paragraph && rest.trim() === ""
+}
 
 /** Shows a paragraph of the course's pictures one after another, in the same place and at the same scale. */
 function stackPictures(paragraph: string, isHandout: boolean): string {
-  const pictures = [...paragraph.matchAll(coursePicture)].map(([, alt = "", path = ""]) => {
-    const svg = readFileSync(join(docs, path), "utf8")
+  const pictures = linksIn(paragraph).map(({ label: alt, target }) => {
+    const svg = readFileSync(join(docs, target.slice(pathToDocs.length)), "utf8")
     const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(svg) ?? []
     return { svg, alt, width: Number(width), height: Number(height) }
   })
@@ -107,14 +114,17 @@ function stackPictures(paragraph: string, isHandout: boolean): string {
     </div>
   ))
   const stack = <div class={isHandout || isFlat ? "pictures" : "pictures beside"}>{images}</div>
-  return `${renderToString(stack)}\n`
+  return renderToString(stack)
 }
 
 /** Wraps the text in a reveal.js page, where the Markdown plugin renders it. */
 function toPage(name: string, text: string): string {
   const title = /^# (.*)$/m.exec(text)?.[1] ?? name
   const isHandout = name === "handouts"
-  const markdown = text.replace(paragraphOfPictures, (paragraph) => stackPictures(paragraph, isHandout))
+  const markdown = text
+    .split("\n\n")
+    .map((paragraph) => (hasOnlyPictures(paragraph) ? stackPictures(paragraph, isHandout) : paragraph))
+    .join("\n\n")
 
   const head = <link rel="stylesheet" href="slides.css" />
   const body = (
