@@ -1,7 +1,8 @@
 /**
  * Records the runs of the tests of projects 5 to 7, for `workshop lab 6a.8`. Every call of `step`, `lead` and
  * `campaign` is recorded by the wrapper `recorded`, so a test need not do anything. The clusters and the tables also
- * say where a run begins, and what they do to its servers. `workshop/test-runner/suite/runs.ts` chooses the run to show.
+ * say where a run begins, and what they do to its servers. `workshop/test-runner/suite/runs.ts` chooses the run to
+ * show.
  */
 import type * as z from "zod"
 import { isDeepStrictEqual } from "#host/values"

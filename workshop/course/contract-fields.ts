@@ -1,4 +1,7 @@
-/** The fields of the projects' contracts in which `matches` allows no additional keys: see `test-runner/suite/compare.ts`. */
+/**
+ * The fields of the projects' contracts in which `matches` allows no additional keys: see
+ * `test-runner/suite/compare.ts`.
+ */
 export const strictFields = {
   records: new Set(["nextIndex", "matchIndex", "leaders", "sessions"]),
   payloads: new Set(["command", "store"]),

@@ -1,6 +1,6 @@
 /**
- * The order in which a student who follows the spec can make tests pass. `teach/verify/lesson-steps.ts` checks it. A lesson
- * step is a section of the spec that has rules, and a group is the tests whose ids begin alike, such as `4c`.
+ * The order in which a student who follows the spec can make tests pass. `teach/verify/lesson-steps.ts` checks it. A
+ * lesson step is a section of the spec that has rules, and a group is the tests whose ids begin alike, such as `4c`.
  */
 import { groupOf, isOptional } from "./required.ts"
 import { memoize } from "../lib/memoize.ts"

@@ -10,7 +10,8 @@ import { root } from "../lib/root.ts"
 
 /**
  * The orders in which a student can take the projects. "Raft first" has elections second, so that the student's own
- * code elects a leader early. What comes later falls back to the reference solution: see `test-runner/progress/project-fallbacks.ts`.
+ * code elects a leader early. What comes later falls back to the reference solution: see
+ * `test-runner/progress/project-fallbacks.ts`.
  */
 const orders = {
   whole: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11],

@@ -1,5 +1,6 @@
 /**
- * Tells a student whose code a project's tests use besides the project itself. `test-runner/progress/project-fallbacks.ts` decides that.
+ * Tells a student whose code a project's tests use besides the project itself.
+ * `test-runner/progress/project-fallbacks.ts` decides that.
  */
 import { isExerciseFile } from "../../course/exercises.ts"
 import { projectsLeftOut } from "../../course/routes.ts"

@@ -1,6 +1,6 @@
 /**
- * The editor's web worker. It runs the same code as the `workshop` command, on files in its memory: see `host/`. The
- * page starts several, so that a long search does not hold up the tests.
+ * The editor's web worker. It runs the same code as the `workshop` command, on files in its memory: see `lib/host/`.
+ * The page starts several, so that a long search does not hold up the tests.
  */
 import * as z from "zod"
 import { startCompiler } from "../../test-runner/compile/browser/compilers.ts"

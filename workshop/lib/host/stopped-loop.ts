@@ -1,4 +1,6 @@
-/** The error with which a browser stops a loop: see `lib/host/browser/loop-guards.ts`. Node interrupts the call instead. */
+/**
+ * The error with which a browser stops a loop: see `lib/host/browser/loop-guards.ts`. Node interrupts the call instead.
+ */
 export class StoppedLoop extends Error {
   override readonly name = "StoppedLoop"
   /** False if only the clock has stopped the loop, so that a faster device might have finished it. */

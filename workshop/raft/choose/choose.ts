@@ -61,7 +61,10 @@ export interface ChosenRaft {
   readonly confirmResult: () => void
 }
 
-/** @throws UnfinishedWork if a verdict on this Raft would not be about the student's code: see `test-runner/progress/own-code.ts` */
+/**
+ * @throws UnfinishedWork if a verdict on this Raft would not be about the student's code: see
+ * `test-runner/progress/own-code.ts`
+ */
 export async function chooseRaft(choice: RaftOptions): Promise<ChosenRaft> {
   const chosen = await load(choice)
   const { raft, unwritten } = watchForUnwritten(chosen.raft)

@@ -30,7 +30,9 @@ export async function bundleMinified(source: CodeSource, entry: EntryName): Prom
   return await transform(text, { ...minified, format: "cjs", target: bundleDefaults.target })
 }
 
-/** Returns a Raft for each of a project's mutants, and their list, as `test-runner/bundle/load-mutants.ts` reads them. */
+/**
+ * Returns a Raft for each of a project's mutants, and their list, as `test-runner/bundle/load-mutants.ts` reads them.
+ */
 export async function mutantTexts(stage: Stage, { bugs, variants }: Mutants): Promise<Texts> {
   const texts: Record<string, string> = {}
   for (const mutant of [...bugs, ...variants]) {

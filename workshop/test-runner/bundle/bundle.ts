@@ -1,6 +1,6 @@
 /**
- * Bundles projects with `../compile/`, in three forms: a snippet as one text, a project as a module and a server program,
- * and the earlier projects as modules that many builds can share.
+ * Bundles projects with `../compile/`, in three forms: a snippet as one text, a project as a module and a server
+ * program, and the earlier projects as modules that many builds can share.
  */
 import { isBuiltin } from "node:module"
 import { pathToFileURL } from "node:url"

@@ -1,7 +1,7 @@
 /**
  * Prepares a student's project for code coverage, which tells `workshop test` which of their functions ran on the way
- * to a failure. The suite's process reports the numbers of the probes that ran (see `test-runner/suite/call-trace.ts`), and this
- * file knows which function each probe is in.
+ * to a failure. The suite's process reports the numbers of the probes that ran (see `test-runner/suite/call-trace.ts`),
+ * and this file knows which function each probe is in.
  */
 import { isGiven, isInAnotherLanguage, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"

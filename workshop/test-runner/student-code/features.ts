@@ -1,4 +1,6 @@
-/** Finds a file's features, which are the objects that project 3's `compose` takes, and the functions that they list. */
+/**
+ * Finds a file's features, which are the objects that project 3's `compose` takes, and the functions that they list.
+ */
 import type { AnyNode, Program, Property } from "acorn"
 import { descendantsOf, nameOf } from "../../lib/syntax-tree.ts"
 import { lineOf, topLevelStatements, withoutTypes } from "./parse.ts"

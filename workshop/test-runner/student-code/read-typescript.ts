@@ -1,4 +1,6 @@
-/** Makes a `SourceFile` of a file's syntax tree, so that it does not matter how the student spells or formats things. */
+/**
+ * Makes a `SourceFile` of a file's syntax tree, so that it does not matter how the student spells or formats things.
+ */
 import type { AnyNode, Program } from "acorn"
 import { descendantsOf, isFunction, nameOf } from "../../lib/syntax-tree.ts"
 import { tablesIn, type Table } from "./features.ts"

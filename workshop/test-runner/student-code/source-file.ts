@@ -31,7 +31,10 @@ export interface Note {
   readonly label?: string | undefined
 }
 
-/** A variable that outlives a call: one that can be assigned, one that starts as an empty or new object, or a static field. */
+/**
+ * A variable that outlives a call: one that can be assigned, one that starts as an empty or new object, or a static
+ * field.
+ */
 export interface StateVariable {
   readonly name: string
   readonly line: number

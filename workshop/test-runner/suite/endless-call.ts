@@ -1,7 +1,7 @@
 /**
  * Explains a call that does not return. A timeout stops the code without running any `catch`, so the test cannot say
- * what it was doing. The test is therefore run once more, and this time a probe (see `test-runner/coverage/`) ends the call by
- * throwing an ordinary error. The failure then has its scenario, its event and a stack, like any other.
+ * what it was doing. The test is therefore run once more, and this time a probe (see `test-runner/coverage/`) ends the
+ * call by throwing an ordinary error. The failure then has its scenario, its event and a stack, like any other.
  */
 import { limitProbe, probeRunsInLastCall, stepSoFar } from "./call-trace.ts"
 import { running } from "./calls.ts"

@@ -1,6 +1,7 @@
 /**
  * Imports the project under test into the suite's process, and switches between its builds. A project has several
- * builds if some tests run the reference solution in place of its optional parts: see `test-runner/run/bundle-for-tests.ts`.
+ * builds if some tests run the reference solution in place of its optional parts: see
+ * `test-runner/run/bundle-for-tests.ts`.
  */
 import { stripVTControlCharacters } from "#host/values"
 import { importModule } from "#host/runtime"

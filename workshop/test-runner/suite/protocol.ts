@@ -130,7 +130,8 @@ export interface TestInfo {
   readonly afterPrevious: boolean
   /**
    * An estimate of the running time, as a multiple of an ordinary test's, for spreading tests over processes. It
-   * includes the tests that follow this one with `afterPrevious`. With `null`, `test-runner/run/batches.ts` makes its own estimate.
+   * includes the tests that follow this one with `afterPrevious`. With `null`, `test-runner/run/batches.ts` makes its
+   * own estimate.
    */
   readonly weight: number | null
   /** Whether it starts the project's programs, which is impossible in the grader's sandbox. */

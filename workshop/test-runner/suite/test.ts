@@ -24,7 +24,9 @@ export interface Test {
 /** The tests of the loaded suite. */
 export const tests: Test[] = []
 
-/** `add` receives each test that the suite defines. When Vitest runs a suite, `test-runner/vitest/setup.ts` replaces it. */
+/**
+ * `add` receives each test that the suite defines. When Vitest runs a suite, `test-runner/vitest/setup.ts` replaces it.
+ */
 export const collector = {
   add: (test: Test): void => {
     tests.push(test)
@@ -66,7 +68,8 @@ export function group(
  * @param title  the required behaviour, as a sentence
  * @param options  before the body, as in Vitest:
  * - `timeFactor`: a multiplier for the time limits, for tests that run many random schedules or start real processes
- * - `weight`: its running time, as a multiple of an ordinary test's. Set it only if the estimate in `test-runner/run/batches.ts` is
+ * - `weight`: its running time, as a multiple of an ordinary test's. Set it only if the estimate in
+ * `test-runner/run/batches.ts` is
  *   far off
  * - `expensive`: whether it is so slow that `verify` runs it on correct variants only with --full
  * - `afterPrevious`: whether it runs in the same process as the previous test and uses its results

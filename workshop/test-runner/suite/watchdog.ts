@@ -1,7 +1,7 @@
 /**
  * Sends heartbeats from a suite's process to its parent, which kills the process if they stop: see
- * `test-runner/timeouts/watchdog.ts`. The process cannot detect an infinite loop in a callback by itself, because such a loop
- * blocks all of its timers.
+ * `test-runner/timeouts/watchdog.ts`. The process cannot detect an infinite loop in a callback by itself, because such
+ * a loop blocks all of its timers.
  */
 import { setBackgroundInterval } from "#host/event-loop"
 

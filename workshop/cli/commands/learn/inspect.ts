@@ -1,4 +1,6 @@
-/** `workshop test --inspect`: which test to debug, and how to attach. The suite's side is `lib/host/node/debugger.ts`. */
+/**
+ * `workshop test --inspect`: which test to debug, and how to attach. The suite's side is `lib/host/node/debugger.ts`.
+ */
 import { languageOf } from "../../../course/project-files.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { bold, cyan } from "../../../lib/text/style.ts"

@@ -4,8 +4,8 @@
  */
 
 /**
- * Each move, with an explanation that lets a student play it on paper. `workshop/tests/pages/exam/by-the-sheet.ts` implements
- * this text independently, and a test compares that with the real Raft.
+ * Each move, with an explanation that lets a student play it on paper. `workshop/tests/pages/exam/by-the-sheet.ts`
+ * implements this text independently, and a test compares that with the real Raft.
  */
 const moves = [
   [

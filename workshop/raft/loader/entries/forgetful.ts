@@ -1,4 +1,6 @@
-/** A Raft that forgets its vote when it restarts. That bug is in the disk and not in `step`, so no edit can plant it. */
+/**
+ * A Raft that forgets its vote when it restarts. That bug is in the disk and not in `step`, so no edit can plant it.
+ */
 import { initialNode } from "#03-planning"
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 

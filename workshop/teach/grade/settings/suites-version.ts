@@ -25,13 +25,16 @@ const folders = [
 /** Pages are left out, and so is what an editor or a file manager leaves behind. */
 const isCode = (path: string): boolean => /\/[^./][^/]*\.(tsx?|js|json|py|go|diff)$/.test(path)
 
+/** The code that adapts the test runner to a browser or to Vitest has no part in grading. */
+const isUsedInGrading = (path: string): boolean => !/^workshop\/.*\/(browser|vitest)\//.test(path)
+
 const digestLength = 12
 
 /** The files that the version depends on. The instructor's own work in `projects/` is not among them. */
 export function filesOfSuites(): readonly string[] {
   const provided = filesIn("projects").filter((path) => !isWrittenByStudents(path))
   const all = [...folders.flatMap((folder) => filesIn(folder)), ...provided]
-  return ["package-lock.json", ...all.filter(isCode)]
+  return ["package-lock.json", ...all.filter(isCode).filter(isUsedInGrading)]
 }
 
 /** The version of the suites in this clone. */

@@ -132,11 +132,12 @@ const longLine = 30
 
 /**
  * The long lines that only the solutions and the suites have. Searching for them finds a short quotation in a document.
- * It finds nothing in `workshop/` or `projects/`, because a line that occurs there does not count as secret.
+ * It finds nothing in our tools or in `projects/`, because a line that occurs there does not count as secret.
  */
 export function secretLines(): ReadonlySet<string> {
   const linesIn = (folder: string) => typeScriptFilesIn(folder).flatMap((path) => linesOf(read(path)))
-  const common = new Set([...Object.values(readSkeletons()).flatMap(linesOf), ...linesIn("workshop")])
+  const tools = ["workshop", "docs/tla"].flatMap(linesIn)
+  const common = new Set([...Object.values(readSkeletons()).flatMap(linesOf), ...tools])
 
   const lines = [...linesIn("solutions"), ...linesIn("tests")]
   return new Set(lines.filter((line) => line.length >= longLine && !common.has(line)))
