@@ -7,7 +7,7 @@ import { referenceSource } from "../../workshop/test-runner/compile/code-source.
 import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { loadRaft, loadMutantRaft } from "../../workshop/raft/loader/loader.ts"
 import { raftMutants } from "../../workshop/test-runner/bundle/load-mutants.ts"
-import { keepAlive } from "../../workshop/test-runner/suite/watchdog.ts"
+import { keepAlive } from "../../workshop/test-runner/suite/keep-alive.ts"
 import { withStepCallback } from "../raft/toy-protocol.ts"
 
 const mutants = raftMutants()

@@ -11,7 +11,7 @@ import type { Stage } from "../../workshop/course/stages.ts"
 import { root } from "../../workshop/lib/root.ts"
 import { runWithin } from "../../workshop/test-runner/suite/time-limit.ts"
 import { reloadProject } from "../../workshop/test-runner/suite/load-project.ts"
-import { keepAlive } from "../../workshop/test-runner/suite/watchdog.ts"
+import { keepAlive } from "../../workshop/test-runner/suite/keep-alive.ts"
 import { withStepCallback } from "../raft/toy-protocol.ts"
 import { revocable, project } from "./project.ts"
 

@@ -3,7 +3,7 @@
  * lab uses this file too, so it calls a step wrong only if the suites would. It also runs in a browser.
  */
 import type { Message } from "../../projects/03-planning/contract.ts"
-import type { ObservedStep } from "../../workshop/raft/loader/rule-checker.ts"
+import type { ObservedStep } from "../../workshop/raft/invariants/rule-checker.ts"
 import { sent } from "./build.ts"
 import {
   brokenInvariant,

@@ -2,7 +2,7 @@
 import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
-import { figure3Descriptions } from "../../workshop/raft/loader/safety-properties.ts"
+import { figure3Descriptions } from "../../workshop/raft/invariants/safety-properties.ts"
 import { brokenInvariant, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**

@@ -1,7 +1,7 @@
 /** Turns a step that breaks a rule of projects 5 to 7 into a test's failure. */
 import { settings } from "#suite"
 import type { Failure } from "../../workshop/test-runner/suite/protocol.ts"
-import type { ObservedStep } from "../../workshop/raft/loader/rule-checker.ts"
+import type { ObservedStep } from "../../workshop/raft/invariants/rule-checker.ts"
 import { findBrokenRule } from "./broken-rules.ts"
 
 export type { ObservedStep }

@@ -4,7 +4,7 @@
  */
 import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { keepAlive } from "../../workshop/test-runner/suite/watchdog.ts"
+import { keepAlive } from "../../workshop/test-runner/suite/keep-alive.ts"
 import { server } from "./build.ts"
 
 /** What a server does in one step: the fields that it sets, the messages that it sends, and its other effects. */

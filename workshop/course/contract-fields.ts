@@ -1,6 +1,6 @@
 /**
  * The fields of the projects' contracts in which `matches` allows no additional keys: see
- * `test-runner/suite/compare.ts`.
+ * `test-runner/suite/values/compare.ts`.
  */
 export const strictFields = {
   records: new Set(["nextIndex", "matchIndex", "leaders", "sessions"]),

@@ -3,7 +3,7 @@
  * the middle of a membership change (section 6 of the paper).
  */
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
-import { edgeCaseNames } from "../../../workshop/raft/loader/edge-case-clusters.ts"
+import { edgeCaseNames } from "../../../workshop/raft/wrappers/edge-case-clusters.ts"
 import type { Choices } from "./choices.ts"
 
 export type Members = Pick<RaftNode, "voters" | "oldVoters">

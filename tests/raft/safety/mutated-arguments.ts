@@ -8,7 +8,7 @@
  */
 import { anything, TestFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
 import { loadedExports } from "../../../workshop/test-runner/suite/load-project.ts"
-import { fieldOf } from "../../../workshop/test-runner/suite/field-of.ts"
+import { fieldOf } from "../../../workshop/test-runner/suite/values/field-of.ts"
 import { formatLog } from "../format.ts"
 import { intercept } from "../intercept.ts"
 import * as shapes from "../shapes.ts"

@@ -2,7 +2,7 @@
 import * as z from "zod"
 import type { CodeOwner } from "../../course/whose.ts"
 import { loadRuleChecker } from "../../raft/loader/loader.ts"
-import type { BrokenRule } from "../../raft/loader/rule-checker.ts"
+import type { BrokenRule } from "../../raft/invariants/rule-checker.ts"
 import type { Program } from "../../raft/program/index.ts"
 import { loadLabRaft, loadProgram, type LabRaft } from "../../raft/scenes/load-raft.ts"
 import type { LocatedFunctions } from "../../raft/scenes/locate-functions.ts"

@@ -1,7 +1,7 @@
 /** Turns the recorded run of a test into the states of a replay, so that the lab shows both in the same way. */
 import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
-import type { BrokenRule, RuleChecker } from "../../raft/loader/rule-checker.ts"
+import type { BrokenRule, RuleChecker } from "../../raft/invariants/rule-checker.ts"
 import { checkStep } from "../../raft/scenes/check-step.ts"
 import { noOutages } from "../../raft/scenes/outages.ts"
 import { emptyStepRecord, withNode, type ClusterState } from "../../raft/scenes/replay.ts"

@@ -18,9 +18,9 @@ import {
   trafficLightStage,
   type Stage,
 } from "../../course/stages.ts"
-import type { ResultShapes, RuleChecker } from "./rule-checker.ts"
+import type { ResultShapes, RuleChecker } from "../invariants/rule-checker.ts"
 import type { Ticket, TicketName } from "./ticket.ts"
-import type { ReferenceTesting } from "./with-invariants.ts"
+import type { ReferenceTesting } from "../invariants/with-invariants.ts"
 
 /**
  * The import name of project 6. The simulator replies to clients with that project's `serve`, which must come from the

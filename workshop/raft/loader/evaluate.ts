@@ -1,6 +1,6 @@
 /** Runs a bundled module in this process, and maps its stack traces back to the student's files. */
 import { originalLocation, requirePackage, runScript, stackOf } from "#host/runtime"
-import { deepFreeze } from "../../test-runner/suite/freeze.ts"
+import { deepFreeze } from "../../test-runner/suite/values/freeze.ts"
 import type { Location } from "../../lib/location.ts"
 
 /**

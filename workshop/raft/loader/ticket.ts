@@ -4,7 +4,7 @@
  */
 
 import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"
-import type { Invariant } from "./invariants.ts"
+import type { Invariant } from "../invariants/invariants.ts"
 
 export const ticketNames = ["A", "B", "C"] as const
 

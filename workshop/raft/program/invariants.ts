@@ -5,7 +5,7 @@
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Transition, Violation } from "../../../projects/08-testing/contract.ts"
-import type { Invariant, Invariants } from "../loader/invariants.ts"
+import type { Invariant, Invariants } from "../invariants/invariants.ts"
 import { isProgramNode, type ProgramNode } from "./program-node.ts"
 import type { ServerFailure } from "./protocol.ts"
 

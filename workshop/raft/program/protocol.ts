@@ -7,7 +7,7 @@ import * as z from "zod"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { clip } from "../../lib/text/style.ts"
-import { atLocation } from "../loader/wrap-raft.ts"
+import { atLocation } from "../wrappers/wrap-raft.ts"
 
 export type Disk = Readonly<Record<string, unknown>>
 

@@ -6,7 +6,7 @@ import type { AppendEntries, RaftNode } from "../../../projects/03-planning/cont
 import type { Project as TheLog } from "../../../projects/04-the-log/contract.ts"
 import type { Project as Replication } from "../../../projects/05-log-replication/contract.ts"
 import { isSame } from "../../lib/is-same.ts"
-import type { BrokenRule, ObservedStep, RuleChecker } from "../loader/rule-checker.ts"
+import type { BrokenRule, ObservedStep, RuleChecker } from "../invariants/rule-checker.ts"
 import { entryAt, lastIndex } from "./replay.ts"
 import { refusalReasonOf } from "./replies.ts"
 

@@ -1,8 +1,8 @@
 /** Replays a scene's actions on a Raft, checks each step, and records what it changed. */
 import type { Message, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action, Raft, Transition, Violation, World } from "../../../projects/08-testing/contract.ts"
-import type { BrokenRule, RuleChecker } from "../loader/rule-checker.ts"
-import type { TestingWithInvariants } from "../loader/with-invariants.ts"
+import type { BrokenRule, RuleChecker } from "../invariants/rule-checker.ts"
+import type { TestingWithInvariants } from "../invariants/with-invariants.ts"
 import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { checkStep, type Helpers } from "./check-step.ts"
 import { countSharedActions } from "./notation.ts"

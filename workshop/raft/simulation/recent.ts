@@ -5,7 +5,7 @@
  */
 import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Transition, Property } from "../../../projects/08-testing/contract.ts"
-import { figure3Descriptions } from "../loader/safety-properties.ts"
+import { figure3Descriptions } from "../invariants/safety-properties.ts"
 
 /**
  * Wraps the properties of Figure 3 so that they read only the ends of the logs. Their verdicts and messages stay the

@@ -8,7 +8,7 @@ import { initialNode } from "#03-planning"
 import { step } from "#07-leader-election"
 import * as testing from "#08-testing"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
-import { mixRafts, withFrozenInput } from "../../raft/loader/wrap-raft.ts"
+import { mixRafts, withFrozenInput } from "../../raft/wrappers/wrap-raft.ts"
 import { lockDown } from "../../test-runner/sandbox/lockdown.ts"
 
 export interface ClusterTrial {

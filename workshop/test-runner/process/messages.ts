@@ -4,7 +4,7 @@ import { writeSync } from "node:fs"
 import { createInterface, type Interface } from "node:readline"
 import { hasCode } from "../../lib/files.ts"
 import type { TestInfo, Failure, RunSettings, SerializedRun } from "../suite/protocol.ts"
-import { setUsedTime } from "../suite/watchdog.ts"
+import { setUsedTime } from "../suite/keep-alive.ts"
 import type { CodeSource } from "../compile/code-source.ts"
 import { isSandboxed } from "../sandbox/is-sandboxed.ts"
 

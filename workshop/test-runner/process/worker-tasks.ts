@@ -10,7 +10,7 @@ import { mustFail, type CallTrace, type Failure, type RunSettings } from "../sui
 import { isRecording, serializeRun } from "../suite/runs.ts"
 import { tests } from "../suite/test.ts"
 import { interrupted } from "../suite/time-limit.ts"
-import { keepAlive } from "../suite/watchdog.ts"
+import { keepAlive } from "../suite/keep-alive.ts"
 import type { SuiteReport, TestReport } from "./messages.ts"
 
 /**

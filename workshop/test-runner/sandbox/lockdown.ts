@@ -10,7 +10,7 @@ import { stateFolder } from "../../lib/root.ts"
 import type { RunSettings } from "../suite/protocol.ts"
 import { clocks, resetSharedState } from "../suite/load-project.ts"
 import { confinedFs, isWithin, type IsAllowed } from "./disk.ts"
-import { freezeShared } from "./harden.ts"
+import { freezeShared } from "./freeze-built-ins.ts"
 import { stages } from "../../course/stages.ts"
 
 declare global {

@@ -3,11 +3,11 @@
  * is a description of what the test did, and shows it to the student if the assertion fails.
  */
 import { clip } from "../../lib/text/style.ts"
-import { isEqual, isMatch, rejectEmptyPattern } from "./compare.ts"
-import { describeDifference } from "./difference.ts"
+import { isEqual, isMatch, rejectEmptyPattern } from "./values/compare.ts"
+import { describeDifference } from "./values/difference.ts"
 import { TestFailure, fail } from "./failure.ts"
 import type { Failure } from "./protocol.ts"
-import { show } from "./show.ts"
+import { show } from "./values/show.ts"
 import { awaiting } from "./waiting.ts"
 import { strictFields } from "../../course/contract-fields.ts"
 

@@ -2,7 +2,7 @@
  * Records which of the student's code a test runs. A wrong result has no stack trace, so this is the evidence for
  * where the mistake is: see `test-runner/diagnosis/`.
  */
-import { fieldOf } from "./field-of.ts"
+import { fieldOf } from "./values/field-of.ts"
 import { probeName, type CallTrace } from "./protocol.ts"
 
 /** The guards, handlers and triggers that have acted in this test, which means that a step listed them in `because`. */

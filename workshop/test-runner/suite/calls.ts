@@ -1,7 +1,7 @@
 /** Tracks the current test's calls to the student's code, so that a failure can say which call it was. */
 import { clip } from "../../lib/text/style.ts"
 import type { Shape } from "./shapes.ts"
-import { show } from "./show.ts"
+import { show } from "./values/show.ts"
 
 /**
  * A call to one of the student's functions. It is formatted only after a failure, since a suite makes a million calls.

@@ -6,7 +6,7 @@
 import { stripVTControlCharacters } from "#host/values"
 import { importModule } from "#host/runtime"
 import { TestFailure, locate, toTestFailure } from "./failure.ts"
-import { isMutation } from "./freeze.ts"
+import { isMutation } from "./values/freeze.ts"
 import type { Build, Failure, FailureKind, MixedBuild, RunSettings } from "./protocol.ts"
 import { setSettings, settings } from "./settings.ts"
 import { StoppedLoop } from "../../lib/host/stopped-loop.ts"

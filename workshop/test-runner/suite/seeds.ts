@@ -5,8 +5,8 @@ import { rethrow, toTestFailure, withCallAsScenario } from "./failure.ts"
 import { beginExample, currentRun, exampleToRepeat, setCurrentRun, withExample } from "./runs.ts"
 import { settings } from "./settings.ts"
 import { currentCallTrace, resetCallTrace } from "./call-trace.ts"
-import { keepAlive } from "./watchdog.ts"
-import { show } from "./show.ts"
+import { keepAlive } from "./keep-alive.ts"
+import { show } from "./values/show.ts"
 
 /** Whether to print scenarios in full. True only if the student selected one seed or one test. */
 export const inFull = (): boolean => settings().inFull

@@ -13,7 +13,7 @@ import { currentCallTrace, startCallTrace } from "./call-trace.ts"
 import { currentRun, forgetRuns } from "./runs.ts"
 import { settings } from "./settings.ts"
 import { cancelPendingWaits, neverAborted, turn, withDeadline } from "./waiting.ts"
-import { keepAlive } from "./watchdog.ts"
+import { keepAlive } from "./keep-alive.ts"
 
 export interface Test {
   readonly info: TestInfo

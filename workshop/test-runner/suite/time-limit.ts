@@ -5,7 +5,7 @@ import { explainEndlessCall } from "./endless-call.ts"
 import { TestFailure } from "./failure.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
-import { withCallLimit, usedTime } from "./watchdog.ts"
+import { withCallLimit, usedTime } from "./keep-alive.ts"
 
 /** How often a project has timed out so far: while waiting (`waits`), and while computing (`loops`). */
 interface Timeouts {

@@ -6,7 +6,7 @@ import { types } from "#host/values"
 import { clip } from "../../lib/text/style.ts"
 import type { Failure } from "./protocol.ts"
 import { anything, describeShape, findTypeMismatch, isData, type TypeMismatch, type Shape } from "./shapes.ts"
-import { show } from "./show.ts"
+import { show } from "./values/show.ts"
 
 /** Where a value came from: a call, a promise that a call returned, or an export or property. */
 export type Origin = "result" | "resolved" | "property"

@@ -5,7 +5,7 @@ import { lastAwaited, running, type Call } from "./calls.ts"
 import { TestFailure } from "./failure.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
-import { usedTime } from "./watchdog.ts"
+import { usedTime } from "./keep-alive.ts"
 
 /** Waits for `promise`. On a timeout, the failure message includes `description`. */
 export async function awaiting<T>(description: Call | string, promise: Promise<T>): Promise<T> {

@@ -5,7 +5,7 @@
 import type { Project as Testing } from "../../../../projects/08-testing/contract.ts"
 import { choosesProgram } from "../../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../../raft/scenes/saved-scenes.ts"
-import type { RaftOptions, ChosenRaft } from "../../../raft/choose/choose.ts"
+import type { RaftOptions, ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { runWithin } from "../../../test-runner/suite/time-limit.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */

@@ -2,8 +2,8 @@
 import type { Violation } from "../../../../projects/08-testing/contract.ts"
 import { print } from "../../../lib/text/output.ts"
 import { cyan, dim, icon, wrap, yellow } from "../../../lib/text/style.ts"
-import { isEdgeCaseSeed, edgeCaseSeed } from "../../../raft/loader/edge-case-clusters.ts"
-import type { RaftOptions, ChosenRaft } from "../../../raft/choose/choose.ts"
+import { isEdgeCaseSeed, edgeCaseSeed } from "../../../raft/wrappers/edge-case-clusters.ts"
+import type { RaftOptions, ChosenRaft } from "../../../raft/under-test/choose.ts"
 import type { Program } from "../../../raft/program/index.ts"
 
 const defaultTimeLimitMs = 60_000

@@ -9,8 +9,8 @@ import { print, progressLine } from "../../../lib/text/output.ts"
 import { count, dim, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
 import { scheduleOf } from "../../../raft/simulation/hunt/schedule.ts"
 import { inLabNotation, isDeterministic, saveSchedule } from "../../../raft/scenes/saved-scenes.ts"
-import type { RaftOptions, ChosenRaft } from "../../../raft/choose/choose.ts"
-import { figure3Descriptions } from "../../../raft/loader/safety-properties.ts"
+import type { RaftOptions, ChosenRaft } from "../../../raft/under-test/choose.ts"
+import { figure3Descriptions } from "../../../raft/invariants/safety-properties.ts"
 import { printWarning } from "./effort.ts"
 
 type Subject = Pick<ChosenRaft, "program" | "edgeCase"> & { readonly raft: Raft }

@@ -2,9 +2,9 @@
 import type { Found, Project as Testing, SearchOptions } from "../../../../projects/08-testing/contract.ts"
 import { progressLine } from "../../../lib/text/output.ts"
 import { count } from "../../../lib/text/style.ts"
-import { withClusterForSeed } from "../../../raft/choose/choose.ts"
-import { isEdgeCaseSeed } from "../../../raft/loader/edge-case-clusters.ts"
-import { kindOf } from "../../../raft/choose/findings.ts"
+import { withClusterForSeed } from "../../../raft/under-test/choose.ts"
+import { isEdgeCaseSeed } from "../../../raft/wrappers/edge-case-clusters.ts"
+import { kindOf } from "../../../raft/under-test/findings.ts"
 import type { Effort } from "./effort.ts"
 
 /** About how long one batch of schedules takes. */

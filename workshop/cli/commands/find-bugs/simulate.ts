@@ -4,10 +4,10 @@
  */
 import type { Raft, SearchOptions, Violation } from "../../../../projects/08-testing/contract.ts"
 import { loadHunting, loadSimulation, loadTesting } from "../../../raft/loader/loader.ts"
-import type { TestingWithInvariants } from "../../../raft/loader/with-invariants.ts"
-import { withClusterForSeed, type RaftOptions, type ChosenRaft } from "../../../raft/choose/choose.ts"
+import type { TestingWithInvariants } from "../../../raft/invariants/with-invariants.ts"
+import { withClusterForSeed, type RaftOptions, type ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { referenceSource, type CodeSource } from "../../../test-runner/compile/code-source.ts"
-import { withRaft, type ToolChoice } from "../../../raft/choose/with-raft.ts"
+import { withRaft, type ToolChoice } from "../../../raft/under-test/with-raft.ts"
 import { withRegularSnapshots } from "../../../raft/program/more-actions.ts"
 import {
   formatPlan,

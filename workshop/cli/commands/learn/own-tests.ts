@@ -3,7 +3,7 @@
  * bug.
  */
 import type { Test, RaftUnderTest } from "../../../../projects/08-testing/contract.ts"
-import { chooseTools } from "../../../raft/choose/choose.ts"
+import { chooseTools } from "../../../raft/under-test/choose.ts"
 import { fallbacksFor, loadMutantRaft, loadRaft, loadTesting } from "../../../raft/loader/loader.ts"
 import { findBug } from "../../../raft/loader/changed-rafts.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
@@ -13,7 +13,7 @@ import { UsageError } from "../../../lib/usage-error.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, green, icon, red, wrap, messageOf } from "../../../lib/text/style.ts"
 import { runWithin } from "../../../test-runner/suite/time-limit.ts"
-import { deepFreeze } from "../../../test-runner/suite/freeze.ts"
+import { deepFreeze } from "../../../test-runner/suite/values/freeze.ts"
 
 /** The CPU time limit for each run of a test, in milliseconds. */
 const timeLimit = 5_000

@@ -1,7 +1,7 @@
 /** Gets the lab's page the run that it shows: a replay of its actions on a Raft, or the recorded run of a test. */
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
-import type { RuleChecker } from "../../../raft/loader/rule-checker.ts"
-import { withInvariants, type ReferenceTesting } from "../../../raft/loader/with-invariants.ts"
+import type { RuleChecker } from "../../../raft/invariants/rule-checker.ts"
+import { withInvariants, type ReferenceTesting } from "../../../raft/invariants/with-invariants.ts"
 import { formatActions } from "../../../raft/scenes/notation.ts"
 import { statesFromRecords, type Replay, type ReplayRequest } from "../../../raft/scenes/replay.ts"
 import { SceneReplayer } from "../../../raft/scenes/replayer.ts"

@@ -3,7 +3,7 @@
  * *violation* is the step, often much later and on another server, at which the cluster loses a safety property.
  */
 import type { Violation } from "../../../../projects/08-testing/contract.ts"
-import type { BrokenRule } from "../../../raft/loader/rule-checker.ts"
+import type { BrokenRule } from "../../../raft/invariants/rule-checker.ts"
 import { endangersSafety } from "../../../raft/scenes/check-step.ts"
 import type { ClusterState, StepRecord } from "../../../raft/scenes/replay.ts"
 

@@ -1,6 +1,6 @@
 /** Chooses the functions to show for a step: all that acted or, for a mistake, those that implement the broken rule. */
 import type { Action } from "../../../../projects/08-testing/contract.ts"
-import type { BrokenRule } from "../../../raft/loader/rule-checker.ts"
+import type { BrokenRule } from "../../../raft/invariants/rule-checker.ts"
 import { stepName, tableName, type tables } from "../../../raft/scenes/function-tables.ts"
 import type { LocatedFunctions } from "../../../raft/scenes/locate-functions.ts"
 import type { ClusterState } from "../../../raft/scenes/replay.ts"

@@ -7,8 +7,8 @@ import * as z from "zod"
 import type { Message } from "../../../../projects/03-planning/contract.ts"
 import type { CreateNemesis, NemesisRandom } from "../../../../projects/09-simulation/contract.ts"
 import type { Attack, Seen } from "../../../../projects/09-simulation/given/attack.ts"
-import { deepFreeze } from "../../../test-runner/suite/freeze.ts"
-import { showOnOneLine } from "../../../test-runner/suite/show.ts"
+import { deepFreeze } from "../../../test-runner/suite/values/freeze.ts"
+import { showOnOneLine } from "../../../test-runner/suite/values/show.ts"
 
 /** The nemesis is at fault: it has thrown, has hung, or has tried something that is not allowed. */
 export class NemesisError extends Error {

@@ -3,7 +3,7 @@ import type { SuiteReport } from "../messages.ts"
 import { forwardConsole, loadTask, runTask } from "../worker-tasks.ts"
 import { listenToProbes } from "../../suite/call-trace.ts"
 import { tests } from "../../suite/test.ts"
-import { startHeartbeats } from "../../suite/watchdog.ts"
+import { startHeartbeats } from "../../suite/keep-alive.ts"
 import { writeFile } from "../../../lib/host/browser/files.ts"
 import type { SuiteWorkerRequest } from "./suite-worker.ts"
 

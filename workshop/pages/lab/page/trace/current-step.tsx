@@ -1,6 +1,6 @@
 /** The current step in full: what has happened and why and, if it is wrong, what the rules require instead. */
 import { formatList } from "../../../../lib/text/list.ts"
-import { figure3Descriptions } from "../../../../raft/loader/safety-properties.ts"
+import { figure3Descriptions } from "../../../../raft/invariants/safety-properties.ts"
 import { freshReads } from "../../../../raft/scenes/reads.ts"
 import { deliveredMessage } from "../../../../raft/scenes/replay.ts"
 import { followsFigure2 } from "../../../../raft/scenes/replayer.ts"

@@ -5,7 +5,7 @@
 import { inspect, types } from "#host/values"
 import { firstDifference, withoutExactWrappers } from "./compare.ts"
 import { formatBytes, showOnOneLine } from "./show.ts"
-import { strictFields } from "../../course/contract-fields.ts"
+import { strictFields } from "../../../course/contract-fields.ts"
 
 /**
  * The longest texts that are shown unabridged, in characters. A `whole` value must fit in two lines of a report, and a

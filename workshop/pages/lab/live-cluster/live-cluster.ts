@@ -26,7 +26,7 @@ const page = {
   name: "cluster",
   title: "The live cluster",
   description: "Kill, pause and cut off real servers, and watch what their clients notice.",
-  folder: join(root, "workshop/pages/lab/cluster/page"),
+  folder: join(root, "workshop/pages/lab/live-cluster/page"),
   stylesheet: "cluster.css",
 }
 

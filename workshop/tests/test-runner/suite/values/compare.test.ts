@@ -1,10 +1,10 @@
 /** Tests the assertions `same` and `matches`, and how their messages show a difference. */
 import { describe, expect, test } from "vitest"
-import { matches, same } from "../../../test-runner/suite/assert.ts"
-import { exactly } from "../../../test-runner/suite/compare.ts"
-import { describeDifference } from "../../../test-runner/suite/difference.ts"
-import { TestFailure } from "../../../test-runner/suite/failure.ts"
-import { deepFreeze } from "../../../test-runner/suite/freeze.ts"
+import { matches, same } from "../../../../test-runner/suite/assert.ts"
+import { exactly } from "../../../../test-runner/suite/values/compare.ts"
+import { describeDifference } from "../../../../test-runner/suite/values/difference.ts"
+import { TestFailure } from "../../../../test-runner/suite/failure.ts"
+import { deepFreeze } from "../../../../test-runner/suite/values/freeze.ts"
 
 /** The kind of failure that an assertion reports, or "passes". Any other error is reported as a bug in the suite. */
 function verdict(assert: typeof same, got: unknown, expected: unknown): string {

@@ -3,8 +3,8 @@
  * input, and add source locations to exceptions.
  */
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
-import { deepFreeze, isMutation } from "../../test-runner/suite/freeze.ts"
-import { studentFrameOf } from "./evaluate.ts"
+import { deepFreeze, isMutation } from "../../test-runner/suite/values/freeze.ts"
+import { studentFrameOf } from "../loader/evaluate.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 import { formatLocation } from "../../lib/location.ts"
 

@@ -1,7 +1,7 @@
 /** Formats values for failure messages. */
 import type { InspectOptions } from "node:util"
 import { inspect, types } from "#host/values"
-import { withoutOurFrames } from "../../lib/text/stack.ts"
+import { withoutOurFrames } from "../../../lib/text/stack.ts"
 
 const options = { depth: 8, breakLength: 100, maxArrayLength: 40, maxStringLength: 200, sorted: true }
 const maxCharacters = 1200

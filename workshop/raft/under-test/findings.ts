@@ -1,10 +1,10 @@
 /** Groups violations by kind, so that `search --keep-going` can ignore the kinds that it has already reported. */
 
 import type { Project as Testing, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
-import { figure3Descriptions } from "../loader/safety-properties.ts"
+import { figure3Descriptions } from "../invariants/safety-properties.ts"
 import { failureInvariants } from "../program/invariants.ts"
-import type { TestingWithInvariants } from "../loader/with-invariants.ts"
-import { locationIn } from "../loader/wrap-raft.ts"
+import type { TestingWithInvariants } from "../invariants/with-invariants.ts"
+import { locationIn } from "../wrappers/wrap-raft.ts"
 
 /** Project 8's name for an exception in `step`. */
 const stepThrows = "step throws"
