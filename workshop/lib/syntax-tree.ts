@@ -21,7 +21,15 @@ export function childrenOf(node: AnyNode): readonly AnyNode[] {
 
 /** All nodes below a node, each before its children. */
 export function descendantsOf(node: AnyNode): readonly AnyNode[] {
-  return childrenOf(node).flatMap((child) => [child, ...descendantsOf(child)])
+  const descendants: AnyNode[] = []
+
+  const visit = (child: AnyNode): void => {
+    descendants.push(child)
+    childrenOf(child).forEach(visit)
+  }
+
+  childrenOf(node).forEach(visit)
+  return descendants
 }
 
 export const isFunction = (node: AnyNode) =>

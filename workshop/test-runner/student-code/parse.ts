@@ -11,6 +11,9 @@ export interface ParsedFile {
 
 const parser = Parser.extend(tsPlugin())
 
+/** Enough for a project and its skeleton. Without a limit, `--watch` would keep a tree for every saved version. */
+const maxCachedFiles = 50
+
 /** @returns `undefined` if the text does not parse. The bundler reports the syntax error */
 export const parseTypeScript = memoize((text: string): ParsedFile | undefined => {
   const comments: Comment[] = []
@@ -26,7 +29,7 @@ export const parseTypeScript = memoize((text: string): ParsedFile | undefined =>
   } catch {
     return undefined
   }
-})
+}, maxCachedFiles)
 
 /** The line in which a node begins, counted from 1. */
 export const lineOf = ({ loc }: AnyNode | Comment): number => loc?.start.line ?? 1
