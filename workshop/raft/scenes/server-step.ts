@@ -94,11 +94,15 @@ function roleChangeIn({ before, after, event, sent }: StepObservation): RoleChan
   return roleChangeBetween(before, after)
 }
 
+/** A Raft in another language may return an entry with its fields in another order. */
+const isSameEntry = (a: Entry | undefined, b: Entry | undefined): boolean =>
+  a?.term === b?.term && isSame(a?.command, b?.command)
+
 function firstChangedIndex({ log: old }: RaftNode, { log }: RaftNode): Index {
   if (log === old) return lastIndex(log) + 1
 
   let index = Math.max(old.base.index, log.base.index) + 1
-  while (index <= lastIndex(old) && isSame(entryAt(old, index), entryAt(log, index))) index++
+  while (index <= lastIndex(old) && isSameEntry(entryAt(old, index), entryAt(log, index))) index++
   return index
 }
 
