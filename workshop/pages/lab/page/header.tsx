@@ -149,7 +149,7 @@ function RaftPicker({ session }: HeaderProps) {
 
 function More({ session }: HeaderProps) {
   const { isNetworkBad, isPredicting, scene } = session.state
-  const run = (work: (session: LabSession) => Promise<void> | void) => async () => {
+  const run = async (work: (session: LabSession) => Promise<void> | void): Promise<void> => {
     closePanel()
     try {
       await work(session)
@@ -166,13 +166,13 @@ function More({ session }: HeaderProps) {
       <Switch name="Ask me first" isOn={isPredicting} onChange={(isOn) => session.set({ isPredicting: isOn })}>
         Predict each reply before you see it.
       </Switch>
-      <button class="item" onClick={run(share)}>
+      <button class="item" onClick={() => void run(share)}>
         Share a link <small>It contains the whole run.</small>
       </button>
-      <button class="item" onClick={run(writeNote)}>
+      <button class="item" onClick={() => void run(writeNote)}>
         Write a note <small>Those who open your link see it at this step.</small>
       </button>
-      <button class="item" onClick={run(saveToFile)}>
+      <button class="item" onClick={() => void run(saveToFile)}>
         Save to a file
       </button>
       <label class="item button">
@@ -181,7 +181,7 @@ function More({ session }: HeaderProps) {
           type="file"
           accept=".json"
           class="visually-hidden"
-          onChange={({ currentTarget }) => void run(() => openFile(session, currentTarget.files?.[0]))()}
+          onChange={({ currentTarget }) => void run(() => openFile(session, currentTarget.files?.[0]))}
         />
       </label>
       <p class="soft keys">
