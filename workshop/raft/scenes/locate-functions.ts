@@ -3,7 +3,8 @@ import { logStage, replicationStage, electionStage, raftStages, fullStage, type 
 import type { Location } from "../../lib/location.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import { StudentCode } from "../../test-runner/student-code/student-code.ts"
-import { stepName, tableName, tables } from "./function-tables.ts"
+import { stepName, tableName } from "./function-tables.ts"
+import { tableKinds } from "../../test-runner/student-code/features.ts"
 
 export interface LocatedFunction extends Location {
   readonly project: number
@@ -36,7 +37,7 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
 
       for (const name of new Set([...parts, ...helpers.keys()])) add(name, locate(name, stage, code))
       add(stepName(stage.n), code.findTopLevel("step"))
-      for (const table of tables) add(tableName(table, stage.n), code.findTable(table))
+      for (const table of tableKinds) add(tableName(table, stage.n), code.findTable(table))
     }
     return located
   }

@@ -12,6 +12,7 @@ import { routeFile } from "../../course/routes.ts"
 import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
 import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
+import { commandFilesIn } from "../command-files.ts"
 
 /**
  * Which parts a kit has in sealed form. A sealed file is minified and compressed, so that the workshop can run it, but
@@ -128,13 +129,9 @@ function withoutDeadLinks(path: string, text: string, files: Files): string {
 /** The folders of `workshop/` that students get. A new folder stays out of kits until it is listed here. */
 const studentFolders = ["bin", "cli", "pages", "raft", "test-runner", "course", "lib", "languages"]
 
-/** A kit has neither the editor nor Vitest, so it does not get the folders that adapt our code to them. */
-const adapterFolder = /\/(browser|vitest)\//
-
 /** The files of the `workshop` CLI that a kit has. */
 export function commandFiles(): Files {
-  const paths = studentFolders.flatMap((name) => filesIn(`workshop/${name}`))
-  const files: Files = new Map(paths.filter((path) => !adapterFolder.test(path)).map((path) => [path, read(path)]))
+  const files: Files = new Map(commandFilesIn(studentFolders).map((path) => [path, read(path)]))
 
   const entryPoint = "workshop/bin/main-in-kit.ts"
   files.delete(entryPoint)

@@ -3,9 +3,9 @@
  */
 import type { AnyNode, Program, Property } from "acorn"
 import { descendantsOf, nameOf } from "../../lib/syntax-tree.ts"
-import { lineOf, topLevelStatements, withoutTypes } from "./parse.ts"
+import { lineOf, topLevelNodes, withoutTypes } from "./parse.ts"
 
-const tableKinds = ["guards", "handlers", "triggers"] as const
+export const tableKinds = ["guards", "handlers", "triggers"] as const
 
 export type TableKind = (typeof tableKinds)[number]
 
@@ -58,8 +58,6 @@ function valueOf(property: Property, program: Program): AnyNode {
   const value = withoutTypes(property.value)
   if (value.type !== "Identifier") return value
 
-  const variables = topLevelStatements(program).flatMap((node) =>
-    node.type === "VariableDeclaration" ? node.declarations : [],
-  )
+  const variables = topLevelNodes(program).filter((node) => node.type === "VariableDeclarator")
   return withoutTypes(variables.find(({ id }) => nameOf(id) === value.name)?.init ?? value)
 }

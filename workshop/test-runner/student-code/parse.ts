@@ -48,3 +48,10 @@ export function withoutTypes(node: AnyNode): AnyNode {
 export function topLevelStatements({ body }: Program): readonly AnyNode[] {
   return body.map((statement) => ("declaration" in statement ? (statement.declaration ?? statement) : statement))
 }
+
+/** The same, but with a node for each variable, since one statement can declare several. */
+export function topLevelNodes(program: Program): readonly AnyNode[] {
+  return topLevelStatements(program).flatMap<AnyNode>((node) =>
+    node.type === "VariableDeclaration" ? node.declarations : node,
+  )
+}

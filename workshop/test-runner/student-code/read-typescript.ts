@@ -5,7 +5,7 @@ import type { AnyNode, Program } from "acorn"
 import { descendantsOf, isFunction, nameOf } from "../../lib/syntax-tree.ts"
 import { tablesIn, type Table } from "./features.ts"
 import { declarationAt } from "./named-functions.ts"
-import { lastLineOf, lineOf, parseTypeScript, topLevelStatements } from "./parse.ts"
+import { lastLineOf, lineOf, parseTypeScript, topLevelStatements, topLevelNodes } from "./parse.ts"
 import { emptyFile, type Declaration, type Note, type SourceFile, type StateVariable } from "./source-file.ts"
 
 /** Nothing is known about a file that does not parse. */
@@ -40,22 +40,13 @@ function declarationsIn(file: string, program: Program, tables: readonly Table[]
     for (const { part, property } of entries) listed.set(property, { table: kind, part })
   }
 
-  const topLevel = topLevelStatements(program).flatMap<AnyNode>((node) =>
-    node.type === "VariableDeclaration" ? node.declarations : node,
-  )
   const declarations: Declaration[] = []
-
-  for (const top of topLevel) {
+  for (const top of topLevelNodes(program)) {
     const owner = nameOf(declarationAt(top)?.name ?? top)
-    const nodes = [top, ...descendantsOf(top)]
-    // In `const { size } = queue`, the syntax tree calls `size` a property, although no object gets such a member.
-    const destructured = new Set<AnyNode>(
-      nodes.flatMap((node) => (node.type === "ObjectPattern" ? node.properties : [])),
-    )
 
-    for (const node of nodes) {
+    for (const node of withoutDestructuring([top, ...descendantsOf(top)])) {
       const { name, definition } = declarationAt(node) ?? {}
-      if (!name || destructured.has(node)) continue
+      if (!name) continue
 
       const innerScope = "key" in node ? "member" : "local"
       declarations.push({
@@ -73,6 +64,13 @@ function declarationsIn(file: string, program: Program, tables: readonly Table[]
   }
 
   return declarations
+}
+
+/** In `const { size } = queue`, the syntax tree calls `size` a property, although no object gets such a member. */
+function withoutDestructuring(nodes: readonly AnyNode[]): readonly AnyNode[] {
+  const patterns = nodes.filter((node) => node.type === "ObjectPattern")
+  const destructured = new Set<AnyNode>(patterns.flatMap(({ properties }) => properties))
+  return nodes.filter((node) => !destructured.has(node))
 }
 
 function stubAt(node: AnyNode): readonly Note[] {

@@ -1,11 +1,12 @@
 /** Chooses the functions to show for a step: all that acted or, for a mistake, those that implement the broken rule. */
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import type { BrokenRule } from "../../../raft/invariants/rule-checker.ts"
-import { stepName, tableName, type tables } from "../../../raft/scenes/function-tables.ts"
+import { stepName, tableName } from "../../../raft/scenes/function-tables.ts"
 import type { LocatedFunctions } from "../../../raft/scenes/locate-functions.ts"
 import type { ClusterState } from "../../../raft/scenes/replay.ts"
 import { serverStepAt } from "../trace/step.ts"
 import type { ServerStep } from "../../../raft/scenes/server-step.ts"
+import type { TableKind } from "../../../test-runner/student-code/features.ts"
 
 /** The projects of the reference solution's features. A student's are found in their files. */
 const projectsOfFeatures: Readonly<Record<string, number>> = { replication: 5, commitment: 6, election: 7 }
@@ -77,7 +78,7 @@ function projectOf(part: string, located: LocatedFunctions): number | undefined 
 }
 
 /** Names a table in which some function has wrongly done nothing, or else `step`, if the student has no such table. */
-function wholeTable(table: (typeof tables)[number], project: number, located: LocatedFunctions): string {
+function wholeTable(table: TableKind, project: number, located: LocatedFunctions): string {
   const name = tableName(table, project)
   const hasNoSuchTable = stepName(project) in located && !(name in located)
   return hasNoSuchTable ? stepName(project) : name

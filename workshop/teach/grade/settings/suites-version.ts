@@ -9,32 +9,21 @@ import { stages } from "../../../course/stages.ts"
 import { filesIn, hashFiles, readFiles } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { root } from "../../../lib/root.ts"
+import { commandFilesIn } from "../../command-files.ts"
 
-/** The suites, the reference solutions, and the parts of the workshop that run them. */
-const folders = [
-  "tests",
-  "solutions",
-  "workshop/teach/grade/run",
-  "workshop/course",
-  "workshop/languages",
-  "workshop/lib",
-  "workshop/raft",
-  "workshop/test-runner",
-]
+/** The parts of the workshop that run the suites. */
+const runnerFolders = ["teach/grade/run", "course", "languages", "lib", "raft", "test-runner"]
 
 /** Pages are left out, and so is what an editor or a file manager leaves behind. */
 const isCode = (path: string): boolean => /\/[^./][^/]*\.(tsx?|js|json|py|go|diff)$/.test(path)
-
-/** The code that adapts the test runner to a browser or to Vitest has no part in grading. */
-const isUsedInGrading = (path: string): boolean => !/^workshop\/.*\/(browser|vitest)\//.test(path)
 
 const digestLength = 12
 
 /** The files that the version depends on. The instructor's own work in `projects/` is not among them. */
 export function filesOfSuites(): readonly string[] {
   const provided = filesIn("projects").filter((path) => !isWrittenByStudents(path))
-  const all = [...folders.flatMap((folder) => filesIn(folder)), ...provided]
-  return ["package-lock.json", ...all.filter(isCode).filter(isUsedInGrading)]
+  const all = [...filesIn("tests"), ...filesIn("solutions"), ...commandFilesIn(runnerFolders), ...provided]
+  return ["package-lock.json", ...all.filter(isCode)]
 }
 
 /** The version of the suites in this clone. */
