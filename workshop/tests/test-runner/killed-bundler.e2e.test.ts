@@ -1,10 +1,11 @@
 /** A system that is short of memory may kill the bundler. In grading, the code must not get the blame. */
 import { readFileSync } from "node:fs"
-import type { Plugin } from "esbuild"
-import { expect, test } from "vitest"
+import { type Plugin, transform } from "esbuild"
+import { expect, test, vi } from "vitest"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { compile } from "../../test-runner/compile/compile.ts"
 import { parseOutline } from "../../test-runner/compile/outline.ts"
+import { retryIfKilled } from "../../test-runner/compile/node/bundler-process.ts"
 
 const isLinux = process.platform === "linux"
 
@@ -34,4 +35,18 @@ test.runIf(isLinux)("files are not taken for unparsable because the bundler has 
 
   const outlines = await Promise.all(["export const a = 1", "export const b = 2"].map(parseOutline))
   expect(outlines.map((outline) => [...(outline?.exports.keys() ?? [])])).toEqual([["a"], ["b"]])
+})
+
+test.runIf(isLinux)("a request that begins while the bundler is being replaced waits for the new one", async () => {
+  const request = () => transform("1")
+  await request()
+  killBundler()
+
+  const failing = request()
+  const first = retryIfKilled(vi.fn(request).mockReturnValueOnce(failing))
+  await failing.catch(() => undefined) // `first` has now begun to replace the bundler
+
+  const second = vi.fn(request)
+  await Promise.all([first, retryIfKilled(second)])
+  expect(second).toHaveBeenCalledOnce()
 })

@@ -35,7 +35,10 @@ export async function limitBundler(): Promise<() => void> {
  * killed it, such as a system that is short of memory. The code must not get the blame for that.
  */
 export async function retryIfKilled<T>(request: () => Promise<T>): Promise<T> {
+  // A request that went to a bundler that is being replaced would fail, and then stop the new one as well. esbuild
+  // never answers the requests that are pending at a stop.
   const stopBefore = lastStop
+  await stopBefore
 
   try {
     return await request()
