@@ -1,7 +1,7 @@
 /** Tests that show a lost update, and that `INCR` prevents it. */
 import { test, group, matches } from "#suite"
-import { bulk } from "./project.ts"
-import { connect, startServer } from "./wire.ts"
+import { bulk } from "./support/project.ts"
+import { connect, startServer } from "./support/wire.ts"
 
 group("1c", "Lost updates", () => {
   test("1c.1", [10], "when two clients increment a counter with GET and SET, an update is lost", async ({ after }) => {

@@ -1,6 +1,6 @@
 /** Tests of `AsyncQueue`, a queue whose `shift` waits until there is an item. */
 import { awaiting, test, group, holds, refuses, rejects, same, show, turn } from "#suite"
-import { project } from "./project.ts"
+import { project } from "./support/project.ts"
 
 /** Whether the promise has resolved by the time all pending callbacks have run. A rejection fails the test. */
 const isSettled = (promise: Promise<unknown>): Promise<boolean> =>

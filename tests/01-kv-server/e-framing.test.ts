@@ -4,8 +4,19 @@
 import fc from "fast-check"
 import { test, forAll, group, holds, matches, refuses, same, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
-import { mixedTexts } from "./mixed-sizes.ts"
-import { array, bulk, bytes, decode, integer, latin1, nothing, project, simple, formatChunk } from "./project.ts"
+import { mixedTexts } from "../support/mixed-sizes.ts"
+import {
+  array,
+  bulk,
+  bytes,
+  decode,
+  integer,
+  latin1,
+  nothing,
+  project,
+  simple,
+  formatChunk,
+} from "./support/project.ts"
 
 const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
   [simple("OK"), "+OK\r\n"],

@@ -1,10 +1,10 @@
 /** Tests of the key-value client, mostly against a fake server (see `wire.ts`). */
 import type { Socket } from "node:net"
 import { awaiting, test, group, matches, rejects, same, turns, until } from "#suite"
-import { mixedTexts } from "./mixed-sizes.ts"
-import { bulk, integer, nothing, project, simple } from "./project.ts"
-import { listen, secondHost, type Listener } from "./sockets.ts"
-import { connect, fakeServer, request, startServer } from "./wire.ts"
+import { mixedTexts } from "../support/mixed-sizes.ts"
+import { bulk, integer, nothing, project, simple } from "./support/project.ts"
+import { listen, secondHost, type Listener } from "../support/sockets/sockets.ts"
+import { connect, fakeServer, request, startServer } from "./support/wire.ts"
 
 const ok = simple("OK")
 

@@ -5,7 +5,7 @@
  * made of these numbers.
  */
 import { test, fail, group, holds, matches, same } from "#suite"
-import { countStates, modelLights, expectLights, stateLimit, visitAllStates } from "./model.ts"
+import { countStates, modelLights, expectLights, stateLimit, visitAllStates } from "./support/model.ts"
 import {
   requireShownMatches,
   allEvents,
@@ -22,7 +22,7 @@ import {
   ticks,
   formatEvents,
   formatLights,
-} from "./project.ts"
+} from "./support/project.ts"
 
 const stepState = (state: unknown, event: (typeof allEvents)[number]) => project.step(state, event).state
 

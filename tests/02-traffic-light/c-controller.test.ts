@@ -6,8 +6,8 @@ import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
 import { awaiting, test, group, holds, rejects, same, turns, until, type After } from "#suite"
 import type { Controller } from "../../projects/02-traffic-light/contract.ts"
-import { FakeClock } from "./fake-clock.ts"
-import { project } from "./project.ts"
+import { FakeClock } from "../support/fake-clock.ts"
+import { project } from "./support/project.ts"
 
 /** A fake of the lights' hardware, which records the datagrams it receives. */
 class Hardware {

@@ -2,9 +2,9 @@
 import fc from "fast-check"
 import { test, cpuTime, fail, forAll, group, holds, matches, same, settings } from "#suite"
 import type { Exploration, Progress } from "../../projects/02-traffic-light/contract.ts"
-import { brokenLight, counter, distances, graph, jugs, locks } from "./machines.ts"
-import { countStates } from "./model.ts"
-import { allEvents, project, sameData } from "./project.ts"
+import { brokenLight, counter, distances, graph, jugs, locks } from "./support/machines.ts"
+import { countStates } from "./support/model.ts"
+import { allEvents, project, sameData } from "./support/project.ts"
 
 /** The state after `events`, computed without `explore`. */
 function stateAfter<S, E>(machine: Exploration<S, E>, events: readonly E[]): S {

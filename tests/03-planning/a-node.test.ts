@@ -2,8 +2,8 @@
 import fc from "fast-check"
 import { test, forAll, group, holds, matches, same, show } from "#suite"
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { servers } from "../raft/build.ts"
-import { noPoints, newNode, project, refuses } from "./project.ts"
+import { servers } from "../support/raft/build.ts"
+import { noPoints, newNode, project, refuses } from "./support/project.ts"
 
 /** A node with the given voter lists. */
 function withVoters(voters: readonly ServerId[], oldVoters: readonly ServerId[], id = "n1"): RaftNode {

@@ -13,8 +13,8 @@ import type {
   CallNode,
   Exercise,
 } from "../../projects/03-planning/given/roll-call.ts"
-import { server as newServer, servers } from "../raft/build.ts"
-import { feature, id, natural } from "../raft/shapes.ts"
+import { server as newServer, servers } from "../support/raft/build.ts"
+import { feature, id, natural } from "../support/shapes.ts"
 
 const exercise = subject<Exercise>({ rollCall: feature })
 

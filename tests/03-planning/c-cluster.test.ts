@@ -1,6 +1,6 @@
 /** Tests of `parseCluster`, which validates the file that lists a cluster's servers and their addresses. */
 import { test, group, holds, matches, same, show } from "#suite"
-import { project, refuses } from "./project.ts"
+import { project, refuses } from "./support/project.ts"
 
 /** A server as it appears in a cluster file: n1 has ports 7001 and 8001, and so on. */
 const server = (n: number, more: object = {}): object => ({

@@ -14,7 +14,7 @@ import {
   vote,
   voteRequest,
   wireOf,
-} from "./project.ts"
+} from "./support/project.ts"
 
 const natural = fc.oneof(fc.nat(5), fc.maxSafeNat(), fc.constant(Number.MAX_SAFE_INTEGER))
 

@@ -16,9 +16,9 @@ import {
   type After,
 } from "#suite"
 import type { Cluster, NetOptions } from "../../projects/03-planning/contract.ts"
-import { listen } from "../01-kv-server/sockets.ts"
-import { mixedSizes } from "../01-kv-server/mixed-sizes.ts"
-import { project } from "./project.ts"
+import { listen } from "../support/sockets/sockets.ts"
+import { mixedSizes } from "../support/mixed-sizes.ts"
+import { project } from "./support/project.ts"
 import {
   waitForMessages,
   clusterOf,
@@ -34,7 +34,7 @@ import {
   peerStatus,
   type TextMessage,
   type Node,
-} from "./wire.ts"
+} from "./support/wire.ts"
 
 /** Fails unless `node` still accepts messages on a new connection. */
 async function requireServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {

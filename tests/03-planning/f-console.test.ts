@@ -8,8 +8,8 @@ import type {
   Ping,
   Packet,
 } from "../../projects/03-planning/contract.ts"
-import { project } from "./project.ts"
-import { clusterOf } from "./wire.ts"
+import { project } from "./support/project.ts"
+import { clusterOf } from "./support/wire.ts"
 
 const peer = (id: string, more: Partial<PeerStatus> = {}): PeerStatus => ({
   id,

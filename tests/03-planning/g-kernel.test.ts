@@ -1,7 +1,7 @@
 /** Tests of the kernel, `compose`, which combines features (guards, handlers and triggers) into one `step` function. */
 import { test, group, holds, matches, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
-import { newNode, project, refuses } from "./project.ts"
+import { newNode, project, refuses } from "./support/project.ts"
 
 // The kernel is provided, and later projects rely on its behaviour. The features here operate on a node from the
 // project under test and handle two events: `go` and `stay`.

@@ -1,7 +1,7 @@
 // Tests of how a server becomes the leader, accepts commands, and sends entries.
-// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
 import { group } from "#suite"
-import { rows } from "./project.ts"
+import { rows } from "./support/project.ts"
 
 group("5a", "An appointed leader", () => {
   rows(`

@@ -1,9 +1,9 @@
 // Tests of how a leader updates nextIndex and matchIndex when a follower replies.
-// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
 import { test, group, holds, same } from "#suite"
-import { successReply, leader, logOf, refusalReply, sentOfType, servers } from "../raft/build.ts"
-import { formatStep } from "../raft/format.ts"
-import { project, rows } from "./project.ts"
+import { successReply, leader, logOf, refusalReply, sentOfType, servers } from "../support/raft/build.ts"
+import { formatStep } from "../support/raft/format.ts"
+import { project, rows } from "./support/project.ts"
 
 group("5d", "What a leader learns from replies", () => {
   rows(`

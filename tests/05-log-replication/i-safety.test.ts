@@ -1,10 +1,10 @@
 // Each safety test looks for one kind of safety violation in every step of many runs.
-// `tests/raft/safety/safety-test.ts` explains how.
+// `tests/support/safety/safety-test.ts` explains how.
 import { group } from "#suite"
-import { sentOfType } from "../raft/build.ts"
-import { lastIndex } from "../raft/reference.ts"
-import { changedInPlace } from "../raft/safety/mutated-arguments.ts"
-import { anyOf, defineSafetyTests, type ViolationFinder, type MinimumProgress } from "../raft/safety/safety-test.ts"
+import { sentOfType } from "../support/raft/build.ts"
+import { lastIndex } from "../support/reference.ts"
+import { changedInPlace } from "../support/safety/mutated-arguments.ts"
+import { anyOf, defineSafetyTests, type ViolationFinder, type MinimumProgress } from "../support/safety/safety-test.ts"
 import {
   anyStep,
   forgottenTermOrVote,
@@ -15,11 +15,11 @@ import {
   wrongLog,
   unconfirmedMatchIndex,
   wrongMessage,
-} from "../raft/safety/steps.ts"
-import type { WatchedStep } from "../raft/safety/watched-server.ts"
-import { oneServerRun } from "../raft/safety/one-server.ts"
-import { scriptedRuns } from "../raft/safety/scripted-runs.ts"
-import { wholeClusterRun } from "../raft/safety/whole-cluster.ts"
+} from "../support/safety/steps.ts"
+import type { WatchedStep } from "../support/safety/watched-server.ts"
+import { oneServerRun } from "../support/safety/one-server.ts"
+import { scriptedRuns } from "../support/safety/scripted-runs.ts"
+import { wholeClusterRun } from "../support/safety/whole-cluster.ts"
 
 /** Whether the step is a call of the project's `lead`, with which the suite appoints a leader. */
 const isLead = ({ event }: WatchedStep): boolean => event.type === "lead"

@@ -1,7 +1,7 @@
 // Tests of how a server handles other terms, how it loses an election, and when it resets its election timer.
-// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
 import { group } from "#suite"
-import { rows } from "./project.ts"
+import { rows } from "./support/project.ts"
 
 /** Joins servers or events with `or`, so that a row is checked with each of them. */
 const anyOf = (...texts: readonly string[]): string => texts.join(" or ")

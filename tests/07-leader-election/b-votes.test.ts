@@ -1,10 +1,10 @@
 // Tests of starting an election, counting the votes, and voting.
-// These tests are tables. Their notation is explained in `tests/raft/rows.ts`.
+// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
 import { test, forAll, group } from "#suite"
 import fc from "fast-check"
-import { requestVote, server } from "../raft/build.ts"
-import { logsOfOneCluster } from "../raft/two-logs.ts"
-import { project, row, rows } from "./project.ts"
+import { requestVote, server } from "../support/raft/build.ts"
+import { logsOfOneCluster } from "../support/raft/two-logs.ts"
+import { project, row, rows } from "./support/project.ts"
 
 group("7b", "Starting an election", () => {
   rows(`

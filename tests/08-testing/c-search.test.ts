@@ -2,14 +2,14 @@
 import { test, group, holds, matches, refuses, same } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Found, Transition, SearchOptions, SearchProgress } from "../../projects/08-testing/contract.ts"
-import { figure3, lastIndex } from "../raft/reference.ts"
-import { withStepCallback } from "../raft/toy-protocol.ts"
+import { figure3, lastIndex } from "../support/reference.ts"
+import { withStepCallback } from "../support/protocols/toy-protocol.ts"
 import { reloadProject } from "../../workshop/test-runner/suite/load-project.ts"
-import { happens, noServer, observer, sometimesNames, stateProperty } from "./toy-properties.ts"
-import { project } from "./project.ts"
-import { referenceRaft } from "./rafts.ts"
-import { failingRestart, timeoutCounters } from "./toy-protocols.ts"
-import { expectFinds, formatOptions, quickBugs, requireReplayable } from "./searches.ts"
+import { happens, noServer, observer, sometimesNames, stateProperty } from "../support/protocols/toy-properties.ts"
+import { project } from "./support/project.ts"
+import { referenceRaft } from "../support/protocols/rafts.ts"
+import { failingRestart, timeoutCounters } from "./support/toy-protocols.ts"
+import { expectFinds, formatOptions, quickBugs, requireReplayable } from "./support/searches.ts"
 
 group("8c", "The fuzzer", { timeFactor: 6 }, () => {
   test("8c.1", [20], "the same options give the same result", async () => {

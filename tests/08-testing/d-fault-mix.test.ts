@@ -1,15 +1,15 @@
 /** Tests that the student's fuzzer makes schedules that are varied enough to find planted bugs. */
 import { test, group, matches, same, remark } from "#suite"
 import type { Action } from "../../projects/08-testing/contract.ts"
-import { servers } from "../raft/build.ts"
-import { figure3, lastIndex, replay } from "../raft/reference.ts"
-import { withStepCallback } from "../raft/toy-protocol.ts"
-import { noServer, sometimesNames, stateProperty } from "./toy-properties.ts"
-import { affectedServer, project } from "./project.ts"
-import { referenceRaft } from "./rafts.ts"
-import { watchedFigure8 } from "./figure-8.ts"
+import { servers } from "../support/raft/build.ts"
+import { figure3, lastIndex, replay } from "../support/reference.ts"
+import { withStepCallback } from "../support/protocols/toy-protocol.ts"
+import { noServer, sometimesNames, stateProperty } from "../support/protocols/toy-properties.ts"
+import { affectedServer, project } from "./support/project.ts"
+import { referenceRaft } from "../support/protocols/rafts.ts"
+import { watchedFigure8 } from "./support/figure-8.ts"
 import { count } from "../../workshop/lib/text/style.ts"
-import { expectFinds, planted, requireReplayable } from "./searches.ts"
+import { expectFinds, planted, requireReplayable } from "./support/searches.ts"
 
 // A subset of the planted bugs, for a test that would otherwise be slow.
 const rareBugIds = ["log-truncate-always", "candidate-same-term", "count-old-votes"]

@@ -12,7 +12,7 @@ import {
   inCatalogue,
   type FailedTest,
   type MutantRaft,
-} from "./scores.ts"
+} from "./support/scores.ts"
 
 /** Checks that none of the student's tests throws on a correct Raft. */
 function requireNoFailure(failure: FailedTest | null, description: string): void {

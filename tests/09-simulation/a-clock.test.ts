@@ -2,9 +2,9 @@
 // The shorthand for callbacks and their times is explained in `recording-clock.ts`.
 import fc from "fast-check"
 import { test, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
-import { createClock } from "../raft/reference.ts"
-import { project } from "./project.ts"
-import { RecordingClock } from "./recording-clock.ts"
+import { createClock } from "../support/reference.ts"
+import { project } from "./support/project.ts"
+import { RecordingClock } from "./support/recording-clock.ts"
 
 /** The numbers from 0 to n - 1, always shuffled the same way. */
 function shuffled(n: number): readonly number[] {

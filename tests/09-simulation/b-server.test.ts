@@ -3,13 +3,13 @@
 import { test, group, holds, matches, same, show } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { server } from "../raft/build.ts"
-import { withStepCallback } from "../raft/toy-protocol.ts"
-import { expectRun } from "./expect-run.ts"
-import { protocols } from "./protocols.ts"
-import { constant, between, every, neverMs, run, stepTimes } from "./runs.ts"
-import { requireVaried } from "./statistical-assertions.ts"
-import { testTwice } from "./test-twice.ts"
+import { server } from "../support/raft/build.ts"
+import { withStepCallback } from "../support/protocols/toy-protocol.ts"
+import { expectRun } from "./support/expect-run.ts"
+import { protocols } from "./support/protocols.ts"
+import { constant, between, every, neverMs, run, stepTimes } from "./support/runs.ts"
+import { requireVaried } from "./support/statistical-assertions.ts"
+import { testTwice } from "./support/test-twice.ts"
 import {
   counter,
   numberedMessage,
@@ -17,7 +17,7 @@ import {
   stepsOf,
   toyProtocol,
   type RecordedStep,
-} from "./toy-protocols.ts"
+} from "./support/toy-protocols.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 

@@ -2,13 +2,13 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, matches, same } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { server } from "../raft/build.ts"
-import { expectRun, oneClient } from "./expect-run.ts"
-import { expectReply, kinds } from "./overlaps.ts"
-import { protocols } from "./protocols.ts"
-import { constant, every, run, crash } from "./runs.ts"
-import { testTwice } from "./test-twice.ts"
-import { withStepsRecorded, stepsOf, toyProtocol, instantApplier, type RecordedStep } from "./toy-protocols.ts"
+import { server } from "../support/raft/build.ts"
+import { expectRun, oneClient } from "./support/expect-run.ts"
+import { expectReply, kinds } from "./support/overlaps.ts"
+import { protocols } from "./support/protocols.ts"
+import { constant, every, run, crash } from "./support/runs.ts"
+import { testTwice } from "./support/test-twice.ts"
+import { withStepsRecorded, stepsOf, toyProtocol, instantApplier, type RecordedStep } from "./support/toy-protocols.ts"
 
 group("9c", "Crash a server", () => {
   testTwice(

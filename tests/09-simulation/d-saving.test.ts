@@ -3,14 +3,14 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, same } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import { observer } from "../08-testing/toy-properties.ts"
-import { logOf } from "../raft/build.ts"
-import { expectRun } from "./expect-run.ts"
-import { compareAlone, compareWithModel, kinds } from "./overlaps.ts"
-import { protocols } from "./protocols.ts"
-import { constant, between, every, run, stepTimes, crash } from "./runs.ts"
-import { requireVaried } from "./statistical-assertions.ts"
-import { testTwice } from "./test-twice.ts"
+import { observer } from "../support/protocols/toy-properties.ts"
+import { logOf } from "../support/raft/build.ts"
+import { expectRun } from "./support/expect-run.ts"
+import { compareAlone, compareWithModel, kinds } from "./support/overlaps.ts"
+import { protocols } from "./support/protocols.ts"
+import { constant, between, every, run, stepTimes, crash } from "./support/runs.ts"
+import { requireVaried } from "./support/statistical-assertions.ts"
+import { testTwice } from "./support/test-twice.ts"
 import {
   messagesIn,
   numberedMessage,
@@ -19,7 +19,7 @@ import {
   stepsOf,
   toyProtocol,
   type RecordedStep,
-} from "./toy-protocols.ts"
+} from "./support/toy-protocols.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 const messageEvent = "RequestVoteResponse"

@@ -3,9 +3,9 @@ import { test, fail, forSeeds, group, holds, same, show } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import type { FaultPlan, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"
 import { checkLinearizable } from "../../workshop/raft/linearizability/index.ts"
-import { referenceRaft as raft, mutantsWithBugs, mutantsWithVariants } from "../08-testing/rafts.ts"
-import { project } from "./project.ts"
-import { between, linesOf, run } from "./runs.ts"
+import { referenceRaft as raft, mutantsWithBugs, mutantsWithVariants } from "../support/protocols/rafts.ts"
+import { project } from "./support/project.ts"
+import { between, linesOf, run } from "./support/runs.ts"
 
 const variants = await mutantsWithVariants(["at-the-heartbeat", "no-op"])
 const bugs = await mutantsWithBugs([

@@ -14,7 +14,7 @@ import {
   type TicketResult,
 } from "../../workshop/raft/simulation/hunt/judge-ticket.ts"
 import { loadTicket } from "../../workshop/raft/simulation/hunt/load-ticket.ts"
-import { project } from "./project.ts"
+import { project } from "./support/project.ts"
 
 const tickets = await Promise.all(ticketNames.map(loadTicket))
 

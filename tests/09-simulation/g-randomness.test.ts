@@ -11,9 +11,9 @@ import {
   generate,
   requireUniform,
   refusesNaming,
-} from "./statistical-assertions.ts"
-import { project } from "./project.ts"
-import { constant, between, quantiles } from "./runs.ts"
+} from "./support/statistical-assertions.ts"
+import { project } from "./support/project.ts"
+import { constant, between, quantiles } from "./support/runs.ts"
 
 const drawNumbers = (random: Random, n = 4): readonly number[] => generate(n, () => random.next())
 

@@ -11,10 +11,10 @@ import {
   requireFrequencies,
   requireUniform,
   refusesNaming,
-} from "./statistical-assertions.ts"
-import { project } from "./project.ts"
-import { constant, between, quantiles } from "./runs.ts"
-import { network, RecordingNetwork } from "./recording-network.ts"
+} from "./support/statistical-assertions.ts"
+import { project } from "./support/project.ts"
+import { constant, between, quantiles } from "./support/runs.ts"
+import { network, RecordingNetwork } from "./support/recording-network.ts"
 
 /** Two latencies in milliseconds. With `fastOrSlow`, a message has either of them with equal probability. */
 const fast = 10

@@ -1,9 +1,9 @@
 /** Tests of `scheduleFaults`, which turns a plan (how many faults of each kind per minute) into a list of faults. */
 import { test, group, holds, same, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
-import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./statistical-assertions.ts"
-import { project } from "./project.ts"
-import { constant, between } from "./runs.ts"
+import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./support/statistical-assertions.ts"
+import { project } from "./support/project.ts"
+import { constant, between } from "./support/runs.ts"
 
 type Kind = Fault["kind"]
 type FaultOf<K extends Kind> = Extract<Fault, { readonly kind: K }>

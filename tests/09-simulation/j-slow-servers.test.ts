@@ -1,11 +1,17 @@
 // Tests of how `simulate` injects clock drift, slow disks and pauses, and faults that overlap.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, same } from "#suite"
-import { expectRun } from "./expect-run.ts"
-import { compareAlone, compareOverlapping, expectReply, kinds } from "./overlaps.ts"
-import { protocols } from "./protocols.ts"
-import { constant, every, run, stepTimes, crash, linesOf, pause } from "./runs.ts"
-import { messagesIn, numberedMessage, withStepsRecorded, toyProtocol, type RecordedStep } from "./toy-protocols.ts"
+import { expectRun } from "./support/expect-run.ts"
+import { compareAlone, compareOverlapping, expectReply, kinds } from "./support/overlaps.ts"
+import { protocols } from "./support/protocols.ts"
+import { constant, every, run, stepTimes, crash, linesOf, pause } from "./support/runs.ts"
+import {
+  messagesIn,
+  numberedMessage,
+  withStepsRecorded,
+  toyProtocol,
+  type RecordedStep,
+} from "./support/toy-protocols.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 const messageEvent = "RequestVoteResponse"

@@ -2,19 +2,19 @@
  * Tests the replica with random inputs: against the model in `model.ts`, and by comparing a batch of inputs with the
  * same inputs one by one.
  *
- * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ * The notation of inputs, such as `a: INCR n`, is explained in `../../support/tables/replica-rows.ts`.
  */
 import { test, forSeeds, group, same } from "#suite"
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { sent, sentOfType, server, servers } from "../../raft/build.ts"
-import { lastIndex, whyImpossible } from "../../raft/reference.ts"
-import { formatNode } from "../../raft/format.ts"
-import { serverOf } from "../../raft/notation.ts"
-import { addresses, once, open, plain, project, sampledProject } from "../project.ts"
-import { formatInput, ModelledReplica, repliesIn, requireSave, serviceOf } from "./model.ts"
-import { parseInput } from "./rows.ts"
+import { sent, sentOfType, server, servers } from "../../support/raft/build.ts"
+import { lastIndex, whyImpossible } from "../../support/reference.ts"
+import { formatNode } from "../../support/raft/format.ts"
+import { serverOf } from "../../support/tables/notation.ts"
+import { addresses, once, open, plain, project, sampledProject } from "../support/project.ts"
+import { formatInput, ModelledReplica, repliesIn, requireSave, serviceOf } from "../support/replica/model.ts"
+import { parseInput } from "../../support/tables/replica-rows.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12]

@@ -2,16 +2,25 @@
  * Tests the replica, which joins Raft and the state machine: it turns requests into entries, applied entries into
  * replies, and changes of the persistent state into saves.
  *
- * The notation of the rows and inputs is explained in `./rows.ts`.
+ * The notation of the rows and inputs is explained in `../../support/tables/replica-rows.ts`.
  */
 import { test, exactly, group, matches, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
-import { successReply, appendEntries, leader, logOf, requestVote, sent, sentOfType, server } from "../../raft/build.ts"
-import { serverOf } from "../../raft/notation.ts"
-import { serviceOf } from "./model.ts"
-import { parseInput, jsonOf, replicaRows } from "./rows.ts"
-import { addresses, type Machine, bulk, integer, mixedWords, plain, project } from "../project.ts"
+import {
+  successReply,
+  appendEntries,
+  leader,
+  logOf,
+  requestVote,
+  sent,
+  sentOfType,
+  server,
+} from "../../support/raft/build.ts"
+import { serverOf } from "../../support/tables/notation.ts"
+import { serviceOf } from "../support/replica/model.ts"
+import { parseInput, jsonOf, replicaRows } from "../../support/tables/replica-rows.ts"
+import { addresses, type Machine, bulk, integer, mixedWords, plain, project } from "../support/project.ts"
 
 /** The servers that are sent at least one entry. */
 function receiversOfEntries(outputs: readonly Output<unknown>[]): readonly string[] {

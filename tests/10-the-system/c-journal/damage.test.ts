@@ -4,8 +4,8 @@
  */
 import { test, TestFailure, group, holds, rethrow, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import { server } from "../../raft/build.ts"
-import type { Disk } from "../disk/disk.ts"
+import { server } from "../../support/raft/build.ts"
+import type { Disk } from "../../support/disk/disk.ts"
 import {
   append,
   both,
@@ -19,7 +19,7 @@ import {
   replace,
   states,
   folderName,
-} from "./journals.ts"
+} from "../support/journal/journals.ts"
 
 /**
  * The voters that get votes, and the command, have no digits. So every number in a journal's line is a term, an index

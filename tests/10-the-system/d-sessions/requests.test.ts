@@ -1,7 +1,7 @@
 /** Tests `toRequest`, which turns a client's command into a request for the state machine. */
 import { test, group, holds, matches, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
-import { command, once, open, plain, project } from "../project.ts"
+import { command, once, open, plain, project } from "../support/project.ts"
 
 group("10d", "Client sessions", () => {
   test("10d.25", [44], "SESSION OPEN and SESSION ONCE become `open` and `once`", () => {

@@ -1,7 +1,7 @@
 /** Tests whole servers as their clients see them. The servers run in this process, with real sockets and timers. */
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, test, group, holds, same, show, turns } from "#suite"
-import { leader } from "../../raft/build.ts"
+import { leader } from "../../support/raft/build.ts"
 import {
   relaxedTiming,
   tempFolder,
@@ -10,12 +10,12 @@ import {
   startOnDisks,
   TestCluster,
   pollFor,
-} from "../sockets/cluster.ts"
-import { Disk } from "../disk/disk.ts"
-import { addresses, project } from "../project.ts"
-import { requirePrefix, requireFreePorts, startOneServer, fetchStatus } from "./servers.ts"
-import { passesInputsTogether } from "./watched-engine.ts"
-import { request, Wire } from "../sockets/resp.ts"
+} from "../../support/real-cluster/cluster.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { addresses, project } from "../support/project.ts"
+import { requirePrefix, requireFreePorts, startOneServer, fetchStatus } from "../support/server/servers.ts"
+import { passesInputsTogether } from "../support/server/watched-engine.ts"
+import { request, Wire } from "../support/client/resp.ts"
 
 const showsLeaderChange = (reply: string): boolean => /^-(UNKNOWN|TRYAGAIN|MOVED|CLUSTERDOWN)/.test(reply)
 

@@ -1,11 +1,11 @@
 /**
  * Tests that the engine gives up on a request when its `timeoutMs` has run out (rule 28).
  *
- * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+ * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `../support/server/watched-engine.ts`.
  */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, same, turns } from "#suite"
-import { WatchedEngine } from "./watched-engine.ts"
+import { WatchedEngine } from "../support/server/watched-engine.ts"
 
 /**
  * Runs `attempt` up to four times, doubling `timeoutMs` each time, until it reports that it was in time. An attempt

@@ -2,13 +2,13 @@
  * Tests `ServerEngine`, which queues a server's inputs, passes them to the replica, and executes the replica's outputs.
  * `settle` makes most of the assertions.
  *
- * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+ * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `../support/server/watched-engine.ts`.
  */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, isEqual, matches, same } from "#suite"
-import { mixedWords, plain } from "../project.ts"
-import { performAction, sequences, trySequences, inputTypes } from "./action-sequences.ts"
-import { settle, WatchedEngine, type FakeOutput } from "./watched-engine.ts"
+import { mixedWords, plain } from "../support/project.ts"
+import { performAction, sequences, trySequences, inputTypes } from "../support/server/action-sequences.ts"
+import { settle, WatchedEngine, type FakeOutput } from "../support/server/watched-engine.ts"
 
 /** Calls `body` from the engine's callback, whenever the engine executes `atEvent`. */
 function reactTo(watched: WatchedEngine, atEvent: string, body: () => void): void {

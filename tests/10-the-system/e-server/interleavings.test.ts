@@ -1,8 +1,8 @@
 /** Tests that the engine copes with a pause, `close` or a failing save in the middle of its other work. */
-// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
+// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `../support/server/watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, holds, same, type After } from "#suite"
-import { settle, WatchedEngine } from "./watched-engine.ts"
+import { settle, WatchedEngine } from "../support/server/watched-engine.ts"
 
 /** Creates an engine, and calls `interrupt` while the engine is in the middle of something. */
 type Situation = (after: After, interrupt: (watched: WatchedEngine) => void) => Promise<WatchedEngine> | WatchedEngine

@@ -5,11 +5,11 @@
 import { test, group, same, turns, until, type After } from "#suite"
 import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
 import type { Timing } from "../../../projects/10-the-system/contract.ts"
-import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/wire.ts"
-import { appendEntries, leader, logOf, requestVote, vote } from "../../raft/build.ts"
-import { freeAddresses } from "../sockets/cluster.ts"
-import { Disk } from "../disk/disk.ts"
-import { startOneServer } from "./servers.ts"
+import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/support/wire.ts"
+import { appendEntries, leader, logOf, requestVote, vote } from "../../support/raft/build.ts"
+import { freeAddresses } from "../../support/real-cluster/cluster.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { startOneServer } from "../support/server/servers.ts"
 
 type Packet = Message | Ping
 

@@ -3,12 +3,12 @@ import { setTimeout as wait } from "node:timers/promises"
 import * as z from "zod"
 import { awaiting, test, group, holds, rejects, rethrow, same, show } from "#suite"
 import type { ServerOptions } from "../../../projects/10-the-system/contract.ts"
-import { listen } from "../../01-kv-server/sockets.ts"
-import { tempFolder, freeAddresses, pollFor } from "../sockets/cluster.ts"
-import { Disk } from "../disk/disk.ts"
-import { fileName, openIn } from "../c-journal/journals.ts"
-import { startWithFakeParts } from "./recording-parts.ts"
-import { requireFreePorts, startOneServer } from "./servers.ts"
+import { listen } from "../../support/sockets/sockets.ts"
+import { tempFolder, freeAddresses, pollFor } from "../../support/real-cluster/cluster.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { fileName, openIn } from "../support/journal/journals.ts"
+import { startWithFakeParts } from "../support/server/recording-parts.ts"
+import { requireFreePorts, startOneServer } from "../support/server/servers.ts"
 
 const statusShape = z.object({ currentTerm: z.number(), role: z.string() })
 

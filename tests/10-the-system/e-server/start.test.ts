@@ -5,14 +5,14 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { test, group, holds, matches, rejects, same, show } from "#suite"
-import { server } from "../../raft/build.ts"
-import { relaxedTiming, tempFolder, freeAddresses, pollUntil, TestCluster } from "../sockets/cluster.ts"
-import { Disk } from "../disk/disk.ts"
-import { append, both, newTerm, openIn } from "../c-journal/journals.ts"
-import { startWithFakeParts } from "./recording-parts.ts"
-import { project } from "../project.ts"
-import { requirePrefix, startAndClose, startOneServer, fetchStatus } from "./servers.ts"
-import { request, Wire } from "../sockets/resp.ts"
+import { server } from "../../support/raft/build.ts"
+import { relaxedTiming, tempFolder, freeAddresses, pollUntil, TestCluster } from "../../support/real-cluster/cluster.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { append, both, newTerm, openIn } from "../support/journal/journals.ts"
+import { startWithFakeParts } from "../support/server/recording-parts.ts"
+import { project } from "../support/project.ts"
+import { requirePrefix, startAndClose, startOneServer, fetchStatus } from "../support/server/servers.ts"
+import { request, Wire } from "../support/client/resp.ts"
 
 /** Timing for a server that starts no election, and so saves nothing, during a test. */
 const noElections = { election: [600_000, 700_000] } as const

@@ -2,13 +2,13 @@
  * Tests the cluster client against combinations of failures. Its option `once` says whether it uses a session, and so
  * can safely resend a command.
  *
- * The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+ * The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
  */
 import { awaiting, test, countConnections, group, holds, matches, rejects, same, show, turns, until } from "#suite"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
-import { array, nothing, simple } from "../../01-kv-server/project.ts"
-import { error } from "../../01-kv-server/store-model.ts"
+import { array, nothing, simple } from "../../01-kv-server/support/project.ts"
+import { error } from "../../support/store/store-model.ts"
 import {
   connectClient,
   commandsSentTo,
@@ -24,9 +24,9 @@ import {
   startLeader,
   withLongEnoughTimeout,
   withSessions,
-} from "./fake-servers.ts"
-import { bulk, integer, ok } from "../project.ts"
-import { ScriptedServer, type Script } from "../sockets/resp.ts"
+} from "../support/client/fake-servers.ts"
+import { bulk, integer, ok } from "../support/project.ts"
+import { ScriptedServer, type Script } from "../support/client/resp.ts"
 
 const deadAddress = async () => ({ host: "127.0.0.1", port: await freePort() })
 

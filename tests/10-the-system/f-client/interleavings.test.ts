@@ -1,9 +1,16 @@
 /** Tests that the client copes with another command, or `close`, in each phase of a command. */
-// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+// The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
 import { awaiting, test, group, same, type After } from "#suite"
-import { connectClient, commandsSentTo, isSessionOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
-import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
-import { ScriptedServer } from "../sockets/resp.ts"
+import {
+  connectClient,
+  commandsSentTo,
+  isSessionOpen,
+  noLeader,
+  outcomeOf,
+  withSessions,
+} from "../support/client/fake-servers.ts"
+import { inVirtualTime, type VirtualTime } from "../support/client/virtual-time.ts"
+import { ScriptedServer } from "../support/client/resp.ts"
 
 /**
  * The phases of the command INCR a. To bring the client into a phase, the server gives `answer` to SESSION OPEN (if

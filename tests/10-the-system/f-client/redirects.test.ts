@@ -2,15 +2,15 @@
  * Tests that the cluster client finds the leader as leadership moves, and as servers go down or give outdated
  * redirects.
  *
- * The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+ * The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
  */
 import { awaiting, test, group, matches, same } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
-import { secondHost } from "../../01-kv-server/sockets.ts"
-import { error } from "../../01-kv-server/store-model.ts"
-import { connectClient, moved, errorNameOf, noLeader, withSessions } from "./fake-servers.ts"
-import { integer } from "../project.ts"
-import { ScriptedServer } from "../sockets/resp.ts"
+import { secondHost } from "../../support/sockets/sockets.ts"
+import { error } from "../../support/store/store-model.ts"
+import { connectClient, moved, errorNameOf, noLeader, withSessions } from "../support/client/fake-servers.ts"
+import { integer } from "../support/project.ts"
+import { ScriptedServer } from "../support/client/resp.ts"
 
 /** The leaders, one after another, and what the other two servers do meanwhile. */
 const leaderSequence = [

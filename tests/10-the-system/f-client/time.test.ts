@@ -1,5 +1,5 @@
 /** Tests the client's backoff and deadlines. Most are measured in virtual time, so a busy machine changes nothing. */
-// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+// The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
 import { awaiting, test, countConnections, group, holds, speedUpTimers, same, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
@@ -16,9 +16,9 @@ import {
   startLeader,
   withLongEnoughTimeout,
   withSessions,
-} from "./fake-servers.ts"
-import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
-import { ScriptedServer } from "../sockets/resp.ts"
+} from "../support/client/fake-servers.ts"
+import { inVirtualTime, type VirtualTime } from "../support/client/virtual-time.ts"
+import { ScriptedServer } from "../support/client/resp.ts"
 
 const addressesOf = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
 

@@ -1,13 +1,13 @@
 // Tests that the storage survives a power failure at any point (rule 6).
 //
-// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. An argument such
+// `crashes` (see `tests/support/disk/crashes.ts`) plays the scenarios and makes the assertions. An argument such
 // as `[1, 3, 9]` selects saves: save 3 is the one that writes `savedStates[3]`.
 import { test, forSeeds, group } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { Disk } from "../../10-the-system/disk/disk.ts"
-import { crashes, isSame, logAfter, openOn, savedStates } from "./saved-states.ts"
-import { project } from "../project.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { crashes, isSame, logAfter, openOn, savedStates } from "../support/disk/saved-states.ts"
+import { project } from "../support/project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   test("11a.16", [6], "after a crash during the first open, the server still starts fresh", () => {

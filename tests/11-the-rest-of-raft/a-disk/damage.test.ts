@@ -3,10 +3,10 @@
  * 2 is the one that writes `savedStates[2]`. `checkDamaged` makes the assertions.
  */
 import { test, group, holds } from "#suite"
-import { Disk } from "../../10-the-system/disk/disk.ts"
-import { formatSaves } from "../../10-the-system/disk/stores.ts"
-import { withFlippedBits, checkDamaged, startsWith, withFile } from "./damaged-files.ts"
-import { crashes, openOn } from "./saved-states.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { formatSaves } from "../../support/disk/stores.ts"
+import { withFlippedBits, checkDamaged, startsWith, withFile } from "../support/disk/damaged-files.ts"
+import { crashes, openOn } from "../support/disk/saved-states.ts"
 
 /** The distance between the bytes that a test damages. To save time, it is 4 in a long file. */
 const stride = (length: number): number => (length > 300 ? 4 : 1)

@@ -1,9 +1,9 @@
 // Tests that the storage survives a killed process, and calls to the folder that fail.
 //
-// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. An argument such
+// `crashes` (see `tests/support/disk/crashes.ts`) plays the scenarios and makes the assertions. An argument such
 // as `[3]` selects saves: save 3 is the one that writes `savedStates[3]`.
 import { test, group, refuses } from "#suite"
-import { crashes, savedStates } from "./saved-states.ts"
+import { crashes, savedStates } from "../support/disk/saved-states.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   test("11a.23", [6], "after a process is killed, no later crash loses what the next process has read", () => {

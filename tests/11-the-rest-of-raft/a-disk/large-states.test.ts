@@ -1,10 +1,10 @@
 /** Tests the storage with snapshots of several megabytes, and with saves of more than a thousand entries. */
 import { test, group, holds, same } from "#suite"
-import { Disk } from "../../10-the-system/disk/disk.ts"
-import { runUntilPowerFails } from "../../10-the-system/disk/stores.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { runUntilPowerFails } from "../../support/disk/stores.ts"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { withFlippedBits, checkDamaged, withFile } from "./damaged-files.ts"
-import { crashes, openOn, withSnapshot } from "./saved-states.ts"
+import { withFlippedBits, checkDamaged, withFile } from "../support/disk/damaged-files.ts"
+import { crashes, openOn, withSnapshot } from "../support/disk/saved-states.ts"
 
 const mebibyte = 1_048_576
 const base = { index: 9, term: 1 }

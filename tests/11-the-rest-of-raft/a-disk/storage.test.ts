@@ -2,12 +2,12 @@
 import { join } from "node:path"
 import { test, group, holds, refuses, same, show, type After } from "#suite"
 import type { Saved, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { tempFolder } from "../../10-the-system/sockets/cluster.ts"
-import { servers } from "../../raft/build.ts"
-import { Disk } from "../../10-the-system/disk/disk.ts"
-import { checkCost, formatSaves, oddCommands } from "../../10-the-system/disk/stores.ts"
-import { crashes, openFrom, openOn, savedStates, withSnapshot } from "./saved-states.ts"
-import { project } from "../project.ts"
+import { tempFolder } from "../../support/real-cluster/cluster.ts"
+import { servers } from "../../support/raft/build.ts"
+import { Disk } from "../../support/disk/disk.ts"
+import { checkCost, formatSaves, oddCommands } from "../../support/disk/stores.ts"
+import { crashes, openFrom, openOn, savedStates, withSnapshot } from "../support/disk/saved-states.ts"
+import { project } from "../support/project.ts"
 
 /** The path of a new folder on the real disk. */
 function newRealPath(after: After): string {

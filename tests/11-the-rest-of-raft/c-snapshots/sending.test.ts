@@ -2,18 +2,18 @@
  * Tests the leader's side of chapter 3: sending a snapshot, chunk by chunk, to a follower that needs compacted entries.
  * The "position" is the offset of the chunk that the leader is sending.
  *
- * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
- * `../clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
+ * `../support/clusters/schedule.ts`.
  */
 import { test, group, holds, same } from "#suite"
-import { maxChunk } from "../clusters/machines.ts"
-import { checkInterleavings } from "../rows/interleavings.ts"
-import { project } from "../project.ts"
-import { addReplicationModels, runRandomReplicationWalks } from "../random-walks/replication-walk.ts"
-import { rowsWith, rowWith } from "../rows/rows.ts"
-import { schedules } from "../clusters/schedule.ts"
-import { clusterWithLeader } from "../rows/initial-states.ts"
-import { measureSending } from "./sending-costs.ts"
+import { maxChunk } from "../support/clusters/machines.ts"
+import { checkInterleavings } from "../support/rows/interleavings.ts"
+import { project } from "../support/project.ts"
+import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
+import { rowsWith, rowWith } from "../support/rows/rows.ts"
+import { schedules } from "../support/clusters/schedule.ts"
+import { clusterWithLeader } from "../support/rows/initial-states.ts"
+import { measureSending } from "../support/snapshots/sending-costs.ts"
 
 group("11c", "Sending a snapshot", () => {
   rowsWith(["snapshots"])(`

@@ -3,7 +3,7 @@
  * in characters per second, and the times in simulated milliseconds.
  */
 import { test, group } from "#suite"
-import { unreliableReplies, SlowLinks } from "../clusters/slow-links.ts"
+import { unreliableReplies, SlowLinks } from "../support/clusters/slow-links.ts"
 
 const data = "x".repeat(600_000)
 

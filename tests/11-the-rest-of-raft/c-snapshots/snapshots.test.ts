@@ -2,12 +2,12 @@
  * Tests how a server compacts its log, and how a follower installs a snapshot (chapter 3). `sending.test.ts` tests the
  * leader's side.
  *
- * The notation of the rows is explained in `../rows/rows.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, group, same } from "#suite"
-import { rowsWith, rowWith } from "../rows/rows.ts"
-import { clusterWithLeader } from "../rows/initial-states.ts"
-import { maxChunk } from "../clusters/machines.ts"
+import { rowsWith, rowWith } from "../support/rows/rows.ts"
+import { clusterWithLeader } from "../support/rows/initial-states.ts"
+import { maxChunk } from "../support/clusters/machines.ts"
 
 /** The chunks of a snapshot of several megabytes, in row notation. */
 const longSnapshot = Array.from({ length: 70 }, (_, i) => `${i * maxChunk}-${(i + 1) * maxChunk}`)

@@ -2,18 +2,18 @@
  * Tests unusual membership changes (chapter 4): repeated and replaced requests, servers that join or leave, and changes
  * together with other chapters. `configurations.test.ts` has the basic cases.
  *
- * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
- * `../clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
+ * `../support/clusters/schedule.ts`.
  */
 import { test, group, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
-import { appendEntries, leader, logOf, servers } from "../../raft/build.ts"
-import { lastIndex } from "../../raft/reference.ts"
-import { checkInterleavings } from "../rows/interleavings.ts"
-import { addReplicationModels, runRandomReplicationWalks } from "../random-walks/replication-walk.ts"
-import { rowsWith } from "../rows/rows.ts"
-import { schedules } from "../clusters/schedule.ts"
-import { clusterWithLeader, clusterFromText } from "../rows/initial-states.ts"
+import { appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
+import { lastIndex } from "../../support/reference.ts"
+import { checkInterleavings } from "../support/rows/interleavings.ts"
+import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
+import { rowsWith } from "../support/rows/rows.ts"
+import { schedules } from "../support/clusters/schedule.ts"
+import { clusterWithLeader, clusterFromText } from "../support/rows/initial-states.ts"
 
 // In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.
 

@@ -1,16 +1,16 @@
 /**
  * Tests reads (chapter 5) in large numbers, and against the model in `model.ts`, with random and interleaved events.
  *
- * The notation of the rows is explained in `../rows/rows.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, group, same } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { ReadsModel } from "./model.ts"
-import { checkInterleavings } from "../rows/interleavings.ts"
-import { rowWith } from "../rows/rows.ts"
-import { clusterWithLeader } from "../rows/initial-states.ts"
-import type { FullCluster } from "../clusters/full-cluster.ts"
-import { runRandomWalks, type InterferingChapter } from "../random-walks/walk.ts"
+import { ReadsModel } from "../support/reads/model.ts"
+import { checkInterleavings } from "../support/rows/interleavings.ts"
+import { rowWith } from "../support/rows/rows.ts"
+import { clusterWithLeader } from "../support/rows/initial-states.ts"
+import type { FullCluster } from "../support/clusters/full-cluster.ts"
+import { runRandomWalks, type InterferingChapter } from "../support/random-walks/walk.ts"
 
 /** A lease, in milliseconds. It is not a whole number, because a real lease is the result of a division. */
 const fractionalLease = 62.5

@@ -2,12 +2,12 @@
  * Tests leases (rule 38): for a while after a round of Confirms, a leader serves reads without another round. In the
  * rows, `lease 100` is the length of the lease and `read 1000` is a read at time 1000, both in milliseconds.
  *
- * The notation of the rows is explained in `../rows/rows.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, forSeeds, group, holds, same } from "#suite"
-import { project } from "../project.ts"
-import { rowsWith } from "../rows/rows.ts"
-import { TimedCluster } from "../clusters/timed-cluster.ts"
+import { project } from "../support/project.ts"
+import { rowsWith } from "../support/rows/rows.ts"
+import { TimedCluster } from "../support/clusters/timed-cluster.ts"
 
 group("11e", "Leases", () => {
   rowsWith(["reads"])(`

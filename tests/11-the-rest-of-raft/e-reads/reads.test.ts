@@ -2,12 +2,12 @@
  * Tests reads that bypass the log (chapter 5). Before a leader serves a read, it makes sure that it still leads, with a
  * "round": it sends Confirm to the other voters, and waits for a majority of replies.
  *
- * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
- * `../clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
+ * `../support/clusters/schedule.ts`.
  */
 import { group } from "#suite"
-import { rowsWith } from "../rows/rows.ts"
-import { schedules } from "../clusters/schedule.ts"
+import { rowsWith } from "../support/rows/rows.ts"
+import { schedules } from "../support/clusters/schedule.ts"
 
 group("11e", "Reads", () => {
   rowsWith(["reads"])(`

@@ -2,17 +2,17 @@
  * Tests pre-vote, check-quorum and leadership transfer (chapter 6) against the models in `model.ts`, with random and
  * interleaved events.
  *
- * The notation of the rows is explained in `../rows/rows.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { PreVoteModel, TransferModel } from "./model.ts"
-import { moveInElections } from "./moves.ts"
-import { checkInterleavings } from "../rows/interleavings.ts"
-import { rowWith } from "../rows/rows.ts"
-import { savedStateWith } from "../rows/initial-states.ts"
-import { project, stepWith } from "../project.ts"
-import { RandomWalk, runRandomWalks, type InterferingChapter } from "../random-walks/walk.ts"
+import { PreVoteModel, TransferModel } from "../support/prevote/model.ts"
+import { moveInElections } from "../support/prevote/moves.ts"
+import { checkInterleavings } from "../support/rows/interleavings.ts"
+import { rowWith } from "../support/rows/rows.ts"
+import { savedStateWith } from "../support/rows/initial-states.ts"
+import { project, stepWith } from "../support/project.ts"
+import { RandomWalk, runRandomWalks, type InterferingChapter } from "../support/random-walks/walk.ts"
 
 /**
  * Gives one server sequences of random events (random walks), while models compare each step with the spec.

@@ -1,7 +1,7 @@
 // Tests leader stickiness, pre-vote and check-quorum (chapter 6).
 //
-// The notation of the rows is explained in `../rows/rows.ts`.
-// The notation of `schedules` is explained in `../clusters/schedule.ts`.
+// The notation of the rows is explained in `../support/rows/rows.ts`.
+// The notation of `schedules` is explained in `../support/clusters/schedule.ts`.
 //
 // In these rows:
 // - `a, b or c` runs the row twice: with the event `a, b`, and with `c`. Both must pass.
@@ -11,9 +11,9 @@
 // - `success` is an AppendEntriesResponse. `received` and `installed` are InstallSnapshotResponses.
 // - `lose` drops all messages in flight. `until 2 configurations` delivers messages until n1's log has two.
 import { test, forAll, group } from "#suite"
-import { logsOfOneCluster } from "../../raft/two-logs.ts"
-import { rowsWith, rowWith } from "../rows/rows.ts"
-import { schedules } from "../clusters/schedule.ts"
+import { logsOfOneCluster } from "../../support/raft/two-logs.ts"
+import { rowsWith, rowWith } from "../support/rows/rows.ts"
+import { schedules } from "../support/clusters/schedule.ts"
 
 group("11f", "Leader stickiness", () => {
   rowsWith(["prevote"])(`

@@ -1,12 +1,12 @@
 /**
  * Tests leadership transfer (chapter 6): the leader brings a successor up to date, and then sends it TimeoutNow.
  *
- * The notation of the rows is explained in `../rows/rows.ts`. The notation of `schedules` is explained in
- * `../clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
+ * `../support/clusters/schedule.ts`.
  */
 import { test, group } from "#suite"
-import { rowsWith, rowWith } from "../rows/rows.ts"
-import { schedules } from "../clusters/schedule.ts"
+import { rowsWith, rowWith } from "../support/rows/rows.ts"
+import { schedules } from "../support/clusters/schedule.ts"
 
 group("11f", "Transfer", () => {
   rowsWith(["transfer"])(`

@@ -2,15 +2,15 @@
  * Tests the limits of flow control (chapter 7) at their edges: `maxInFlight` (1,048,576 characters per follower), and
  * the longest message (4,194,304 characters).
  *
- * The notation of the rows is explained in `../rows/rows.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, group, holds, same } from "#suite"
 import type { AppendEntries, Index } from "../../../projects/03-planning/contract.ts"
-import { successReply, sentOfType } from "../../raft/build.ts"
-import { lastIndex } from "../../raft/reference.ts"
-import { commandOfLength, handleText } from "../rows/notation.ts"
-import { rowsWith } from "../rows/rows.ts"
-import { clusterFromText } from "../rows/initial-states.ts"
+import { successReply, sentOfType } from "../../support/raft/build.ts"
+import { lastIndex } from "../../support/reference.ts"
+import { commandOfLength, handleText } from "../support/rows/notation.ts"
+import { rowsWith } from "../support/rows/rows.ts"
+import { clusterFromText } from "../support/rows/initial-states.ts"
 
 const lastIndexIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
 

@@ -3,10 +3,10 @@
  * AppendEntries without entries ("probes"), until it knows where the logs match. In the replicate state, it sends
  * entries without waiting for replies.
  *
- * The notation of the rows is explained in `../rows/rows.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { group } from "#suite"
-import { rowsWith } from "../rows/rows.ts"
+import { rowsWith } from "../support/rows/rows.ts"
 
 group("11g", "The probe and replicate states", () => {
   rowsWith(["flow"])(`

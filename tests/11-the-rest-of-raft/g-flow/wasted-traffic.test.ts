@@ -5,9 +5,9 @@
 import { test, group } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { servers } from "../../raft/build.ts"
-import { termAt } from "../../raft/reference.ts"
-import { unreliableReplies, estimateSize, SlowLinks } from "../clusters/slow-links.ts"
+import { servers } from "../../support/raft/build.ts"
+import { termAt } from "../../support/reference.ts"
+import { unreliableReplies, estimateSize, SlowLinks } from "../support/clusters/slow-links.ts"
 
 const commands = (count: number, length = 20_000): readonly string[] => Array<string>(count).fill("x".repeat(length))
 

@@ -2,15 +2,15 @@
  * Tests the admin commands (`RAFT members` and `RAFT transfer`), and followers that are behind, in a cluster of
  * replicas.
  *
- * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
 import { test, group, holds, same, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import { plain } from "../../10-the-system/project.ts"
-import { servers } from "../../raft/build.ts"
-import { lastIndex } from "../../raft/reference.ts"
-import { project } from "../project.ts"
-import { Server, type ServerOptions } from "./replicas.ts"
+import { plain } from "../../10-the-system/support/project.ts"
+import { servers } from "../../support/raft/build.ts"
+import { lastIndex } from "../../support/reference.ts"
+import { project } from "../support/project.ts"
+import { Server, type ServerOptions } from "../support/replica/replicas.ts"
 
 /**
  * Replicas with all chapters, and a network that delivers every message between those that are up. Unlike

@@ -2,16 +2,16 @@
  * Tests how a leader's replica handles the admin commands `RAFT members` and `RAFT transfer` (rules 67 and 68). Before
  * it carries a command out, the replica waits up to ten heartbeats for the servers that the command needs to respond.
  *
- * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
 import { test, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
-import { addresses } from "../../10-the-system/project.ts"
-import { servers } from "../../raft/build.ts"
-import { lastIndex } from "../../raft/reference.ts"
-import { configurationsIn } from "../rows/configurations.ts"
-import { Server } from "./replicas.ts"
-import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./rows.ts"
+import { addresses } from "../../10-the-system/support/project.ts"
+import { servers } from "../../support/raft/build.ts"
+import { lastIndex } from "../../support/reference.ts"
+import { configurationsIn } from "../support/rows/configurations.ts"
+import { Server } from "../support/replica/replicas.ts"
+import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "../support/replica/rows.ts"
 
 /**
  * A replica, n1, that leads and has committed an entry. The test supplies the other servers' messages, and the client

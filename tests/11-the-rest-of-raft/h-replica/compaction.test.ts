@@ -2,20 +2,20 @@
  * Tests when a replica compacts its log (rules 62 and 63), and when a leader delays compaction for a follower that is
  * behind (rule 65).
  *
- * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
 import { test, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { parseRequest } from "../../10-the-system/b-replica/rows.ts"
-import { appendEntries, compacted, leader, logOf, servers } from "../../raft/build.ts"
-import { namesOfChangedFields } from "../../raft/changes.ts"
-import { lastIndex } from "../../raft/reference.ts"
-import { maxChunk } from "../clusters/machines.ts"
-import { soleLeader, requestInput, Server } from "./replicas.ts"
-import { leaderOfThree } from "./rows.ts"
-import { savedStateWith } from "../rows/initial-states.ts"
+import { parseRequest } from "../../support/tables/replica-rows.ts"
+import { appendEntries, compacted, leader, logOf, servers } from "../../support/raft/build.ts"
+import { namesOfChangedFields } from "../../support/raft/changes.ts"
+import { lastIndex } from "../../support/reference.ts"
+import { maxChunk } from "../support/clusters/machines.ts"
+import { soleLeader, requestInput, Server } from "../support/replica/replicas.ts"
+import { leaderOfThree } from "../support/replica/rows.ts"
+import { savedStateWith } from "../support/rows/initial-states.ts"
 
 /** The number of applied entries that are still in a server's log. */
 const appliedInLog = ({ node }: Server): number => node.lastApplied - node.log.base.index

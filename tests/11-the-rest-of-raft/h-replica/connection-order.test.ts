@@ -2,15 +2,15 @@
  * Tests that the requests on one connection take effect in order, although reads bypass the log (rule 61). Also tests
  * the limits on the store's size and on KEYS (rule 66).
  *
- * The notation of the rows and inputs is explained in `./rows.ts`.
+ * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
  */
 import { test, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
-import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
-import { runPipelines } from "./pipelines.ts"
-import { stepWith } from "../project.ts"
-import { soleLeader, Server } from "./replicas.ts"
-import { leaderOfThree, startWith } from "./rows.ts"
+import { replicaRows } from "../../support/tables/replica-rows.ts"
+import { runPipelines } from "../support/replica/pipelines.ts"
+import { stepWith } from "../support/project.ts"
+import { soleLeader, Server } from "../support/replica/replicas.ts"
+import { leaderOfThree, startWith } from "../support/replica/rows.ts"
 
 group("11h", "The order of requests on a connection", () => {
   replicaRows(startWith(["reads"]))(`

@@ -1,11 +1,11 @@
 /**
  * Tests that a replica serves read-only commands without appending them to the log (rule 60).
  *
- * The notation of the rows and inputs is explained in `./rows.ts`.
+ * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
  */
 import { test, group, holds, show } from "#suite"
-import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
-import { leaderOfThree, startWith } from "./rows.ts"
+import { replicaRows } from "../../support/tables/replica-rows.ts"
+import { leaderOfThree, startWith } from "../support/replica/rows.ts"
 
 group("11h", "Reads", () => {
   replicaRows(startWith(["reads"]))(`

@@ -2,16 +2,16 @@
  * Tests the basics of project 11's replica: how it starts, when it saves, and how it replies to clients (rules 56 to
  * 58).
  *
- * The notation of the rows and inputs is explained in `./rows.ts`.
+ * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
  */
 import { test, group, holds, matches, same, show } from "#suite"
 import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { integer, plain } from "../../10-the-system/project.ts"
-import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
-import { requestVote, servers } from "../../raft/build.ts"
-import { compactedAfter, sessionRequests, startWith } from "./rows.ts"
-import { project } from "../project.ts"
-import { soleLeader, Server } from "./replicas.ts"
+import { integer, plain } from "../../10-the-system/support/project.ts"
+import { replicaRows } from "../../support/tables/replica-rows.ts"
+import { requestVote, servers } from "../../support/raft/build.ts"
+import { compactedAfter, sessionRequests, startWith } from "../support/replica/rows.ts"
+import { project } from "../support/project.ts"
+import { soleLeader, Server } from "../support/replica/replicas.ts"
 
 group("11h", "The replica", () => {
   test("11h.1", [56], "a replica starts with nothing applied and no waiting clients", () => {

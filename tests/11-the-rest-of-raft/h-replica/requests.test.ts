@@ -2,18 +2,18 @@
  * Tests that project 11's replica handles requests as project 10's does, also in batches and together with the new
  * chapters.
  *
- * The notation of the rows and inputs is explained in `./rows.ts`.
+ * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
  */
 import { test, group, holds, matches, same, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { mixedTexts } from "../../01-kv-server/mixed-sizes.ts"
-import { addresses, plain } from "../../10-the-system/project.ts"
-import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
-import { successReply, appendEntries, leader, logOf, servers } from "../../raft/build.ts"
-import { project, generousLimits, stepWith } from "../project.ts"
-import { requestInput, Server } from "./replicas.ts"
-import { leaderOfThree, startWith } from "./rows.ts"
+import { mixedTexts } from "../../support/mixed-sizes.ts"
+import { addresses, plain } from "../../10-the-system/support/project.ts"
+import { replicaRows } from "../../support/tables/replica-rows.ts"
+import { successReply, appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
+import { project, generousLimits, stepWith } from "../support/project.ts"
+import { requestInput, Server } from "../support/replica/replicas.ts"
+import { leaderOfThree, startWith } from "../support/replica/rows.ts"
 
 group("11h", "Requests, as in project 10", () => {
   replicaRows(startWith([]))(`

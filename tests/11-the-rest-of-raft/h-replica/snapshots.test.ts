@@ -2,16 +2,16 @@
  * Tests how a replica writes snapshots and restores its state machine from them (rules 62 to 64), and that a batch of
  * inputs has the same result as the same inputs one by one.
  *
- * The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
+ * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
 import { test, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { once, open, plain } from "../../10-the-system/project.ts"
-import { sent, servers } from "../../raft/build.ts"
+import { once, open, plain } from "../../10-the-system/support/project.ts"
+import { sent, servers } from "../../support/raft/build.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./rows.ts"
-import { project, stepWith } from "../project.ts"
-import { soleLeader, requestInput, Server } from "./replicas.ts"
+import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "../support/replica/rows.ts"
+import { project, stepWith } from "../support/project.ts"
+import { soleLeader, requestInput, Server } from "../support/replica/replicas.ts"
 
 group("11h", "The replica", () => {
   test("11h.45", [62], "the log is compacted at `compactAt` entries, not much earlier; some entries remain", () => {

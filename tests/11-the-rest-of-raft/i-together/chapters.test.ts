@@ -1,13 +1,13 @@
 /**
  * Runs random schedules with all chapters switched on, and with random subsets of them (rule 69).
  *
- * The notation of `schedules` is explained in `../clusters/schedule.ts`.
+ * The notation of `schedules` is explained in `../support/clusters/schedule.ts`.
  */
 import { test, forSeeds, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { project } from "../project.ts"
-import { runFullSchedule, schedules } from "../clusters/schedule.ts"
+import { project } from "../support/project.ts"
+import { runFullSchedule, schedules } from "../support/clusters/schedule.ts"
 
 group("11i", "Everything at once", () => {
   schedules(`

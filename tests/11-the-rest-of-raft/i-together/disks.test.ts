@@ -4,14 +4,14 @@
  */
 import { test, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { integer, once, open, plain } from "../../10-the-system/project.ts"
-import { appendEntries, leader, logOf, requestVote, servers } from "../../raft/build.ts"
-import { lastIndex } from "../../raft/reference.ts"
-import { runOnDisks } from "./disk-schedule.ts"
-import { everyCrash } from "../a-disk/every-crash.ts"
-import { requestInput } from "../h-replica/replicas.ts"
-import { compactedAfter, sessionRequests, snapshotOf } from "../h-replica/rows.ts"
-import type { DiskClusterOptions } from "../clusters/disk-cluster.ts"
+import { integer, once, open, plain } from "../../10-the-system/support/project.ts"
+import { appendEntries, leader, logOf, requestVote, servers } from "../../support/raft/build.ts"
+import { lastIndex } from "../../support/reference.ts"
+import { runOnDisks } from "../support/together/disk-schedule.ts"
+import { everyCrash } from "../support/disk/every-crash.ts"
+import { requestInput } from "../support/replica/replicas.ts"
+import { compactedAfter, sessionRequests, snapshotOf } from "../support/replica/rows.ts"
+import type { DiskClusterOptions } from "../support/clusters/disk-cluster.ts"
 
 const threeVoters: DiskClusterOptions = { chapters: [], voters: servers(3) }
 

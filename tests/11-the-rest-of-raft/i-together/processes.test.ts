@@ -1,7 +1,7 @@
 /** Runs the student's servers as separate processes, and kills them while clients send commands (rule 71). */
 import { test, group } from "#suite"
-import { leaderOf, start, startProcesses } from "../../10-the-system/g-processes/processes.ts"
-import { startLoad } from "./operator.ts"
+import { leaderOf, start, startProcesses } from "../../support/real-cluster/processes.ts"
+import { startLoad } from "../support/together/operator.ts"
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
   test("11i.11", [71], "kill -9 on one server, then on all, while logs are being compacted", async ({ after }) => {

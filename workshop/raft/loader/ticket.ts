@@ -1,6 +1,6 @@
 /**
  * The type of a ticket, which is one of project 9's bug reports. The tickets themselves are in
- * `tests/09-simulation/tickets.ts`. A kit has them only in packed form.
+ * `tests/09-simulation/support/tickets.ts`. A kit has them only in packed form.
  */
 
 import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"

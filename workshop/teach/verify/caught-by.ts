@@ -16,7 +16,7 @@ export type CaughtBy = ReadonlyMap<string, string>
 
 const schema = z.record(z.string(), z.string())
 
-const pathOf = (stage: Stage): string => `${folder("tests", stage)}/caught-by.json`
+const pathOf = (stage: Stage): string => `${folder("tests", stage)}/verification/caught-by.json`
 
 /**
  * Returns a suite's record, which is empty if there is no file.

@@ -25,13 +25,13 @@ export interface DiffChange {
   readonly firstFile: string | undefined
   /**
    * Whether the change applies on top of the cumulative changes before it, and not to the original files. That is so in
-   * `tests/lesson-steps.diff` and `tests/experiments.diff`.
+   * `tests/verification/lesson-steps.diff` and `tests/verification/experiments.diff`.
    */
   readonly isCumulative: boolean
 }
 
 /** The half-written code of a student who follows the pages of projects 4 to 7, one experiment after another. */
-export const experimentsDiff = "tests/experiments.diff"
+export const experimentsDiff = "tests/verification/experiments.diff"
 
 /** The diffs that change the skeletons. All others change the reference solutions, or a provided file. */
 const onSkeletons = /(first-steps|experiments|smallest-solution)\.diff$/
@@ -55,7 +55,7 @@ export function changesInDiff(sourceRoot: string, diff: string): readonly DiffCh
   })
   const parsed = parseMutants(readFileSync(resolve(sourceRoot, diff), "utf8"), diff, replaceWholeFile)
 
-  const takesStepsAway = diff === "tests/lesson-steps.diff"
+  const takesStepsAway = diff === "tests/verification/lesson-steps.diff"
   const isCumulative = takesStepsAway || diff === experimentsDiff
   const inOrder = takesStepsAway ? parsed.toReversed() : parsed // from the last step to the first
 

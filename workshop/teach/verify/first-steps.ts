@@ -1,6 +1,6 @@
 /**
  * Checks the first step of each spec, which is the passage that `workshop start` prints. It names the tests that pass
- * after the step, and last the test that fails next. `tests/first-steps.diff` has the code that the passage asks for.
+ * after the step, and last the test that fails next. `tests/verification/first-steps.diff` has the code that the passage asks for.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -15,7 +15,7 @@ import { editsIn, type Edits } from "../../test-runner/compile/code-source.ts"
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { testsOfRequiredWork } from "./required-work.ts"
 
-const path = "tests/first-steps.diff"
+const path = "tests/verification/first-steps.diff"
 
 /** Matches `6a.1` or `6a.1 to 6a.9`, and captures the group and the numbers. */
 const testRange = /\b(\d+[a-z])\.(\d+)(?: to \1\.(\d+))?/g

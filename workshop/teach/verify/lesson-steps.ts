@@ -5,7 +5,7 @@
  * further down the page.
  *
  * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
- * `tests/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
+ * `tests/verification/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -26,7 +26,7 @@ import {
   type RequiredWork,
 } from "./required-work.ts"
 
-const path = "tests/lesson-steps.diff"
+const path = "tests/verification/lesson-steps.diff"
 
 /** The words with which the heading of an entry in `lesson-steps.diff` begins if the lesson step asks for no code. */
 const noCodeMarker = "nothing to write"

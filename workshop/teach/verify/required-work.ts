@@ -140,7 +140,7 @@ export async function makeStudentRoot(
 }
 
 /**
- * `tests/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore begins with this
+ * `tests/verification/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore begins with this
  * line.
  */
 export const stubImport = 'import { notImplemented } from "../not-implemented.ts"\n'

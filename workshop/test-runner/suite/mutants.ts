@@ -11,7 +11,7 @@ export interface Edit {
   readonly file?: string
   readonly find: string
   readonly replace: string
-  /** Where the edit is defined, such as `tests/04-the-log/bugs.diff:12: log-gap`. */
+  /** Where the edit is defined, such as `tests/04-the-log/verification/bugs.diff:12: log-gap`. */
   readonly origin?: string
 }
 

@@ -1,7 +1,7 @@
 /**
  * Keeps track of a test's runs, so that the lab can show one of them. A run is a sequence of steps of some servers,
  * such as a row of a table or a random schedule, and most tests make many. A test that fails does so in its current
- * run. What a run contains is up to the suite: see `tests/raft/recording.ts`.
+ * run. What a run contains is up to the suite: see `tests/support/raft/recording.ts`.
  */
 import { isDeepStrictEqual } from "#host/values"
 import type { Failure, RunKey, SerializedRun } from "./protocol.ts"

@@ -185,7 +185,7 @@ test("each line of a figure is valid", () => {
 })
 
 test("the live-coding examples make the first test pass", () => {
-  const diff = readFileSync(join(root, "tests/first-steps.diff"), "utf8")
+  const diff = readFileSync(join(root, "tests/verification/first-steps.diff"), "utf8")
   const unindentedDiff = diff.replaceAll(/^\+ */gm, "+").split("\n")
 
   const slides = decks.flatMap(({ text }) => text.split("\n---\n"))

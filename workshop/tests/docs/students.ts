@@ -21,7 +21,7 @@ export function writeWithBug(student: Repository, id: string): void {
 /**
  * The student has finished the earlier projects of a route, and has followed the next page from its
  * skeleton up to an experiment.
- * @param id  an entry of `tests/experiments.diff`. The project's entries before it are applied too
+ * @param id  an entry of `tests/verification/experiments.diff`. The project's entries before it are applied too
  */
 export function writeUpToExperiment(student: Repository, id: string, route: Route): void {
   const all = changesInDiff(root, experimentsDiff)

@@ -21,7 +21,7 @@ export function solved(stage: Stage, { edits }: Pick<Bug, "edits"> = { edits: []
   return Object.fromEntries(files.filter(([path]) => isEditable(path)))
 }
 
-/** @param id  an entry of `tests/experiments.diff`. The project's entries before it are applied too */
+/** @param id  an entry of `tests/verification/experiments.diff`. The project's entries before it are applied too */
 export function atExperiment(id: string): Texts {
   const all = changesInDiff(root, experimentsDiff)
   const experiment = all.find((change) => change.id === id)

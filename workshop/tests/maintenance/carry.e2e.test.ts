@@ -36,7 +36,7 @@ async function prettify(text: string): Promise<string> {
 }
 
 test("project 7's planted bugs follow a rename, also when Prettier then breaks lines", async () => {
-  const diff = "tests/07-leader-election/bugs.diff"
+  const diff = "tests/07-leader-election/verification/bugs.diff"
   const bugs = read(root, diff).split(/^(?=[a-z])/m)
   const aboutVotes = bugs.filter((bug) => bug.search(variable) !== -1)
   const sourceRoot = makeFolder({ [election]: read(root, election), [diff]: aboutVotes.join("") })
@@ -66,7 +66,7 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
 test("changes in one line are merged by words, and what cannot be merged is listed and left alone", async () => {
   const sourceRoot = makeFolder()
   const path = "solutions/04-the-log/index.ts"
-  const diff = "tests/04-the-log/bugs.diff"
+  const diff = "tests/04-the-log/verification/bugs.diff"
   const before = "const spare = 0\nconst limit = 5\nexport const fits = (n: number) => n <= limit && n > 0\n"
 
   const conflicting =
@@ -94,7 +94,7 @@ test("a first step still fits after a rule has been added to the stub that it re
   const skeleton = (rules: string): string => `export function lastTerm() {\n${stub(rules)}}\n`
   const firstStep = (rules: string): string => `4a.1 a\n-${stub(rules)}+  return 0\n`
 
-  const diff = "tests/first-steps.diff"
+  const diff = "tests/verification/first-steps.diff"
   const sourceRoot = makeFolder({
     "projects/04-the-log/index.ts": skeleton("rules 1 and 19"),
     [diff]: firstStep("rule 1"),
@@ -118,7 +118,7 @@ test("an instructor's own bugs are carried too, from any folder", async () => {
 
 test("a hunk that has only context lines is kept, and is a conflict if those lines have changed", async () => {
   const sourceRoot = makeFolder()
-  const diff = "tests/04-the-log/variants.diff"
+  const diff = "tests/04-the-log/verification/variants.diff"
   const variant = (id: string, name: string, context: string): string =>
     `${id} a\n-const ${name} = 5\n+const ${name} = 6\n@@ index.ts\n ${context}\n`
 

@@ -25,7 +25,7 @@ const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), 
  * Typical student mistakes: changes to the reference solutions, each with a test that must fail and its expected
  * message.
  */
-const mistakes = changesIn("tests/student-mistakes.diff")
+const mistakes = changesIn("tests/verification/student-mistakes.diff")
 
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
@@ -112,7 +112,7 @@ const config = { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20
 
 /** The edits that turn a project's skeleton into the shortest solution of its required work. */
 function smallestSolutionOf(stage: Stage) {
-  const changes = changesIn(`${folder("tests", stage)}/smallest-solution.diff`)
+  const changes = changesIn(`${folder("tests", stage)}/verification/smallest-solution.diff`)
   const edits = changes.flatMap(({ edits }) => edits)
   return editsIn(() => folder("projects", stage), edits)
 }

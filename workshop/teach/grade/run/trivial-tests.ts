@@ -26,7 +26,7 @@ const schema = z.strictObject({
 })
 
 const readTrivialTests = memoize((stage: Stage) => {
-  const file = join(root, folder("tests", stage), "trivial-tests.json")
+  const file = join(root, folder("tests", stage), "verification/trivial-tests.json")
   const json: unknown = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {}
   return schema.parse(json)
 })

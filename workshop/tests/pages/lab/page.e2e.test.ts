@@ -63,7 +63,10 @@ function writeRaft(bugId?: string): void {
 
 /** Gives the student a correct project 5 that sends entries only with its heartbeats. */
 function writeLazyReplication(): void {
-  const code = readFileSync(join(root, "tests/05-log-replication/alternatives/on-heartbeats-only/index.ts"), "utf8")
+  const code = readFileSync(
+    join(root, "tests/05-log-replication/verification/alternatives/on-heartbeats-only/index.ts"),
+    "utf8",
+  )
   clone.write("projects/05-log-replication/index.ts", code.replaceAll("../../../../projects/", "../"))
 }
 

@@ -16,10 +16,10 @@ const imports: { readonly [E in EntryName]: () => Promise<Checked[E]> } = {
   crossing: () => import("../../../../workshop/raft/loader/entries/crossing.ts"),
   client: () => import("../../../../workshop/raft/loader/entries/client.ts"),
   full: () => import("../../../../projects/11-the-rest-of-raft/given/internal/as-raft.ts"),
-  rules: () => import("../../../../tests/raft/broken-rules.ts"),
-  shapes: () => import("../../../../tests/raft/contract-shapes.ts"),
-  tickets: () => import("../../../../tests/09-simulation/tickets.ts"),
-  ticketA: () => import("../../../../tests/09-simulation/ticket-a.ts"),
+  rules: () => import("../../../../tests/support/raft/broken-rules.ts"),
+  shapes: () => import("../../../../tests/support/raft/contract-shapes.ts"),
+  tickets: () => import("../../../../tests/09-simulation/support/tickets.ts"),
+  ticketA: () => import("../../../../tests/09-simulation/support/ticket-a.ts"),
 }
 
 // The functions are not called, because in Node, `#NN-name` would load the student's work.

@@ -93,9 +93,9 @@ const allowedCopies = [
   { name: "index.ts", source: "solutions/11-the-rest-of-raft/index.ts", size: 5 },
 
   // The suites describe the same messages.
-  { name: "codec.ts", source: "tests/raft/contract-shapes.ts", size: 6 },
-  { name: "codec.ts", source: "tests/11-the-rest-of-raft/project.ts", size: 1 },
-  { name: "configuration.ts", source: "tests/11-the-rest-of-raft/rows/configurations.ts", size: 1 },
+  { name: "codec.ts", source: "tests/support/raft/contract-shapes.ts", size: 6 },
+  { name: "codec.ts", source: "tests/11-the-rest-of-raft/support/project.ts", size: 1 },
+  { name: "configuration.ts", source: "tests/11-the-rest-of-raft/support/rows/configurations.ts", size: 1 },
 
   // Small helpers and types.
   { name: "broken.ts", source: "solutions/08-testing/world.ts", size: 1 },

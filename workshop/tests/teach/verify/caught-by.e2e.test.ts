@@ -7,13 +7,13 @@ import { SharedClone } from "../../helpers/clone.ts"
 
 /** Each test writes the record that it needs. */
 const clone = new SharedClone()
-const record = "tests/02-traffic-light/caught-by.json"
+const record = "tests/02-traffic-light/verification/caught-by.json"
 
 // One bug and no variants, since `npm run check` verifies them all.
 const startOfBug = /^(?=[a-z])/m // only a bug's heading, which begins with its id, has a letter in the first column
-const [firstBug = ""] = clone.read("tests/02-traffic-light/bugs.diff").split(startOfBug)
-clone.write("tests/02-traffic-light/bugs.diff", firstBug.replace(/^\S+/, "the-bug"))
-clone.write("tests/02-traffic-light/variants.diff", "")
+const [firstBug = ""] = clone.read("tests/02-traffic-light/verification/bugs.diff").split(startOfBug)
+clone.write("tests/02-traffic-light/verification/bugs.diff", firstBug.replace(/^\S+/, "the-bug"))
+clone.write("tests/02-traffic-light/verification/variants.diff", "")
 
 test("the recorded test is tried first", async () => {
   for (const test of ["2a.2", "2a.3"]) {

@@ -91,7 +91,7 @@ const clone = new SharedClone()
 
 test("verify rejects a planted bug with a typo, although a test fails for it", async () => {
   const lines = [heading, `-${declaration}`, "+const lastNewIndex = prevLogIdex"]
-  clone.write("tests/06-consensus/bugs.diff", `${lines.join("\n")}\n`)
+  clone.write("tests/06-consensus/verification/bugs.diff", `${lines.join("\n")}\n`)
 
   await clone.expectFailure(
     "verify 6 --bug my-change",
@@ -100,7 +100,7 @@ test("verify rejects a planted bug with a typo, although a test fails for it", a
 })
 
 test("verify also reads a file that a variant puts in place of the reference solution's", async () => {
-  const folder = "tests/04-the-log"
+  const folder = "tests/04-the-log/verification"
   clone.write(join(folder, "variants.diff"), "my-change a variant\n<< alternatives/mine.ts\n")
   clone.write(join(folder, "alternatives/mine.ts"), "export const emptyLog = nothing\n")
 

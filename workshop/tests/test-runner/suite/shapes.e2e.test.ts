@@ -23,17 +23,17 @@ const oddValues = [
 
 /** The module through which each suite calls the project under test. */
 const subjects: readonly (() => Promise<{ readonly project: object }>)[] = [
-  () => import("../../../../tests/01-kv-server/project.ts"),
-  () => import("../../../../tests/02-traffic-light/project.ts"),
-  () => import("../../../../tests/03-planning/project.ts"),
-  () => import("../../../../tests/04-the-log/logs.ts"),
-  () => import("../../../../tests/05-log-replication/project.ts"),
-  () => import("../../../../tests/06-consensus/project.ts"),
-  () => import("../../../../tests/07-leader-election/project.ts"),
-  () => import("../../../../tests/08-testing/project.ts"),
-  () => import("../../../../tests/09-simulation/project.ts"),
-  () => import("../../../../tests/10-the-system/project.ts"),
-  () => import("../../../../tests/11-the-rest-of-raft/project.ts"),
+  () => import("../../../../tests/01-kv-server/support/project.ts"),
+  () => import("../../../../tests/02-traffic-light/support/project.ts"),
+  () => import("../../../../tests/03-planning/support/project.ts"),
+  () => import("../../../../tests/04-the-log/support/logs.ts"),
+  () => import("../../../../tests/05-log-replication/support/project.ts"),
+  () => import("../../../../tests/06-consensus/support/project.ts"),
+  () => import("../../../../tests/07-leader-election/support/project.ts"),
+  () => import("../../../../tests/08-testing/support/project.ts"),
+  () => import("../../../../tests/09-simulation/support/project.ts"),
+  () => import("../../../../tests/10-the-system/support/project.ts"),
+  () => import("../../../../tests/11-the-rest-of-raft/support/project.ts"),
 ]
 
 /** The names in a contract's `Project`. */

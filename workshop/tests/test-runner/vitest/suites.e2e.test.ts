@@ -58,6 +58,6 @@ test("watch mode sees an edit of the reference solution, and of a suite's helper
   const lines = clone.read("tests/04-the-log/a-reading.test.ts").split("\n")
   expect(lines[Number(line) - 1]).toContain("lastIndex(")
 
-  edit("tests/04-the-log/logs.ts", (text) => `${text}\nthrow new Error("the helper has changed")`)
+  edit("tests/04-the-log/support/logs.ts", (text) => `${text}\nthrow new Error("the helper has changed")`)
   await vitest.waitFor(/the helper has changed/)
 })

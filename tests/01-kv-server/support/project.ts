@@ -1,0 +1,86 @@
+/**
+ * The tests call project 1 through the wrapper below, which checks the type of every result.
+ * This file also has short ways to write RESP values.
+ */
+import * as z from "zod"
+import { anything, classWith, objectWith, promiseOf, returns, show, subject } from "#suite"
+import type { Command, Decoded, Project, RespValue } from "../../../projects/01-kv-server/contract.ts"
+import { byteArray, close, port } from "../../support/shapes.ts"
+
+export const value: z.ZodType<RespValue> = z.lazy(() =>
+  z.discriminatedUnion("type", [
+    z.object({ type: z.literal("simple"), value: z.string() }),
+    z.object({ type: z.literal("error"), value: z.string() }),
+    z.object({ type: z.literal("integer"), value: z.string() }),
+    z.object({ type: z.literal("bulk"), value: z.string() }),
+    z.object({ type: z.literal("null") }),
+    z.object({ type: z.literal("array"), items: z.array(value) }),
+  ]),
+)
+
+export const project = subject<Project>({
+  RespDecoder: classWith({ push: returns(z.object({ values: z.array(value), error: z.string().nullable() })) }),
+  encode: returns(byteArray),
+  AsyncQueue: classWith({
+    size: z.number(),
+    push: returns(anything),
+    shift: returns(promiseOf(anything)),
+    close: returns(anything),
+    [Symbol.asyncIterator]: returns(objectWith("the iterator", { next: returns(anything) })),
+  }),
+  emptyState: anything,
+  apply: returns(z.object({ state: z.unknown(), result: value })),
+  startServer: returns(promiseOf(objectWith("server", { port, close }))),
+  connect: returns(promiseOf(objectWith("client", { command: returns(promiseOf(value)), close }))),
+})
+
+/** Feeds chunks to a new decoder from the project under test and combines the results. */
+export function decode(
+  chunks: readonly Uint8Array[],
+  limits?: ConstructorParameters<Project["RespDecoder"]>[0],
+): Decoded {
+  const decoder = limits ? new project.RespDecoder(limits) : new project.RespDecoder()
+  const values: RespValue[] = []
+  let error: string | null = null
+  for (const chunk of chunks) {
+    const decoded = decoder.push(chunk)
+    values.push(...decoded.values)
+    error = decoded.error
+  }
+  return { values, error }
+}
+
+export const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1")
+export const latin1 = (data: Uint8Array): string => Buffer.from(data).toString("latin1")
+
+export const simple = (text: string): RespValue => ({ type: "simple", value: text })
+export const bulk = (text: string): RespValue => ({ type: "bulk", value: text })
+export const integer = (n: number | bigint): RespValue => ({ type: "integer", value: String(n) })
+export const array = (...items: readonly RespValue[]): RespValue => ({ type: "array", items })
+/** RESP's null, the reply for a missing key. */
+export const nothing: RespValue = { type: "null" }
+
+/** Parses a line such as `SET k v` as a command. */
+export function command(line: string): Command {
+  const [name = "", ...args] = line.split(" ")
+  return { name, args }
+}
+
+/**
+ * Applies commands in order, starting from the empty state.
+ * @returns the last result
+ */
+export function lastResultOf(...lines: readonly string[]): RespValue {
+  let state = project.emptyState
+  let result: RespValue = nothing
+  for (const line of lines) {
+    const applied = project.apply(state, command(line))
+    state = applied.state
+    result = applied.result
+  }
+  return result
+}
+
+export function formatChunk(chunk: Uint8Array): string {
+  return show(latin1(chunk))
+}

@@ -1,0 +1,243 @@
+/** Tests of elections in a simulated cluster, which checks every step (see `tests/support/simulated-cluster/stepped-cluster.ts`). */
+import { test, forSeeds, group, holds, same } from "#suite"
+import { commands, logOf, server, servers } from "../support/raft/build.ts"
+import { lastIndex } from "../support/reference.ts"
+import { Cluster } from "../support/simulated-cluster/stepped-cluster.ts"
+import { formatSizes, runLongPartition, runSchedule, runSchedules } from "../support/simulated-cluster/schedule.ts"
+import { elect, sampledProject } from "./support/project.ts"
+
+function newCluster(n: number): Cluster {
+  const voters = servers(n)
+  const nodes = voters.map((id) => server(id, { voters }))
+  return new Cluster(sampledProject, nodes)
+}
+
+/** Checks that all servers follow `leader` and have committed the `expected` commands and nothing else. */
+function requireAllFollow(cluster: Cluster, leader: string, expected: readonly string[], description: string): void {
+  for (const node of cluster.nodes) {
+    const scenario = `${description}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
+    same([node.leader, commands(node), node.commitIndex], [leader, expected, lastIndex(node.log)], scenario)
+  }
+}
+
+/** Checks that every server has committed its whole log. */
+function requireAllCommitted(cluster: Cluster): void {
+  const late = cluster.nodes.filter(({ commitIndex, log }) => commitIndex !== lastIndex(log)).map(({ id }) => id)
+  same(late, [], `after heartbeats\n${cluster.format()}\nservers that have not committed everything`)
+}
+
+const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" || type === "RequestVoteResponse"
+
+group("7g", "The whole cluster", () => {
+  for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
+    test(`7g.${i + 1}`, [10, 23], `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, () => {
+      const cluster = newCluster(n)
+      elect(cluster, "n1")
+      cluster.propose("n1", "set x 1")
+      cluster.heartbeatRounds("n1")
+      requireAllFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
+    })
+  }
+
+  test(
+    "7g.7",
+    [5, 10, 23],
+    "60 leaders are elected in turn, and all their commands are committed",
+    { weight: 10 },
+    () => {
+      const cluster = newCluster(3)
+      for (let term = 1; term <= 60; term++) {
+        const next = `n${1 + (term % 3)}`
+        elect(cluster, next)
+        for (let i = 0; i < 4; i++) cluster.propose(next, `set x ${term}.${i}`)
+        cluster.heartbeatRounds(next, 8, ({ commitIndex }) => commitIndex === lastIndex(cluster.node(next).log))
+      }
+
+      for (const node of cluster.nodes) {
+        const got = [commands(node).length, lastIndex(node.log) - node.commitIndex]
+        const description = `the number of commands and of uncommitted entries on ${node.id}`
+        same(got, [240, 0], `60 leaders, 4 commands each\n${cluster.format()}\n${description}`)
+      }
+    },
+  )
+
+  test("7g.8", [5, 14, 24], "after a split vote, no leader is elected until the next term", () => {
+    const cluster = newCluster(4)
+    cluster.timeout("n1")
+    cluster.timeout("n2")
+
+    // n3 hears from n1 first, and n4 from n2
+    cluster.deliver(cluster.inFlight.findIndex(({ from, to }) => from === "n1" && to === "n3"))
+    cluster.deliver(cluster.inFlight.findIndex(({ from, to }) => from === "n2" && to === "n4"))
+    cluster.settleOrFail()
+
+    same(
+      cluster.leader(),
+      undefined,
+      `n1 and n2 become candidates in the same term and get two votes each\n${cluster.format()}\nthe leader`,
+    )
+
+    elect(cluster, "n2")
+  })
+
+  test(
+    "7g.9",
+    [1, 4, 23],
+    "a leader cut off by a network partition loses its uncommitted entries when it reconnects",
+    () => {
+      const cluster = newCluster(3)
+      elect(cluster, "n1")
+      cluster.propose("n1", "kept")
+      cluster.heartbeatRounds("n1", 2)
+
+      cluster.partition("n1")
+      cluster.propose("n1", "lost")
+      cluster.settleOrFail()
+      elect(cluster, "n2")
+      cluster.propose("n2", "instead")
+      cluster.heartbeatRounds("n2", 3)
+      same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
+
+      cluster.heal()
+      cluster.heartbeatRounds("n1", 1)
+      cluster.heartbeatRounds("n2", 8)
+      requireAllFollow(cluster, "n2", ["kept", "instead"], "the partition heals")
+    },
+  )
+
+  test(
+    "7g.10",
+    [16, 17, 24],
+    "the election restriction: a server that lacks a committed entry cannot win, but another can",
+    () => {
+      const cluster = newCluster(3)
+      elect(cluster, "n1")
+      cluster.partition("n3")
+      cluster.propose("n1", "missed by n3")
+      cluster.heartbeatRounds("n1", 3)
+
+      for (let times = 0; times < 5; times++) cluster.timeout("n3")
+      cluster.settleOrFail()
+      cluster.heal()
+      cluster.timeout("n3")
+      cluster.settleOrFail()
+
+      const scenario = `n3 starts an election without the committed entry\n${cluster.trace()}`
+      holds(cluster.node("n3").role !== "leader", scenario, "n3 not to be the leader", cluster.format())
+      same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
+
+      elect(cluster, "n2")
+      cluster.heartbeatRounds("n2", 4)
+      same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
+    },
+  )
+
+  test("7g.11", [14, 23], "a server that crashes after voting does not vote again", () => {
+    const cluster = newCluster(3)
+    cluster.timeout("n1")
+    cluster.loseWhere(({ to }) => to === "n3")
+    cluster.deliver() // n2 votes for n1
+
+    cluster.restart("n2")
+    cluster.timeout("n3")
+    cluster.settleOrFail()
+
+    const scenario = "n2 votes for n1 and crashes, and n3 starts an election in the same term"
+    same(cluster.node("n2").votedFor, "n1", `${scenario}\n${cluster.format()}\nn2's votedFor`)
+    holds(cluster.node("n3").role !== "leader", cluster.trace(), "n3 not to be the leader", cluster.format())
+  })
+
+  test("7g.12", [13, 23], "Figure 8, with elections: an entry that can still be lost is not committed", () => {
+    const cluster = newCluster(5)
+    elect(cluster, "n1")
+    cluster.propose("n1", "entry 1")
+    cluster.heartbeatRounds("n1", 3)
+
+    cluster.partition("n1", "n2") // (a) only n2 receives n1's entry
+    cluster.propose("n1", "of n1")
+    cluster.heartbeatRounds("n1", 2)
+
+    cluster.partition("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
+    cluster.restart("n1")
+    cluster.timeout("n5")
+    cluster.deliverWhere(isVote)
+    cluster.propose("n5", "of n5")
+    cluster.loseAll()
+    cluster.restart("n5")
+
+    cluster.partition("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
+    cluster.timeout("n1")
+    cluster.settleOrFail()
+    elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
+    cluster.heartbeatRounds("n1", 4)
+    const before = cluster.monitor.committed
+
+    cluster.restart("n1")
+    cluster.partition("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
+    for (let times = 0; times < 3 && cluster.node("n5").role !== "leader"; times++) {
+      cluster.timeout("n5")
+      cluster.settleOrFail()
+    }
+    cluster.heartbeatRounds("n5", 4)
+
+    cluster.heal()
+    const winner = cluster.leader()?.id ?? "n2"
+    if (cluster.leader() === undefined) elect(cluster, winner, 6)
+    cluster.propose(winner, "after all that")
+    cluster.heartbeatRounds(winner, 8)
+
+    const scenario = `the whole Figure 8 sequence\n${cluster.trace()}`
+    holds(cluster.monitor.committed > before, scenario, "the last command to be committed", cluster.format())
+  })
+
+  test("7g.13", [24], "a follower with a conflicting log receives the newly elected leader's log", () => {
+    const voters = servers(3)
+    const cluster = new Cluster(sampledProject, [
+      server("n1", { voters, currentTerm: 6, log: logOf(1, 1, 1, 5) }),
+      server("n2", { voters, currentTerm: 6, log: logOf(1, 1, 2, 2, 2, 2) }),
+      server("n3", { voters, currentTerm: 6, log: logOf(1) }),
+    ])
+
+    elect(cluster, "n1")
+    cluster.propose("n1", "new")
+    cluster.heartbeatRounds("n1", 20)
+
+    holds(cluster.hasEqualLogs(), cluster.trace(), "all logs to be the same", cluster.format())
+    requireAllCommitted(cluster)
+  })
+
+  test("7g.14", [10, 12], "after a step, running the triggers again changes nothing", { timeFactor: 5 }, () => {
+    const seeds = { first: 7500, count: 12 }
+    forSeeds(seeds.first, seeds.count, (seed) => {
+      runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "project", checkTriggers: true })
+    })
+  })
+
+  test(
+    "7g.15",
+    [20, 23, 24],
+    "a server cut off by a network partition for 1,100 terms receives and commits all commands",
+    { timeFactor: 5 },
+    () => {
+      const cluster = runLongPartition(sampledProject, "project")
+      cluster.heartbeatRounds("n1", 2)
+      requireAllCommitted(cluster)
+    },
+  )
+
+  const schedules = [
+    { id: "7g.16", sizes: [3], seeds: 18, steps: 250 },
+    { id: "7g.17", sizes: [5], seeds: 10, steps: 300 },
+    { id: "7g.18", sizes: [4, 6, 8], seeds: 12, steps: 250 },
+    { id: "7g.19", sizes: [2], seeds: 20, steps: 100 },
+    { id: "7g.20", sizes: [1], seeds: 5, steps: 40 },
+    { id: "7g.21", sizes: [7, 9], seeds: 4, steps: 300 },
+  ] as const
+
+  for (const { id, sizes, seeds, steps } of schedules) {
+    const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`
+    test(id, [20, 23, 24], title, { timeFactor: 5 }, () => {
+      runSchedules(sampledProject, { sizes, seeds, steps, elections: "project" })
+    })
+  }
+})

@@ -1,0 +1,65 @@
+/**
+ * The tests call project 7 through `project`, which checks the type of every result. This file also has two helpers for
+ * those tests.
+ */
+import { TestFailure, holds, returns, subject } from "#suite"
+import type { Effect, Envelope, Feature, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { compose } from "../../../projects/03-planning/given/kernel.ts"
+import type { ElectionEvent, Project } from "../../../projects/07-leader-election/contract.ts"
+import { toTestFailure } from "../../../workshop/test-runner/suite/failure.ts"
+import { loadedExports } from "../../../workshop/test-runner/suite/load-project.ts"
+import type { Cluster } from "../../support/simulated-cluster/stepped-cluster.ts"
+import { rowCheckerFor, rowTestsFor } from "../../support/tables/rows.ts"
+import { recorded } from "../../support/raft/recording.ts"
+import { changeResult, feature, stepResult } from "../../support/shapes.ts"
+
+const shapes = { campaign: returns(changeResult), election: feature, step: returns(stepResult) }
+
+export const project = recorded(subject<Project>(shapes))
+
+export const rows = rowTestsFor(project)
+export const row = rowCheckerFor(project)
+
+/** Like `project`, but faster, for random schedules: only some results are compared with their shapes. */
+export const sampledProject = recorded(subject<Project>(shapes, "sampled"))
+
+/**
+ * Triggers a server's election timeout and delivers all messages, up to `tries` times. Fails if the server is still not
+ * the leader.
+ */
+export function elect(cluster: Cluster, id: string, tries = 1): void {
+  for (let round = 0; round < tries && cluster.node(id).role !== "leader"; round++) {
+    cluster.timeout(id)
+    cluster.settleOrFail()
+  }
+
+  holds(
+    cluster.node(id).role === "leader",
+    `${id} times out, and all messages arrive\n${cluster.trace()}`,
+    `${id} to be the leader`,
+    cluster.format(),
+  )
+}
+
+/**
+ * Whether a message reaches a second feature's handler when that feature is composed with `election`, as in project 11.
+ * Always false for a program written in another language, which has no features to compose.
+ */
+export function handledWithElection(node: RaftNode, message: Envelope): boolean {
+  const loaded = loadedExports()
+  if (loaded instanceof TestFailure || loaded["election"] === undefined) return false
+
+  let isHandled = false
+  const handle = () => {
+    isHandled = true
+    return undefined
+  }
+  const other: Feature<RaftNode, Envelope, Effect> = { name: "other", handlers: { [message.type]: handle } }
+
+  try {
+    compose<RaftNode, Effect, [ElectionEvent, Envelope]>(project.election, other)(node, message)
+  } catch (error) {
+    throw toTestFailure(error, "election")
+  }
+  return isHandled
+}

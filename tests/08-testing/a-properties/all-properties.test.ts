@@ -1,0 +1,258 @@
+// Tests of all properties together: their messages, the `sometimes` properties, `inspect`, and random schedules.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
+import { test, forSeeds, group, holds, matches, same, settings } from "#suite"
+import type { Property } from "../../../projects/08-testing/contract.ts"
+import { Random } from "../../../workshop/lib/random.ts"
+import { candidate, entries, leader, logOf, server } from "../../support/raft/build.ts"
+import { figure3, inspect, properties } from "../../support/reference.ts"
+import { formatAction, formatTransition } from "../support/format.ts"
+import { happens, sometimesNames, stateProperty } from "../../support/protocols/toy-properties.ts"
+import { committed, transitionOf, otherCommandAt } from "../support/transitions.ts"
+import { alwaysProperty, project, violationOf, sometimesProperty } from "../support/project.ts"
+import { referenceRaft, mutantsWithBugs, mutantsWithVariants } from "../../support/protocols/rafts.ts"
+import { randomSteps } from "../support/schedules.ts"
+import { verdictsOf } from "../support/verdicts.ts"
+
+const variants = await mutantsWithVariants([
+  "no-op",
+  "pipelining",
+  "at-the-heartbeat",
+  "whole-term-back",
+  "own-structure",
+  "apply-one-by-one",
+])
+const correctRafts = [{ id: "reference", raft: referenceRaft }, ...variants]
+
+const buggyRafts = await mutantsWithBugs([
+  "log-gap",
+  "log-prev-term-ignored",
+  "log-dup-append",
+  "propose-old-term",
+  "sends-from-prev",
+  "commit-self-only",
+  "apply-uncommitted",
+  "elected-commits",
+  "vote-any-log",
+  "count-refusals",
+  "term-goes-back",
+  "leader-keeps-leading",
+])
+
+group("8a", "Properties", () => {
+  test("8a.16", [8], "the sentence describing a broken property mentions the servers, terms and indexes", () => {
+    // An instructor's seeds shift all terms, so that code cannot pass with a fixed sentence that lists the numbers
+    // below.
+    const shift = settings().seedShift
+    const shifted = (...terms: readonly number[]) => terms.map((term) => term + shift)
+    const shiftedLog = (...terms: readonly number[]) => logOf(...shifted(...terms))
+    const currentTerm = 47 + shift
+    const n1 = server("n1", { currentTerm, log: shiftedLog(41, 41, 41, 45) })
+
+    verdictsOf("Election Safety").expectMentions(
+      ["n1", "n2", currentTerm],
+      transitionOf({
+        before: [leader("n1", { currentTerm }), candidate("n2", { currentTerm })],
+        after: { id: "n2", role: "leader" },
+        history: { leaders: { [currentTerm]: "n1" } },
+      }),
+    )
+
+    verdictsOf("Leader Append-Only").expectMentions(
+      ["n2", currentTerm, 5],
+      transitionOf({
+        before: [leader("n2", { currentTerm, log: shiftedLog(41, 41, 41, 41, 41) })],
+        after: { id: "n2", log: shiftedLog(41, 41, 41, 41) },
+      }),
+    )
+
+    verdictsOf("Log Matching").expectMentions(
+      ["n1", "n3", 4],
+      transitionOf({
+        before: [n1],
+        after: { id: "n3", currentTerm, log: otherCommandAt(4, shiftedLog(41, 41, 41, 45)) },
+      }),
+    )
+
+    verdictsOf("Log Matching").expectMentions(
+      ["n1", "n3"],
+      transitionOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
+    )
+
+    const entry = { term: 41 + shift, by: 45 + shift }
+    verdictsOf("Leader Completeness").expectMentions(
+      ["n3", currentTerm, 4],
+      transitionOf({
+        before: [n1, candidate("n3", { currentTerm, log: shiftedLog(41, 41, 41) })],
+        after: { id: "n3", role: "leader" },
+        history: { committed: committed(entry, entry, entry, entry) },
+      }),
+    )
+
+    verdictsOf("State Machine Safety").expectMentions(
+      ["n3", 4],
+      transitionOf({
+        before: [server("n3", { currentTerm, log: shiftedLog(41, 41, 41, 46), commitIndex: 4, lastApplied: 3 })],
+        after: { id: "n3", lastApplied: 4 },
+        history: { applied: entries(1, shifted(41, 41, 41, 45)) },
+      }),
+    )
+  })
+
+  test("8a.25", [10], "each of the three `sometimes` properties is true exactly when it should be", () => {
+    const before = [leader("n2", { currentTerm: 7, log: logOf(7, 7) })]
+    verdictsOf("a leader is elected").expectHappens(
+      true,
+      transitionOf({ before: [candidate("n2", { currentTerm: 7 })], after: { id: "n2", role: "leader" } }),
+    )
+
+    verdictsOf("a leader is elected").expectHappens(
+      false,
+      transitionOf({ after: { id: "n2", role: "candidate", currentTerm: 7 } }),
+    )
+
+    verdictsOf("an entry is committed").expectHappens(
+      true,
+      transitionOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
+    )
+
+    verdictsOf("an entry is committed").expectHappens(
+      false,
+      transitionOf({ before, after: { id: "n2", log: logOf(7, 7, 7) }, history: { leaders: { 7: "n2" } } }),
+    )
+
+    verdictsOf("entries are committed in two terms").expectHappens(
+      true,
+      transitionOf({
+        before: [leader("n3", { currentTerm: 9, log: logOf(7, 7), commitIndex: 1 })],
+        after: { id: "n3", commitIndex: 2 },
+        history: { committed: committed({ term: 7, by: 7 }) },
+      }),
+    )
+
+    verdictsOf("entries are committed in two terms").expectHappens(
+      false,
+      transitionOf({
+        before: [leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 1 })],
+        after: { id: "n2", commitIndex: 2 },
+        history: { committed: committed({ term: 7, by: 7 }) },
+      }),
+    )
+
+    verdictsOf("entries are committed in two terms").expectHappens(
+      false,
+      transitionOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
+    )
+
+    verdictsOf("entries are committed in two terms").expectHappens(
+      true,
+      transitionOf({
+        after: { id: "n2", currentTerm: 9 },
+        history: { committed: committed({ term: 5, by: 9 }, { term: 5, by: 7 }, { term: 5, by: 9 }) },
+      }),
+    )
+
+    verdictsOf("entries are committed in two terms").expectHappens(
+      false,
+      transitionOf({
+        before: [leader("n3", { currentTerm: 9, log: logOf(5, 7) })],
+        after: { id: "n3", commitIndex: 2 },
+      }),
+    )
+  })
+
+  test("8a.26", [10], "the `sometimes` properties are true after the right transitions of random schedules", () => {
+    const required = properties
+      .filter((property) => property.kind === "sometimes")
+      .filter(({ name }) => sometimesNames.includes(name))
+
+    forSeeds(827, 6, (seed) => {
+      for (const { transition } of randomSteps(referenceRaft, 3, seed, 250)) {
+        if (!transition) continue
+        const wrong = required.find(
+          ({ name, happens }) => sometimesProperty(name).happens(transition) !== happens(transition),
+        )
+        if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(transition), transition, "a correct Raft")
+      }
+    })
+  })
+
+  test("8a.27", [11], "`inspect` returns the first broken property's name and description", () => {
+    const fine = stateProperty("fine", () => null)
+    const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
+    const wrong = stateProperty("wrong", () => "all wrong")
+    const rare = happens("rare", "step", () => true)
+    const transition = transitionOf({ after: { id: "n2", currentTerm: 7 } })
+
+    const expectInspect = (properties: readonly Property[], expected: unknown) => {
+      const names = properties.map(({ name }) => name).join(", ")
+      matches(project.inspect(properties, transition), expected, `inspect: ${names}\n${formatTransition(transition)}`)
+    }
+
+    expectInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
+    expectInspect([wrong, late], { property: "wrong", what: "all wrong" })
+    expectInspect([fine, rare], null)
+    expectInspect([], null)
+
+    forSeeds(822, 20, (seed) => {
+      const random = new Random(seed)
+      const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
+      expectInspect(list, inspect(list, transition))
+    })
+
+    const twoLeaders = transitionOf({
+      before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
+      after: { id: "n2", role: "leader" },
+      history: { leaders: { 7: "n1" } },
+    })
+    const what = violationOf("Election Safety", twoLeaders)
+    matches(
+      project.inspect(project.properties, twoLeaders),
+      { property: "Election Safety", what },
+      `inspect, all of \`properties\`\n${formatTransition(twoLeaders)}`,
+    )
+  })
+
+  test("8a.22", [9], "correct Rafts violate no property under random schedules", { timeFactor: 6 }, () => {
+    forSeeds(800, 3, (seed) => {
+      for (const { id, raft } of correctRafts) {
+        const servers = [3, 5, 4][seed % 3] ?? 3
+        for (const { transition, action } of randomSteps(raft, servers, seed, 150)) {
+          if (!transition) continue
+
+          const wrong = project.properties.find(
+            (property) => property.kind === "always" && property.broken(transition) !== null,
+          )
+          if (wrong?.kind !== "always") continue
+          holds(
+            false,
+            `a correct Raft (${id}), after ${formatAction(action)}\n${formatTransition(transition)}`,
+            "no property broken",
+            `${wrong.name}: ${wrong.broken(transition) ?? ""}`,
+          )
+        }
+      }
+    })
+  })
+
+  test("8a.23", [3, 4, 5, 6, 7, 9], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
+    const underTest = figure3.map(({ name }) => alwaysProperty(name))
+    forSeeds(8003, 3, (seed) => {
+      for (const { id, raft } of buggyRafts) {
+        for (const { transition, action } of randomSteps(raft, 3, seed, 250)) {
+          if (!transition) continue
+
+          const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+          const got = underTest.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+          // Format the transition only on a mismatch, because formatting is the slowest part of this loop.
+          if (got.join() !== expected.join()) {
+            same(
+              got,
+              expected,
+              `planted bug: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
+            )
+          }
+        }
+      }
+    })
+  })
+})

@@ -1,0 +1,141 @@
+// Tests of `remember`, which updates the history variables after a server's step.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
+import { test, group, holds, matches, show } from "#suite"
+import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { HistoryVariables } from "../../../projects/08-testing/contract.ts"
+import { candidate, compacted, entries, leader, logOf, server } from "../../support/raft/build.ts"
+import { formatNode } from "../../support/raft/format.ts"
+import { formatApplied } from "../support/format.ts"
+import { emptyHistory } from "../../support/reference.ts"
+import { committed } from "../support/transitions.ts"
+import { project } from "../support/project.ts"
+
+function callRemember(before: Partial<HistoryVariables>, node: RaftNode) {
+  const history = { ...emptyHistory, ...before }
+  const scenario = `${show(history)}\nthen ${formatNode(node)}${formatApplied(node)}\nthe history afterwards`
+  return { history, got: project.remember(history, node), scenario }
+}
+
+function expectRemembers(before: Partial<HistoryVariables>, node: RaftNode, changes: Partial<HistoryVariables>): void {
+  const { history, got, scenario } = callRemember(before, node)
+  const expected = { ...history, ...changes }
+  matches(got, expected, scenario)
+}
+
+function expectSameHistory(before: Partial<HistoryVariables>, node: RaftNode): void {
+  const { history, got, scenario } = callRemember(before, node)
+  const description = show(got) === show(history) ? "a copy of it" : show(got)
+  holds(got === history, scenario, "the history object that was passed in", description)
+}
+
+group("8a", "Properties", () => {
+  test("8a.1", [1], "`remember` records which server leads a term", () => {
+    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    const history = { leaders: { 3: "n1", 7: "n2" } }
+    expectRemembers({}, leader("n2", { currentTerm: 7 }), { leaders: { 7: "n2" } })
+    expectRemembers(history, leader("n1", { currentTerm: 9 }), { leaders: { 3: "n1", 7: "n2", 9: "n1" } })
+    expectSameHistory(history, candidate("n1", { currentTerm: 9 }))
+    expectSameHistory(history, server("n1", { currentTerm: 9 }))
+  })
+
+  test("8a.2", [1], "`remember` records committed entries, in order, with `by` set to the server's term", () => {
+    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
+    expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
+      committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
+    })
+
+    expectRemembers(
+      { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }) },
+      leader("n3", { currentTerm: 9, log: logOf(1, 1, 4, 4), commitIndex: 4 }),
+      {
+        leaders: { 9: "n3" },
+        committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 9 }),
+      },
+    )
+  })
+
+  test("8a.3", [1], "`remember` records applied entries", () => {
+    expectRemembers(
+      { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }) },
+      server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 2 }),
+      { applied: entries(1, [1, 1]) },
+    )
+
+    expectRemembers(
+      {
+        committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }),
+        applied: entries(1, [1, 1]),
+      },
+      server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 4 }),
+      { applied: entries(1, [1, 1, 4, 4]) },
+    )
+  })
+
+  test("8a.4", [1], "`remember` never removes what it has recorded", () => {
+    const history = {
+      leaders: { 7: "n2" },
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
+      applied: entries(1, [1, 4]),
+    }
+    expectSameHistory(history, leader("n3", { currentTerm: 7 }))
+
+    expectRemembers(history, server("n3", { currentTerm: 9, log: logOf(2, 2, 9), commitIndex: 3, lastApplied: 3 }), {
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }, { term: 9, by: 9 }),
+      applied: entries(1, [1, 4, 9]),
+    })
+
+    expectSameHistory(history, server("n3", { currentTerm: 9, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+  })
+
+  test("8a.5", [1], "`remember` records only entries that are in the log", () => {
+    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
+
+    expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
+      applied: entries(1, [1, 4]),
+    })
+
+    expectSameHistory(
+      { committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }), applied: entries(1, [1, 4]) },
+      server("n3", { currentTerm: 7, log: compacted(3, 4, 4, 4), commitIndex: 5, lastApplied: 5 }),
+    )
+
+    expectRemembers(
+      {
+        committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }, { term: 4, by: 4 }),
+        applied: entries(1, [1, 4, 4]),
+      },
+      server("n3", { currentTerm: 7, log: compacted(3, 4, 4, 4), commitIndex: 5, lastApplied: 5 }),
+      {
+        committed: committed(
+          { term: 1, by: 4 },
+          { term: 4, by: 4 },
+          { term: 4, by: 4 },
+          { term: 4, by: 7 },
+          { term: 4, by: 7 },
+        ),
+        applied: entries(1, [1, 4, 4, 4, 4]),
+      },
+    )
+  })
+
+  test("8a.6", [2], "when nothing is new, `remember` returns the same history object", () => {
+    const history = { leaders: { 7: "n2" }, committed: committed({ term: 1, by: 7 }), applied: entries(1, [1]) }
+    expectSameHistory(history, server("n1", { currentTerm: 7 }))
+    expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+    expectSameHistory(history, leader("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+    expectSameHistory(history, leader("n3", { currentTerm: 7, log: logOf(1, 4) }))
+    expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1), commitIndex: 9, lastApplied: 9 }))
+
+    expectSameHistory(
+      history,
+      server("n1", { currentTerm: 7, log: compacted(2, 1, 4), commitIndex: 3, lastApplied: 3 }),
+    )
+
+    expectRemembers(history, leader("n1", { currentTerm: 8, log: logOf(1, 4), commitIndex: 2, lastApplied: 2 }), {
+      leaders: { 7: "n2", 8: "n1" },
+      committed: committed({ term: 1, by: 7 }, { term: 4, by: 8 }),
+      applied: entries(1, [1, 4]),
+    })
+  })
+})

@@ -1,0 +1,181 @@
+// Tests of the student's property State Machine Safety.
+// The shorthand for transitions and history variables is explained in `transitions.ts`.
+import { test, group } from "#suite"
+import { compacted, entries, logOf, server } from "../../support/raft/build.ts"
+import { transitionOf, otherCommandAt, reread, logOfObjects } from "../support/transitions.ts"
+import { verdictsOf } from "../support/verdicts.ts"
+
+group("8a", "Properties", () => {
+  test("8a.15", [7], "State Machine Safety: broken when a different entry is applied at an index", () => {
+    const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
+    const history = { applied: entries(1, [1, 2, 7]) }
+
+    expectBroken(
+      "an entry from a different term at index 3",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 3, lastApplied: 2 })],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+
+    expectBroken(
+      "a different command at index 3",
+      transitionOf({
+        before: [
+          server("n2", { currentTerm: 9, log: otherCommandAt(3, logOf(1, 2, 7)), commitIndex: 3, lastApplied: 2 }),
+        ],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+
+    expectBroken(
+      "a different entry at index 2, applied together with the first entry",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 3, 3), commitIndex: 2 })],
+        after: { id: "n2", lastApplied: 2 },
+        history,
+      }),
+    )
+
+    expectBroken(
+      "the first entry differs, the others are the same",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: otherCommandAt(1, logOf(1, 2, 7)), commitIndex: 3 })],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+
+    expectBroken(
+      "all entries differ, and there are more than were ever applied",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(4, 4, 4, 4, 4), commitIndex: 5 })],
+        after: { id: "n2", lastApplied: 5 },
+        history,
+      }),
+    )
+
+    expectBroken(
+      "a different entry at index 3 of a compacted log",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: compacted(1, 1, 2, 8), commitIndex: 3, lastApplied: 2 })],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+
+    expectBroken(
+      "an entry that was applied is replaced in the log",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })],
+        after: { id: "n2", log: logOf(1, 2, 9, 9) },
+        history,
+      }),
+    )
+
+    expectHolds(
+      "the same entry",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 2 })],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+  })
+
+  test("8a.21", [7, 9], "State Machine Safety ignores entries that have not been applied", () => {
+    const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
+    const before = [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })]
+    const history = { applied: entries(1, [1, 2, 7]) }
+
+    expectHolds(
+      "the same entry",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 2 })],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+
+    expectHolds(
+      "the entries are equal but are different objects",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: reread(logOf(1, 2, 7)), commitIndex: 3, lastApplied: 2 })],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+
+    expectHolds(
+      "a new entry at index 4",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7, 7), commitIndex: 4, lastApplied: 3 })],
+        after: { id: "n2", lastApplied: 4 },
+        history,
+      }),
+    )
+
+    expectHolds(
+      "a different entry at index 3, not applied",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2), commitIndex: 2, lastApplied: 2 })],
+        after: { id: "n2", log: logOf(1, 2, 8) },
+        history,
+      }),
+    )
+
+    expectHolds(
+      "a different entry at index 3, committed but not applied",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 2, lastApplied: 2 })],
+        after: { id: "n2", commitIndex: 3 },
+        history,
+      }),
+    )
+
+    expectHolds("a restart", transitionOf({ before, after: { id: "n2", commitIndex: 0, lastApplied: 0 }, history }))
+
+    expectHolds(
+      "only the first entry is applied, and it is the same",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 3, 3) })],
+        after: { id: "n2", commitIndex: 1, lastApplied: 1 },
+        history,
+      }),
+    )
+
+    expectHolds("its log is compacted", transitionOf({ before, after: { id: "n2", log: compacted(2, 2, 7) }, history }))
+
+    expectHolds(
+      "its log is compacted, and the entry is new",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: compacted(3, 7, 7), commitIndex: 4, lastApplied: 3 })],
+        after: { id: "n2", lastApplied: 4 },
+        history,
+      }),
+    )
+
+    expectHolds(
+      "equal commands with their properties in a different order",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: reread(logOfObjects(1, 2)), commitIndex: 2 })],
+        after: { id: "n2", lastApplied: 2 },
+        history: {
+          committed: logOfObjects(1, 2).entries.map((entry) => ({ ...entry, by: 2 })),
+          applied: logOfObjects(1, 2).entries,
+        },
+      }),
+    )
+
+    expectBroken(
+      "an entry from a different term",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 3, lastApplied: 2 })],
+        after: { id: "n2", lastApplied: 3 },
+        history,
+      }),
+    )
+  })
+})

@@ -1,0 +1,446 @@
+/**
+ * Tests of the student's simulated cluster: `begin`, `restart`, `act` and `replay`. A `World` is a state of the whole
+ * cluster. `expect-act.ts` explains `expectAct`.
+ */
+import { test, deepFreeze, forSeeds, group, holds, matches, refuses, same, show } from "#suite"
+import type { Action, Raft, World } from "../../../projects/08-testing/contract.ts"
+import { candidate, leader, logOf, requestVote, server, servers, vote } from "../../support/raft/build.ts"
+import { formatNode } from "../../support/raft/format.ts"
+import { actOrFail, expectAct, formatWorld, worldOf } from "../support/expect-act.ts"
+import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "../support/actions.ts"
+import { act, begin, replay } from "../../support/reference.ts"
+import { noServer } from "../../support/protocols/toy-properties.ts"
+import { randomSteps } from "../support/schedules.ts"
+import { project } from "../support/project.ts"
+import { referenceRaft, raftWithBug, raftWithVariant } from "../../support/protocols/rafts.ts"
+import { toyProtocol } from "../../support/protocols/toy-protocol.ts"
+import { throwsOnTimeout, heartbeatCounters, commandLoggers } from "../support/toy-protocols.ts"
+import { formatAction, formatSchedule, canonicalJson } from "../support/format.ts"
+
+const voteTwice = await raftWithBug("vote-twice")
+const ownStructure = await raftWithVariant("own-structure")
+
+// Three different messages. Only their receivers matter: m1 goes to n2, m2 to n3, and m3 to n1.
+const m1 = requestVote("n1", "n2", 1)
+const m2 = requestVote("n1", "n3", 1)
+const m3 = vote("n2", "n1", 1)
+
+/** The parts of a cluster state to compare. The order of the messages in flight does not matter. */
+function partsOf({ nodes, inFlight, history }: World) {
+  return { nodes, inFlight: inFlight.map(canonicalJson).toSorted(), history }
+}
+
+/** Adds an impossible action before every seventh one. */
+function withImpossibleActions(actions: readonly Action[]): readonly Action[] {
+  const padded: Action[] = []
+  for (const [i, action] of actions.entries()) {
+    if (i % 7 === 0) padded.push(crash("n9"))
+    padded.push(action)
+  }
+  return padded
+}
+
+/** Compares `act` and `replay` with the reference solution, on one random schedule. */
+function compareWithReference(seed: number): void {
+  const raft = seed % 2 === 0 ? referenceRaft : ownStructure
+  const servers = seed % 3 === 0 ? 5 : 3
+
+  const actions: Action[] = []
+  let end = begin(raft, servers)
+  for (const { before, action, ...expected } of randomSteps(raft, servers, seed, 120)) {
+    actions.push(action)
+    end = expected.world
+
+    const { world, transition } = actOrFail(raft, before, action)
+    const scenario = `${formatWorld(before)}\n${formatAction(action)}`
+    matches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
+    same(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
+    matches(world.history, expected.world.history, `${scenario}: the history`)
+    matches(transition, expected.transition, `${scenario}: the transition`)
+  }
+
+  const { schedule, world } = project.replay(raft, { servers, actions: withImpossibleActions(actions) })
+  const scenario = "a random schedule with impossible actions added, replayed"
+  matches(schedule.actions, actions, scenario)
+  matches(partsOf(world), partsOf(end), `${scenario}: the cluster state at the end`)
+
+  const maxTerm = seed % 4
+  const limit = noServer("a low term", ({ currentTerm }) => currentTerm > maxTerm)
+  const got = project.replay(raft, { servers, actions }, [limit])
+  const expected = replay(raft, { servers, actions }, [limit])
+  matches(
+    [got.violation, got.schedule],
+    [expected.violation, expected.schedule],
+    `a random schedule, replayed until a term exceeds ${maxTerm}`,
+  )
+}
+
+group("8b", "The cluster", () => {
+  test("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
+    for (const n of [1, 2, 3, 5]) {
+      const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
+      matches(project.begin(referenceRaft, n), worldOf([], nodes), `begin, ${n} servers`)
+    }
+
+    const late = toyProtocol(() => undefined, { currentTerm: 17 })
+    const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
+    same(terms, [17, 17], "a protocol whose servers start in term 17: their terms")
+  })
+
+  test("8b.2", [12], "`begin` rejects an invalid number of servers", () => {
+    for (const n of [0, -3, 1.5, Number.NaN]) {
+      refuses(() => project.begin(referenceRaft, n), "RangeError", [String(n)], `begin, ${n} servers`)
+    }
+  })
+
+  test("8b.3", [13], "`restart` keeps the persistent state; everything else comes from `initialNode`", () => {
+    const voters = ["n1", "n2", "n4"]
+    const persistent = { voters, oldVoters: ["n1", "n3"], currentTerm: 7, votedFor: "n1", log: logOf(2, 7) }
+    const before = leader("n1", { ...persistent, commitIndex: 2, lastApplied: 1, matchIndex: { n2: 2 } })
+
+    for (const node of [before, candidate("n1", persistent), server("n1", { ...persistent, leader: "n2" })]) {
+      const scenario = `${formatNode(node)}\nrestart`
+      const after = project.restart(referenceRaft, node)
+      matches(after, server("n1", persistent), scenario)
+      same(
+        canonicalJson(after.nextIndex) + canonicalJson(after.matchIndex),
+        "{}{}",
+        `${scenario}: nextIndex and matchIndex`,
+      )
+    }
+
+    const voted = server("n1", { ...persistent, votedFor: "n4", leader: "n4" })
+    same(project.restart(referenceRaft, voted).votedFor, "n4", `${formatNode(voted)}\nrestart: votedFor`)
+
+    const fresh = { commitIndex: 5, leader: "n9", votesGranted: ["n1"] }
+    const other = toyProtocol(() => undefined, { ...fresh, currentTerm: 3 })
+    const label = "another protocol, whose initialNode returns commitIndex 5, leader n9, term 3 and n1's vote"
+    matches(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
+  })
+
+  test("8b.4", [13, 14], "`restart` also resets any extra fields that an implementation adds", () => {
+    const withMore = { ...ownStructure.initialNode("n2", servers(3)), steps: 12, currentTerm: 4 }
+    const after = project.restart(ownStructure, withMore)
+    const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"
+    holds(!("steps" in after), label, "no such field", show(after))
+
+    const counting: Raft = {
+      ...toyProtocol(() => undefined),
+      initialNode: (id, voters) => ({ ...server(id, { voters }), mine: 0 }),
+    }
+    const node = { ...counting.initialNode("n1", servers(3)), mine: 8 }
+    const scenario = "a Raft with an extra field that is 0 in `initialNode` and is now 8; restart"
+    matches(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
+  })
+
+  test("8b.5", [14], "`timeout`, `heartbeat` and `propose` pass an event to the server", () => {
+    expectAct({ inFlight: [], action: timeout("n2"), receives: ["n2", { type: "electionTimeout" }], after: [] })
+    expectAct({ inFlight: [], action: heartbeat("n3"), receives: ["n3", { type: "heartbeatTimeout" }], after: [] })
+
+    expectAct({
+      inFlight: [],
+      action: propose("n1", "x"),
+      receives: ["n1", { type: "propose", command: "x" }],
+      after: [],
+    })
+  })
+
+  test("8b.6", [14], "messages that a server sends are appended to those in flight, in order", () => {
+    const sends = [m2, m1, m2]
+    expectAct({
+      inFlight: [],
+      action: timeout("n1"),
+      sends,
+      receives: ["n1", { type: "electionTimeout" }],
+      after: [m2, m1, m2],
+    })
+
+    expectAct({
+      inFlight: [m3],
+      action: heartbeat("n2"),
+      sends,
+      receives: ["n2", { type: "heartbeatTimeout" }],
+      after: [m3, m2, m1, m2],
+    })
+
+    expectAct({
+      inFlight: [m1, m3],
+      action: propose("n3", "x"),
+      sends,
+      receives: ["n3", { type: "propose", command: "x" }],
+      after: [m1, m3, m2, m1, m2],
+    })
+
+    expectAct({ inFlight: [m3, m1], action: deliver(m1), sends, receives: ["n2", m1], after: [m3, m2, m1, m2] })
+  })
+
+  test("8b.12", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
+    const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
+    const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
+    const { world: after, transition } = actOrFail(referenceRaft, world, { type: "crash", server: "n2" })
+
+    const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
+    const scenario = `${formatWorld(world)}\ncrash n2`
+    matches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
+    same(after.inFlight, world.inFlight, `${scenario}: what is in flight`)
+    matches(transition, { before, after: restarted, effects: [] }, `${scenario}: the transition`)
+  })
+
+  test("8b.7", [15], "`deliver` removes the message and passes it to its recipient", () => {
+    expectAct({ inFlight: [m1, m2, m3], action: deliver(m1), receives: ["n2", m1], after: [m2, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: deliver(m2), receives: ["n3", m2], after: [m1, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: deliver(m3), receives: ["n1", m3], after: [m1, m2] })
+  })
+
+  test("8b.8", [15], "`duplicate` passes the message to its recipient and keeps it in flight", () => {
+    expectAct({
+      inFlight: [m1, m2, m3],
+      action: duplicate(m1),
+      receives: ["n2", m1],
+      after: [m1, m2, m3],
+      inAnyOrder: true,
+    })
+
+    expectAct({
+      inFlight: [m1, m2, m3],
+      action: duplicate(m2),
+      receives: ["n3", m2],
+      after: [m1, m2, m3],
+      inAnyOrder: true,
+    })
+
+    expectAct({
+      inFlight: [m1, m2, m3],
+      action: duplicate(m3),
+      receives: ["n1", m3],
+      after: [m1, m2, m3],
+      inAnyOrder: true,
+    })
+  })
+
+  test("8b.9", [15], "`drop` removes the message, and no server receives it", () => {
+    expectAct({ inFlight: [m1, m2, m3], action: drop(m1), receives: null, after: [m2, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: drop(m2), receives: null, after: [m1, m3] })
+    expectAct({ inFlight: [m1, m2, m3], action: drop(m3), receives: null, after: [m1, m2] })
+  })
+
+  test("8b.10", [15], "if several messages are equal, only one is affected", () => {
+    expectAct({ inFlight: [m1, m1], action: deliver(m1), receives: ["n2", m1], after: [m1] })
+
+    expectAct({
+      inFlight: [m1, m3, m1, m1],
+      action: deliver(m1),
+      receives: ["n2", m1],
+      after: [m1, m1, m3],
+      inAnyOrder: true,
+    })
+
+    expectAct({ inFlight: [m1, m1], action: drop(m1), receives: null, after: [m1] })
+    expectAct({ inFlight: [m1, m3, m1, m1], action: drop(m1), receives: null, after: [m1, m1, m3], inAnyOrder: true })
+    expectAct({ inFlight: [m1, m1], action: duplicate(m1), receives: ["n2", m1], after: [m1, m1] })
+
+    expectAct({
+      inFlight: [m1, m3, m1, m1],
+      action: duplicate(m1),
+      receives: ["n2", m1],
+      after: [m1, m1, m1, m3],
+      inAnyOrder: true,
+    })
+  })
+
+  test("8b.11", [15], "a message read from a file matches the identical one in flight", () => {
+    const messageSetting = (key: string) => {
+      const entries = [{ term: 3, command: { op: "set", args: [key, null] } }]
+      const header = { from: "n1", to: "n2", term: 3, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
+      return { type: "AppendEntries", ...header, entries } as const
+    }
+    const x = messageSetting("x")
+    const y = messageSetting("y")
+
+    for (const type of ["deliver", "drop", "duplicate"] as const) {
+      const world = { ...worldOf([]), inFlight: [y, x, m3] }
+      const action = JSON.parse(JSON.stringify({ type, message: x })) as Action
+      const { world: after } = actOrFail(heartbeatCounters(9), world, action)
+      const expected = world.inFlight.filter((message) => type === "duplicate" || message !== x)
+      const label = `${formatWorld(world)}\n${formatAction(action)}, read from a file: what is in flight`
+      same(after.inFlight.map(canonicalJson).toSorted(), expected.map(canonicalJson).toSorted(), label)
+
+      const none = project.act(heartbeatCounters(9), { ...world, inFlight: [y] }, action)
+      same(none, null, `${formatAction(action)}, when only a similar message with a different command is in flight`)
+    }
+  })
+
+  test("8b.13", [16], "the transition has `before`, `after`, `effects`, all servers, and the new history", () => {
+    const campaigning = candidate("n1", { currentTerm: 7, log: logOf(2) })
+    const last = vote("n2", "n1", 7)
+    const world: World = {
+      nodes: [campaigning, server("n2", { currentTerm: 6 }), server("n3")],
+      inFlight: [m3, last],
+      history: { leaders: { 2: "n3" }, committed: [], applied: [] },
+    }
+
+    const action = { type: "deliver", message: last } as const
+    const { world: after, transition } = actOrFail(referenceRaft, world, action)
+
+    const scenario = `${formatWorld(world)}\n${formatAction(action)}`
+    const expected = act(referenceRaft, world, action)
+    matches(transition, expected?.transition, `${scenario}: the transition`)
+    matches(transition?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the transition's history`)
+    matches(after, expected?.world, `${scenario}: the cluster state`)
+
+    const effects = actOrFail(referenceRaft, worldOf([]), { type: "timeout", server: "n2" }).transition?.effects ?? []
+    const label = "n2 times out in a new cluster: the transition's effects"
+    const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
+    holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
+  })
+
+  test("8b.14", [17], "`act` returns null for an impossible action", () => {
+    const misaddressed = requestVote("n1", "n9", 1) // n9 is not in the cluster
+    const world = worldOf([m1, misaddressed])
+    const impossible = [
+      timeout("n4"),
+      heartbeat("n0"),
+      propose("N1", "x"),
+      crash("n9"),
+      deliver(m2),
+      duplicate(m2),
+      drop(m2),
+      deliver(requestVote("n1", "n2", 2)),
+      deliver(misaddressed),
+      duplicate(misaddressed),
+    ]
+    for (const action of impossible) {
+      same(project.act(heartbeatCounters(9), world, action), null, `${formatWorld(world)}\n${formatAction(action)}`)
+    }
+    expectAct({ inFlight: [m1, misaddressed], action: drop(misaddressed), receives: null, after: [m1] })
+  })
+
+  test(
+    "8b.15",
+    [18],
+    "`act` is pure: the old cluster state does not change, and the same action has the same result",
+    () => {
+      const world = deepFreeze(worldOf([m1, m2, m1, m3]))
+      const text = canonicalJson(world)
+      for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
+        const one = project.act(referenceRaft, world, action)
+        const two = project.act(referenceRaft, world, action)
+        same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same cluster state`)
+        same(canonicalJson(world), text, `${formatAction(action)}: the cluster state before the action`)
+      }
+    },
+  )
+
+  test("8b.16", [18], "`act` propagates errors thrown by `step`", () => {
+    const failing = toyProtocol((_, { type }) => {
+      throw new RangeError(`no ${type} today`)
+    })
+    const cases = [
+      { action: timeout("n1"), event: "electionTimeout" },
+      { action: propose("n3", "x"), event: "propose" },
+      { action: deliver(m1), event: "RequestVote" },
+      { action: duplicate(m1), event: "RequestVote" },
+    ]
+
+    for (const { action, event } of cases) {
+      const message = `no ${event} today`
+      const scenario = `a step that throws "${message}": ${formatAction(action)}`
+      refuses(() => project.act(failing, worldOf([m1]), action), "RangeError", [message], scenario)
+    }
+  })
+
+  test("8b.17", [19], "`replay` performs the actions in order and skips impossible ones", () => {
+    const schedule = scheduleOf(2, [
+      propose("n1", "a"),
+      propose("n7", "b"),
+      propose("n2", "c"),
+      deliver(requestVote("n1", "n2", 1)),
+      propose("n1", "d"),
+      crash("n2"),
+    ])
+
+    const { world, violation, schedule: taken } = project.replay(commandLoggers, schedule, [])
+    const scenario = `servers that log every command\n${formatSchedule(schedule)}\nreplay`
+    const commands = world.nodes.map(({ log }) => log.entries.map(({ command }) => command))
+    same(commands, [["a", "d"], ["c"]], `${scenario}: the commands in the logs`)
+    same(violation, null, `${scenario}: violation`)
+
+    const possible = scheduleOf(2, [propose("n1", "a"), propose("n2", "c"), propose("n1", "d"), crash("n2")])
+    matches(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
+
+    const nothing = project.replay(commandLoggers, { servers: 3, actions: [] }, [])
+    same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the cluster state")
+  })
+
+  test("8b.18", [19], "`replay` stops after the first action that breaks a property", () => {
+    const schedule = scheduleOf(2, [
+      heartbeat("n1"),
+      heartbeat("n2"),
+      heartbeat("n1"),
+      heartbeat("n2"),
+      heartbeat("n1"),
+    ])
+    const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
+    const more = noServer("not even more", ({ commitIndex }) => commitIndex >= 3)
+    const scenario = `servers that count heartbeats\n${formatSchedule(schedule)}\nreplay`
+
+    const stopped = project.replay(heartbeatCounters(9), schedule, [more, many])
+    const violation = { property: "not too many", what: "n1 is in a forbidden state" }
+    matches(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
+    same(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
+
+    const counts = stopped.world.nodes.map(({ commitIndex }) => commitIndex)
+    same(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)
+
+    const whole = project.replay(heartbeatCounters(9), schedule, [])
+    const label = `${scenario}, no properties: violation, actions taken`
+    same([whole.violation, whole.schedule.actions.length], [null, 5], label)
+  })
+
+  test("8b.19", [19], "a step that throws counts as a violation", () => {
+    const schedule = scheduleOf(1, [
+      timeout("n1"),
+      heartbeat("n1"),
+      timeout("n1"),
+      heartbeat("n1"),
+      timeout("n1"),
+      heartbeat("n1"),
+    ])
+
+    const { violation, schedule: taken } = project.replay(throwsOnTimeout, schedule, [])
+    const scenario = `a step that throws "the clock is broken" on a timeout after two heartbeats\n${formatSchedule(schedule)}`
+    same(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
+
+    const what = violation?.what ?? ""
+    holds(what.includes("the clock is broken"), `${scenario}\nreplay: \`what\``, "the clock is broken", what)
+    same(taken.actions.length, 5, `${scenario}\nreplay: the actions taken, including the one that throws`)
+  })
+
+  test("8b.20", [19], "`replay` checks `properties` by default", () => {
+    const requests = [
+      timeout("n1"),
+      timeout("n2"),
+      deliver(requestVote("n1", "n3", 1)),
+      deliver(requestVote("n2", "n3", 1)),
+    ]
+    const first = [...requests, deliver(vote("n3", "n1", 1))]
+    const schedule = scheduleOf(3, [...first, deliver(vote("n3", "n2", 1)), heartbeat("n1")])
+
+    const { violation, schedule: taken } = project.replay(voteTwice, schedule)
+    const scenario = `a Raft in which servers vote for every candidate\n${formatSchedule(schedule)}\nreplay`
+    holds(violation !== null, `${scenario}: the violation`, "a violation, because a term has two leaders", "null")
+
+    const explicit = project.replay(voteTwice, schedule, project.properties)
+    same([violation, taken], [explicit.violation, explicit.schedule], `${scenario}, with and without \`properties\``)
+
+    const second = project.replay(voteTwice, schedule, project.properties.slice(0, 1))
+    const label = `${scenario}, Election Safety only: the violated property, the number of actions taken`
+    same([second.violation?.property, second.schedule.actions.length], ["Election Safety", 6], label)
+
+    const right = project.replay(referenceRaft, scheduleOf(3, first))
+    same(right.violation, null, `a correct Raft\n${formatSchedule(schedule)}, up to the first leader: violation`)
+  })
+
+  const title = "in random schedules, every action produces the right cluster state and transition"
+  test("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, compareWithReference))
+})

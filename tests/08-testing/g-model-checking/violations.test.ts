@@ -1,0 +1,276 @@
+// Tests that `exhaust` finds violations by a shortest schedule, and tests of its rounds mode.
+// The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
+import { test, group, refuses } from "#suite"
+import type { Always } from "../../../projects/08-testing/contract.ts"
+import { figure3 } from "../../support/reference.ts"
+import { expectNoViolation, expectViolation } from "../support/expect-exhaust.ts"
+import { toyProperties } from "../../support/protocols/toy-properties.ts"
+import { project } from "../support/project.ts"
+import { protocolWithBug, protocols } from "../support/protocols.ts"
+
+group("8g", "Model checking", { timeFactor: 8 }, () => {
+  test("8g.13", [36], "the search finds a shortest schedule with a violation", () => {
+    for (const servers of [1, 2, 3]) {
+      for (const symmetry of [true, false]) {
+        expectViolation(
+          protocols.jumpingCounters,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(6)] },
+          { actions: 6 },
+        )
+        expectViolation(
+          protocols.jumpingCounters,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(8)] },
+          { actions: 4 },
+        )
+        expectViolation(
+          protocols.jumpingCounters,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(9)] },
+          { actions: 5 },
+        )
+        expectViolation(
+          protocols.jumpingCounters,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(1)] },
+          { actions: 1 },
+        )
+      }
+    }
+    expectViolation(
+      protocols.jumpingCounters,
+      { servers: 2, terms: 1, properties: [toyProperties.never(9), toyProperties.never(8)] },
+      { actions: 4 },
+    )
+  })
+
+  test("8g.14", [33, 35, 36], "the same violation is found with and without symmetry and can be replayed", () => {
+    for (const symmetry of [true, false]) {
+      expectViolation(
+        protocolWithBug("vote-twice"),
+        { servers: 3, terms: 1, messages: 3, symmetry, properties: figure3 },
+        { actions: 9 },
+      )
+    }
+    expectViolation(protocolWithBug("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
+
+    for (const symmetry of [true, false]) {
+      expectViolation(
+        protocolWithBug("count-refusals"),
+        { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
+        { actions: 10 },
+      )
+
+      expectViolation(
+        protocolWithBug("commit-self-only"),
+        { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
+        { actions: 13 },
+      )
+    }
+  })
+
+  test("8g.15", [36], "the violation's description uses the same server names as its schedule", () => {
+    for (const symmetry of [true, false]) {
+      expectViolation(
+        protocols.voteRequesters,
+        { servers: 3, terms: 1, messages: 4, symmetry, properties: [toyProperties.votesBelow(2)] },
+        { actions: 4 },
+      )
+    }
+  })
+
+  test("8g.16", [37], "a step that breaks a property is found even if it leads to a state already visited", () => {
+    for (const servers of [1, 2]) {
+      for (const symmetry of [true, false]) {
+        expectViolation(
+          protocols.wrappingCounters(4),
+          { servers, symmetry, properties: [toyProperties.stateMachineNeverGoesBack] },
+          { actions: 4 },
+        )
+      }
+    }
+    expectViolation(
+      protocols.timerResetters,
+      { servers: 2, terms: 1, properties: [toyProperties.noResetAt2] },
+      { actions: 3 },
+    )
+  })
+
+  test("8g.17", [36, 37], "a step that throws is reported", () => {
+    for (const symmetry of [true, false]) {
+      expectViolation(protocols.throwingVoters, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
+    }
+  })
+
+  test("8g.18", [37], "an error that does not come from `step` is rethrown", () => {
+    // The property throws only once. Otherwise, a solution that mistakes the error for a violation would pass, because
+    // the error would be thrown again when it replays that violation.
+    let hasThrown = false
+    const broken: Always["broken"] = ({ before, after }) => {
+      if (hasThrown || after.commitIndex <= before.commitIndex) return null
+      hasThrown = true
+      throw new RangeError("no verdict")
+    }
+    const property: Always = { kind: "always", name: "throws", of: "step", broken }
+
+    const bounds = { servers: 1, terms: 1, entries: 0, messages: 0, crashes: 0 }
+    const exhaust = () => project.exhaust({ raft: protocols.jumpingCounters.raft, bounds, properties: [property] })
+    refuses(exhaust, "RangeError", ["no verdict"], "exhaust; after a step, a property's `broken` throws a RangeError")
+  })
+
+  test(
+    "8g.19",
+    [38],
+    "in rounds mode, a whole election involving any subset of the other servers is a single move",
+    () => {
+      expectNoViolation(
+        protocols.voteRequesters,
+        { servers: 2, terms: 1, messages: 4, mode: "rounds", symmetry: false },
+        { states: 9, depth: 2 },
+      )
+
+      expectNoViolation(
+        protocols.voteRequesters,
+        { servers: 3, terms: 1, messages: 6, mode: "rounds", symmetry: false },
+        { states: 125, depth: 3 },
+      )
+
+      expectViolation(protocols.voteAnnouncers, {
+        servers: 3,
+        terms: 1,
+        messages: 8,
+        mode: "rounds",
+        properties: [toyProperties.votesBelow(1)],
+      })
+
+      expectViolation(protocols.voteAnnouncers, {
+        servers: 3,
+        terms: 1,
+        messages: 8,
+        mode: "rounds",
+        properties: [toyProperties.votesBelow(2)],
+      })
+
+      expectNoViolation(
+        protocols.voteAnnouncers,
+        {
+          servers: 3,
+          terms: 1,
+          messages: 8,
+          mode: "rounds",
+          properties: [toyProperties.hearsWhoWon, toyProperties.hasTwoVotes],
+        },
+        { never: ["hears-who-won"] },
+      )
+    },
+  )
+
+  test(
+    "8g.20",
+    [38],
+    "in rounds mode, an exchange with any subset of the others ends when nothing is in flight",
+    () => {
+      expectNoViolation(
+        protocols.heartbeatRecorders,
+        { servers: 2, messages: 4, mode: "rounds", symmetry: false },
+        { states: 4, depth: 2 },
+      )
+
+      expectNoViolation(
+        protocols.heartbeatRecorders,
+        { servers: 3, messages: 6, mode: "rounds", symmetry: false },
+        { states: 64, depth: 3 },
+      )
+
+      expectNoViolation(
+        protocols.pingPong(5),
+        { servers: 2, messages: 4, mode: "rounds", symmetry: false },
+        { states: 3, depth: 1 },
+      )
+
+      expectViolation(
+        protocols.pingPong(5),
+        { servers: 2, messages: 4, mode: "rounds", symmetry: false, properties: [toyProperties.never(5)] },
+        { actions: 6 },
+      )
+    },
+  )
+
+  test("8g.21", [38], "in rounds mode, proposals, crashes and events that send nothing are also moves", () => {
+    expectNoViolation(
+      protocols.timeoutCounters,
+      { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
+      { states: 16, depth: 6 },
+    )
+
+    expectNoViolation(
+      protocols.commandLoggers,
+      { servers: 2, entries: 3, messages: 2, mode: "rounds", symmetry: false },
+      { states: 16, depth: 6 },
+    )
+
+    expectNoViolation(
+      protocols.heartbeatCounters(4),
+      { servers: 2, messages: 2, mode: "rounds", symmetry: false },
+      { states: 25, depth: 8 },
+    )
+
+    expectViolation(
+      protocols.heartbeatCounters(3),
+      {
+        servers: 2,
+        messages: 2,
+        crashes: 1,
+        mode: "rounds",
+        symmetry: false,
+        properties: [toyProperties.stateMachineNeverGoesBack],
+      },
+      { actions: 2 },
+    )
+
+    expectNoViolation(protocols.heartbeatCounters(3), {
+      servers: 2,
+      messages: 2,
+      mode: "rounds",
+      symmetry: false,
+      properties: [toyProperties.stateMachineNeverGoesBack],
+    })
+  })
+
+  test(
+    "8g.22",
+    [38],
+    "rounds mode finds the Figure 8 bug with 3 servers, 4 terms and 1 entry",
+    { expensive: true, points: 3 },
+    () => {
+      expectViolation(protocolWithBug("commit-old-term"), {
+        servers: 3,
+        terms: 4,
+        entries: 1,
+        messages: 4,
+        mode: "rounds",
+        maxStates: 400000,
+        properties: figure3,
+      })
+    },
+  )
+
+  test("8g.23", [9, 33, 38], "a correct Raft has no violations, and the search is complete", () => {
+    expectNoViolation(protocols.correct, {
+      servers: 3,
+      terms: 2,
+      entries: 1,
+      messages: 4,
+      mode: "rounds",
+      properties: "default",
+    })
+
+    expectNoViolation(protocols.correct, { servers: 3, terms: 1, entries: 1, messages: 2, properties: "default" })
+
+    expectViolation(protocolWithBug("vote-any-log"), {
+      servers: 3,
+      terms: 3,
+      entries: 1,
+      messages: 4,
+      mode: "rounds",
+      properties: "default",
+    })
+  })
+})

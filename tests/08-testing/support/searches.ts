@@ -1,0 +1,86 @@
+/** The planted bugs that the tests of `search` look for, and the check that a search has really found one. */
+import { fail, matches, same, show } from "#suite"
+import type { Found, Raft, SearchOptions, Searched } from "../../../projects/08-testing/contract.ts"
+import { figure3, replay } from "../../support/reference.ts"
+import { project } from "./project.ts"
+import { mutantsWithBugs } from "../../support/protocols/rafts.ts"
+import { formatSchedule } from "./format.ts"
+
+/** Planted bugs that violate a Figure 3 property and are found quickly, grouped by the number of servers. */
+const bugsByServers: Readonly<Record<number, readonly string[]>> = {
+  2: ["elect-half"],
+  3: [
+    "log-gap",
+    "log-prev-term-ignored",
+    "log-truncate-always",
+    "ae-heartbeat-unchecked",
+    "log-dup-append",
+    "follower-takes-commands",
+    "rep-ack-log-end",
+    "rep-match-guess",
+    "vote-twice",
+    "vote-length-only",
+    "candidate-same-term",
+    "count-old-votes",
+  ],
+  5: ["log-conflict-keeps-tail", "commit-max", "count-dup-votes"],
+}
+
+async function loadBugs(servers: number, ids: readonly string[]) {
+  const bugs = await mutantsWithBugs(ids)
+  return bugs.map((bug) => ({ ...bug, what: `planted bug: ${bug.id}; ${servers} servers`, servers }))
+}
+
+const loading = Object.entries(bugsByServers).map(([servers, ids]) => loadBugs(Number(servers), ids))
+export const planted = (await Promise.all(loading)).flat()
+
+/** Bugs that even the spec's first attempt finds quickly, for the tests that are not about finding bugs. */
+export const quickBugs = planted.filter(({ id }) => ["log-gap", "vote-twice"].includes(id))
+
+export function formatOptions({ raft: _, properties, onProgress: __, ...numbers }: SearchOptions): string {
+  const text = `search with ${show(numbers)}`
+  if (!properties) return text
+
+  const names = properties.map(({ name }) => name)
+  return `${text}, properties: ${names.join(", ")}`
+}
+
+interface Finding {
+  readonly found: Found
+  readonly searched: Searched
+  /** Describes the search, for failure messages. */
+  readonly scenario: string
+}
+
+/**
+ * Runs the fuzzer, `search`, which must find a violation. The suite's own replay checks the schedule: every action is
+ * possible, and the last one causes the violation. It uses the suite's properties, since the student's could report
+ * anything as a violation.
+ */
+export function expectFinds(
+  description: string,
+  options: SearchOptions & Pick<Required<SearchOptions>, "properties">,
+): Finding {
+  const searched = project.search(options)
+  const { found, schedules } = searched
+  const scenario = `${description}\n${formatOptions(options)}`
+  if (!found) return fail("wrong-result", "no violation found", { scenario, got: `none in ${schedules} schedules` })
+
+  const { schedule, violation } = found
+  const again = replay(options.raft, schedule, options.properties)
+  const replayScenario = `${scenario}\n${formatSchedule(schedule)}\nreplayed by the suite`
+  same(schedule.servers, options.servers, `${replayScenario}: the number of servers`)
+  same(again.violation?.property, violation.property, `${replayScenario}: the violated property`)
+  same(
+    again.schedule.actions.length,
+    schedule.actions.length,
+    `${replayScenario}: how many actions ran, up to the violation`,
+  )
+  return { found, searched, scenario }
+}
+
+export function requireReplayable(raft: Raft, { schedule, violation }: Found, description: string): void {
+  const again = project.replay(raft, schedule, figure3)
+  const got = { schedule: again.schedule, violation: again.violation }
+  matches(got, { schedule, violation }, `${description}\n${formatSchedule(schedule)}\nreplayed`)
+}

@@ -1,0 +1,40 @@
+/** Checks what a property says about one transition: a server's step, and the cluster's state after it. */
+import { holds, same } from "#suite"
+import type { Transition } from "../../../projects/08-testing/contract.ts"
+import { formatTransition } from "./format.ts"
+import { occursAsWord, violationOf, sometimesProperty } from "./project.ts"
+
+/**
+ * Returns assertions about the student's property of this name. `label` describes the transition in a failure message.
+ */
+export function verdictsOf(property: string) {
+  const scenario = (label: string, transition: Transition): string =>
+    `${label}\n${formatTransition(transition)}\n"${property}"`
+
+  return {
+    expectHolds: (label: string, transition: Transition): void => {
+      const sentence = violationOf(property, transition)
+      holds(sentence === null, scenario(label, transition), "holds", sentence ?? "")
+    },
+
+    expectBroken: (label: string, transition: Transition): void => {
+      holds(violationOf(property, transition) !== null, scenario(label, transition), "broken", "null: it holds")
+    },
+
+    /** The property must be broken, and its sentence must contain these words. */
+    expectMentions: (words: readonly (string | number)[], transition: Transition): void => {
+      const sentence = violationOf(property, transition)
+      const isRight = sentence !== null && words.every((word) => occursAsWord(String(word), sentence))
+      holds(
+        isRight,
+        scenario("", transition),
+        `a sentence that mentions ${words.join(", ")}`,
+        sentence ?? "null: it holds",
+      )
+    },
+
+    expectHappens: (expected: boolean, transition: Transition, label = ""): void => {
+      same(sometimesProperty(property).happens(transition), expected, scenario(label, transition))
+    },
+  }
+}

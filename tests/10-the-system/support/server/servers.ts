@@ -1,0 +1,47 @@
+/** Helpers for the tests that start a single real server. */
+import { holds, same, show, type After } from "#suite"
+import type { Cluster, Folder, RaftServer, ServerOptions } from "../../../../projects/10-the-system/contract.ts"
+import { isFree } from "../../../../workshop/lib/ports.ts"
+import type { Status } from "../../../../workshop/raft/cluster/status.ts"
+import { relaxedTiming, tempFolder, freeAddresses, type TestCluster } from "../../../support/real-cluster/cluster.ts"
+import { project } from "../project.ts"
+
+/** Fails unless `reply` starts with `beginning`. */
+export function requirePrefix(reply: string, beginning: string, scenario: string): void {
+  holds(reply.startsWith(beginning), scenario, `a reply starting with ${beginning}`, show(reply.slice(0, 200)))
+}
+
+export async function fetchStatus(testCluster: TestCluster, id: string): Promise<Status> {
+  return JSON.parse(await testCluster.console(id, "status")) as Status
+}
+
+/** Starts the first server of a cluster (a single-server one by default). The server is closed when the test ends. */
+export async function startOneServer(
+  after: After,
+  overrides: Partial<ServerOptions> = {},
+  disk?: Folder,
+): Promise<RaftServer> {
+  const options = {
+    cluster: await freeAddresses(1),
+    id: "n1",
+    data: tempFolder(after),
+    timing: relaxedTiming,
+    isNew: true,
+    ...overrides,
+  }
+  const server = await project.startServer(options, disk)
+  after(() => server.close())
+  return server
+}
+
+/** Starts a server as `startOneServer` does, and closes it at once. */
+export async function startAndClose(after: After, options: Partial<ServerOptions>, disk?: Folder): Promise<void> {
+  const server = await startOneServer(after, options, disk)
+  await server.close()
+}
+
+/** Fails unless both of n1's ports are free. */
+export async function requireFreePorts({ n1 }: Cluster, scenario: string): Promise<void> {
+  const [raft, client] = await Promise.all([isFree(n1?.raft.port ?? 0), isFree(n1?.client.port ?? 0)])
+  same({ raft, client }, { raft: true, client: true }, `${scenario}: whether its ports are free`)
+}

@@ -1,0 +1,356 @@
+/**
+ * The phrases that project 11 adds to the results of a row. Each phrase stands for an assertion, here called a claim.
+ * `rows.ts` explains the notation.
+ */
+import { exactly, matches } from "#suite"
+import type { AppendEntries, Effect, ServerId } from "../../../../projects/03-planning/contract.ts"
+import type { FullEffect } from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import { requestVote, sent, sentOfType } from "../../../support/raft/build.ts"
+import { lastIndex } from "../../../support/reference.ts"
+import { natural, type Phrase } from "../../../support/tables/notation.ts"
+import { claimOf, type RowClaim } from "../../../support/tables/claims.ts"
+import type { RowState } from "./actions.ts"
+import { configurationsIn } from "./configurations.ts"
+import { parseFields } from "./notation.ts"
+import { isBasicEvent } from "./format.ts"
+import {
+  chunkReplyClaim,
+  answersPreVote,
+  declines,
+  claimInWords,
+  figure2Fields,
+  isUnchanged,
+  leads,
+  compareAppends,
+  readsHaveResult,
+  sizeOf,
+  campaigns,
+  takesProposals,
+  type ClaimBuilder,
+  type ClaimSubject,
+} from "./claim-builders.ts"
+
+/** Checks one phrase of a result. It is about n1, unless it begins with a server's id or with `all`. */
+export function checkPhrase(row: RowState, phrase: Phrase): void {
+  if (phrase.name === "") return
+
+  const [name = "", ...values] = phrase.values
+  if (phrase.name === "all") checkOnServers(row, row.cluster.ids, { name, values })
+  else if (/^n\d$/.test(phrase.name)) checkOnServers(row, [phrase.name], { name, values })
+  else checkOnServers(row, ["n1"], phrase)
+}
+
+function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase): void {
+  const { cluster, before } = row
+  for (const id of ids) {
+    const state = cluster.node(id)
+    const stateBefore = before.find((node) => node.id === id) ?? state
+    const { label, got, expected } = claimOn({ ...row, id, state, stateBefore }, phrase)
+
+    try {
+      matches(got, expected, `${id}: ${label}`)
+    } catch (failure) {
+      cluster.history.rethrowAboutOutcome(id, row.stepsBefore, failure)
+    }
+  }
+}
+
+/** Turns a phrase into a claim. A phrase that project 11 does not define is left to `tests/support/tables/claims.ts`. */
+function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
+  const { cluster, effects, stateBefore, state, lastEvent } = subject
+  const wholePhrase = [name, ...values].join(" ")
+  const special = claims[wholePhrase] ?? claims[name]
+  if (special) return special(subject, values)
+
+  const isMessageType = /^[A-Z]/.test(name)
+  if (isMessageType) return sentClaim(subject, name, parseFields(values, cluster))
+
+  const event = lastEvent && isBasicEvent(lastEvent) ? { event: lastEvent } : {}
+  return claimOf({ name, values }, { before: stateBefore, state, effects: effects.filter(isShared), ...event })
+}
+
+/** Whether this effect type also exists in projects 3 to 7. */
+function isShared(effect: FullEffect): effect is FullEffect & Effect {
+  if (effect.type === "send") return isBasicEvent(effect.message)
+  return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
+}
+
+/** Claims that messages of `type` go to exactly the servers in `to`, and that the first one to each has `fields`. */
+function sentClaim(
+  { effects }: ClaimSubject,
+  type: string,
+  { to, ...fields }: Readonly<Record<string, unknown>>,
+): RowClaim {
+  const found = sent(effects).filter((message) => message.type === type)
+  const receivers = [to].flat()
+  const others = found.filter((message) => !receivers.includes(message.to))
+  const first = receivers.map((id) => found.find((message) => message.to === id))
+  return {
+    label: `the first ${type} to each server`,
+    got: [...first, ...others],
+    expected: receivers.map((id) => ({ to: id, ...fields })),
+  }
+}
+
+/**
+ * The claims, by their whole phrase or by its first word. In these comments, "it" is the server that the phrase is
+ * about.
+ */
+const claims: Readonly<Record<string, ClaimBuilder>> = {
+  // ---- Any chapter.
+  /** `no PreVote`: no message of that type is sent. */
+  no: ({ effects }, [type]) => {
+    const found = sent(effects).filter((message) => message.type === type)
+    return { label: `the ${type}s sent`, got: found, expected: [] }
+  },
+
+  /** `effects send apply`: the types of all effects, in order. `effects none` means that there are none. */
+  effects: ({ effects }, types) => ({ label: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
+
+  /** The server sends no message with an older term than its own. */
+  "no stale messages": ({ effects, state }) => {
+    return {
+      label: "messages with a stale term",
+      got: sent(effects).filter(({ term }) => term < state.currentTerm),
+      expected: [],
+    }
+  },
+
+  /** `lastIndex 3`: its log ends at index 3. */
+  lastIndex: ({ state }, [index]) => ({
+    label: "the end of its log",
+    got: lastIndex(state.log),
+    expected: natural(index),
+  }),
+
+  /** All servers' logs have the same length. */
+  "equal log lengths": ({ cluster, state }) => {
+    const ends = cluster.nodes.map(({ log }) => lastIndex(log))
+    return { label: "the ends of all logs", got: ends, expected: ends.map(() => lastIndex(state.log)) }
+  },
+
+  /** `peers n2 n3`: the servers in its `nextIndex`. */
+  peers: ({ state }, ids) => ({
+    label: "the servers in nextIndex",
+    got: Object.keys(state.nextIndex).toSorted(),
+    expected: ids,
+  }),
+
+  /** `prevLogIndex n2 >= 5` must hold for every AppendEntries to n2. After a heartbeatTimeout, there must be one. */
+  prevLogIndex: (subject, values) => {
+    const [id] = values
+    if (
+      subject.lastEvent?.type === "heartbeatTimeout" &&
+      sentOfType(subject.effects, "AppendEntries", id).length === 0
+    ) {
+      return { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" }
+    }
+
+    const prevLogIndexes = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
+    return compareAppends("prevLogIndex in the messages to", prevLogIndexes)(subject, values)
+  },
+
+  /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
+  startsNoLater: (subject, [id = ""]) => {
+    const limit = (subject.stateBefore.nextIndex[id] ?? 1) - 1
+    return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
+  },
+
+  /** `minPrevLogIndex n2 <= 7`: the lowest prevLogIndex in the AppendEntries to n2. */
+  minPrevLogIndex: compareAppends("the lowest prevLogIndex in the messages to", (appends) => [
+    Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
+  ]),
+
+  // ---- Chapter 2: fast backtracking.
+  /** `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5. */
+  conflict: ({ effects }, [text]) => {
+    const conflicts = sent(effects).map((message) => ("conflict" in message ? message.conflict : undefined))
+    const got = conflicts.filter((conflict) => !!conflict)
+    if (text === undefined) return { label: "conflicts in its replies", got, expected: [] }
+
+    const [indexes = "", term] = text.split("/")
+    const [first = 0, highest = first] = indexes.split("-").map(natural)
+    const isTrue = got.some(
+      (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= highest,
+    )
+    return claimInWords("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
+  },
+
+  // ---- Chapter 3: snapshots.
+  /** `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration. */
+  snapshot: ({ cluster, state: { snapshot } }, [indexAndTerm = "", ...words]) => {
+    const [lastIncludedIndex, lastIncludedTerm] = indexAndTerm.split("/").map(natural)
+    const expected: Record<string, unknown> = { lastIncludedIndex, lastIncludedTerm }
+
+    const { voters, oldVoters } = parseFields(words, cluster)
+    if (voters !== undefined) expected.configuration = { voters: [voters].flat(), oldVoters: [oldVoters ?? []].flat() }
+    return { label: "its snapshot", got: snapshot, expected }
+  },
+
+  /** Its snapshot has not changed. */
+  "same snapshot": ({ state, stateBefore }) => ({
+    label: "its snapshot",
+    got: state.snapshot,
+    expected: exactly(stateBefore.snapshot),
+  }),
+
+  /** `restore 7`: a `restore` effect has the snapshot that ends at index 7. */
+  restore: ({ effects }, indexes) => {
+    const got = effects.filter((effect) => effect.type === "restore").map(({ snapshot }) => snapshot.lastIncludedIndex)
+    return { label: "the last index of each restored snapshot", got, expected: indexes.map(natural) }
+  },
+
+  /** `received 100 of 7`: the last reply to a chunk of the snapshot that ends at index 7. */
+  received: (subject, [received, , index]) =>
+    chunkReplyClaim(subject, index, { received: natural(received), installed: false }),
+  /** `installed 7`: its last reply to a chunk says that the snapshot that ends at index 7 is installed. */
+  installed: (subject, [index]) => chunkReplyClaim(subject, index, { installed: true }),
+
+  /** `offset n2 1000`: all chunks sent to n2 start at 1000; `offset n2 none`: no chunk is sent to n2. */
+  offset: ({ effects }, [id, ...offsets]) => {
+    const chunks = sentOfType(effects, "InstallSnapshot", id)
+    const got = [...new Set(chunks.map(({ offset }) => offset))]
+    return { label: `where the chunks for ${id} start`, got, expected: offsets.map(natural) }
+  },
+
+  /** `chunks n2 1`: n2 is sent at most one chunk. */
+  chunks: ({ effects }, [id, most]) => {
+    const { length } = sentOfType(effects, "InstallSnapshot", id)
+    return claimInWords(`the number of chunks sent to ${id}`, length <= natural(most), `at most ${most}`, length)
+  },
+
+  // ---- Chapter 4: membership changes.
+  /** `configurations 2`: the number of configuration entries in its log. */
+  configurations: ({ state }, [count]) => ({
+    label: "the number of configurations in its log",
+    got: configurationsIn(state).length,
+    expected: natural(count),
+  }),
+
+  /** It refuses a command that is proposed now, and does not name itself as the leader. */
+  "redirects elsewhere": ({ cluster, id }) => {
+    const [reply] = cluster.propose(id, "x")
+    const isTrue = reply?.type === "refused" && reply.leader !== id
+    return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", reply)
+  },
+
+  // ---- Chapter 5: reads. `readsServed 1 2` is about the first and second read of the row.
+  readsServed: readsHaveResult("readable"),
+  readsRefused: readsHaveResult("notReadable"),
+  readsWaiting: readsHaveResult("no reply yet"),
+
+  /** `notReadable read 1 leader n1`: the fields of its only `notReadable` effect. */
+  notReadable: ({ cluster, effects }, values) => {
+    return {
+      label: "the reply",
+      got: effects.filter(({ type }) => type === "notReadable"),
+      expected: [parseFields(values, cluster)],
+    }
+  },
+
+  /** `redirects to n2`: each of its `notReadable` effects names either n2 or no leader. */
+  redirects: ({ effects }, [, id]) => {
+    const named = effects.filter((effect) => effect.type === "notReadable").map(({ leader }) => leader)
+    const isTrue = named.every((leader) => leader === null || leader === id)
+    return claimInWords("the leaders named in its replies", isTrue, `${id}, or none`, named)
+  },
+
+  /** The last `readable` effect comes after all `apply` effects. */
+  "readable last": ({ effects }) => {
+    const kinds = effects.map(({ type }) => type).filter((type) => type === "apply" || type === "readable")
+    return { label: `the last of ${kinds.join(", ")}`, got: kinds.at(-1), expected: "readable" }
+  },
+
+  /** Only one round of Confirms has been started so far. */
+  "one round": ({ cluster }) => ({ label: "the number of rounds", got: cluster.rounds.size, expected: 1 }),
+
+  // ---- Chapter 6: pre-vote and leadership transfer.
+  /** It has started an election, or has not. */
+  campaigns: campaigns(true),
+  "no election": campaigns(false),
+  /** It grants the PreVote that it has just received, or refuses it. */
+  "would vote": answersPreVote(true),
+  "would refuse": answersPreVote(false),
+
+  /** It ignores the RequestVotes and PreVotes that the test now sends, as after it has recently heard from a leader. */
+  "ignores candidates": ({ cluster, id, state }) => {
+    const { currentTerm: term, log } = state
+    const preVote = {
+      type: "PreVote",
+      from: "n3",
+      to: id,
+      lastLogIndex: lastIndex(log) + 1,
+      lastLogTerm: term,
+    } as const
+    // Requests from the current term and from newer ones. A candidate has no entry from the term of its election.
+    const voteRequests = [
+      requestVote("n3", id, term, term > 1 ? 9 : 0, term - 1),
+      ...[1, 7].map((newer) => requestVote("n3", id, term + newer, 9, term)),
+    ]
+    const preVotes = [0, 3].map((newer) => ({ ...preVote, term: term + newer, proposedTerm: term + newer + 1 }))
+    const effects = [...voteRequests, ...preVotes].flatMap((event) => cluster.handle(id, event))
+
+    const now = cluster.node(id)
+    const isTrue = effects.length === 0 && isUnchanged({ effects }, state, now)
+    const got = { effects, state: figure2Fields(now) }
+    return claimInWords(
+      "how it reacts to vote requests",
+      isTrue,
+      "no reaction: it has recently heard from a leader",
+      got,
+    )
+  },
+
+  /** The server votes for an up-to-date candidate in the next term. */
+  "grants votes": ({ cluster, id, state: { currentTerm } }) => {
+    const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
+    return {
+      label: "its vote",
+      got: sentOfType(effects, "RequestVoteResponse"),
+      expected: [{ to: "n3", voteGranted: true }],
+    }
+  },
+
+  /** Check-quorum has left it the leader, or has made it step down. */
+  "still leads": leads(true),
+  "steps down": leads(false),
+  /** The operator's last request (a membership change or a transfer) is declined, or is not. */
+  declined: declines(true),
+  "not declined": declines(false),
+  /** It accepts a command that is proposed now, or refuses it without naming a leader. */
+  "takes proposals": takesProposals(true),
+  "refuses proposals": takesProposals(false),
+
+  /** `eventualTimeoutNow n2`: after two more heartbeats and their replies, a TimeoutNow is in flight to n2 only. */
+  eventualTimeoutNow: ({ cluster }, ids) => {
+    for (let round = 0; round < 2; round++) {
+      cluster.heartbeat("n1")
+      cluster.deliverWhere(({ type }) => type !== "TimeoutNow")
+    }
+    const receivers = cluster.inFlight.filter(({ type }) => type === "TimeoutNow").map(({ to }) => to)
+    return { label: "servers that receive TimeoutNow", got: receivers, expected: ids }
+  },
+
+  /** No TimeoutNow is in flight now. Unlike `eventualTimeoutNow`, this phrase delivers no messages first. */
+  "no TimeoutNow in flight": ({ cluster }) => ({
+    label: "TimeoutNow",
+    got: cluster.inFlight.filter(({ type }) => type === "TimeoutNow"),
+    expected: [],
+  }),
+
+  // ---- Chapter 7: flow control, which decides what a leader sends without waiting for replies.
+  /** `lastIndexSent n2 = 9`: the index of the last entry sent to n2. */
+  lastIndexSent: compareAppends("the last entry sent to", (appends) => [
+    Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
+  ]),
+  /** `messages n2 = 1`: the number of AppendEntries sent to n2. */
+  messages: compareAppends("the number of AppendEntries to", (appends) => [appends.length]),
+  /** `messagesWithEntries n2 = 0`: the number of AppendEntries to n2 that have entries. */
+  messagesWithEntries: compareAppends("the number of messages with entries to", (appends) => [
+    appends.filter(({ entries }) => entries.length > 0).length,
+  ]),
+  /** `charactersSent n2 <= 1000`: the length, as JSON, of all entries sent to n2. */
+  charactersSent: compareAppends("the number of characters in entries sent to", (appends) => [
+    appends.reduce((sum, message) => sum + sizeOf(message), 0),
+  ]),
+}

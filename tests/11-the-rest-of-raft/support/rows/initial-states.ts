@@ -1,0 +1,162 @@
+/** Brings clusters and single servers into a test's starting state, using only events. */
+import type { Log, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
+import type { Chapter, Saved } from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import { logOf, servers, vote } from "../../../support/raft/build.ts"
+import { lastIndex, termAt } from "../../../support/reference.ts"
+import { fieldOf, natural, phrasesOf, valuesByName, type Phrase } from "../../../support/tables/notation.ts"
+import type { ConfigurationKind } from "./every-configuration.ts"
+import { FullCluster } from "../clusters/full-cluster.ts"
+import { uniqueText } from "../clusters/machines.ts"
+import { handleText } from "./notation.ts"
+import { project } from "../project.ts"
+import { checkedStepWith } from "../random-walks/step-rules.ts"
+
+interface StartOptions {
+  readonly currentTerm?: Term
+  readonly votedFor?: ServerId | null
+  readonly log?: Log
+  readonly voters?: readonly ServerId[]
+  /** Empty by default, which means that the configuration is not joint. */
+  readonly oldVoters?: readonly ServerId[]
+  readonly lease?: number | null
+  /** The length of snapshots, in characters. */
+  readonly snapshotLength?: number
+}
+
+/** Builds a server's persistent state from the options. If the log is compacted, the snapshot gets made-up data. */
+export function savedStateWith({
+  currentTerm = 5,
+  votedFor = null,
+  log = logOf(),
+  voters = servers(3),
+  oldVoters = [],
+  snapshotLength = 60,
+}: StartOptions = {}): Saved {
+  const { index: lastIncludedIndex, term: lastIncludedTerm } = log.base
+  const data = lastIncludedIndex === 0 ? "" : uniqueText(`up to ${lastIncludedIndex}`, snapshotLength)
+  const snapshot = { lastIncludedIndex, lastIncludedTerm, configuration: { voters, oldVoters }, data }
+  return { currentTerm, votedFor, log, snapshot }
+}
+
+function clusterOf(
+  chapters: readonly Chapter[],
+  ids: readonly ServerId[],
+  saved: Saved,
+  { lease = null, snapshotLength = 60 }: StartOptions,
+): FullCluster {
+  const step = checkedStepWith(chapters, lease)
+  return new FullCluster(ids, { step, snapshotLength, saved: Object.fromEntries(ids.map((id) => [id, saved])) })
+}
+
+/** A cluster of `n` servers led by n1. No message is in flight, and everything is committed. */
+export function clusterWithLeader(chapters: readonly Chapter[], n = 3, options: StartOptions = {}): FullCluster {
+  const cluster = clusterOf(
+    chapters,
+    servers(n),
+    savedStateWith({ voters: servers(n), ...options, currentTerm: 0 }),
+    options,
+  )
+  cluster.elect("n1")
+  cluster.propose("n1", "first")
+  cluster.heartbeatRounds("n1", 3)
+  return cluster
+}
+
+/**
+ * Builds the cluster for `configured n`: `n` servers without a leader. Their logs end with the given configuration, and
+ * no server knows whether that entry is committed.
+ */
+function clusterWithConfiguration(chapters: readonly Chapter[], n: number, options: StartOptions): FullCluster {
+  const { voters = servers(n), oldVoters = [] } = options
+  const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
+  const entries = [
+    { term: 1, command: null },
+    { term: 1, command },
+  ]
+
+  const first = project.firstSaved(oldVoters.length > 0 ? oldVoters : servers(n))
+  const saved = { ...first, currentTerm: 1, log: { ...first.log, entries } }
+  return clusterOf(chapters, servers(n), saved, options)
+}
+
+/** The words in a row's first cell that are not fields of a server. `rows.ts` explains each. */
+const keywords = [
+  "n1",
+  "leads",
+  "configured",
+  "lease",
+  "snapshotLength",
+  "leaderSilent",
+  "inPreVote",
+  "elected",
+  "replicating",
+] as const
+
+/** Collects the fields and settings in a row's first cell. */
+function parseOptions(phrases: readonly Phrase[]): StartOptions {
+  const options: StartOptions = {}
+  for (const { name, values } of phrases) {
+    const isKeyword = keywords.some((keyword) => keyword === name)
+    if (!isKeyword) Object.assign(options, fieldOf({ name, values }, keywords))
+    if (name === "lease" || name === "snapshotLength") Object.assign(options, { [name]: natural(values[0]) })
+  }
+  return options
+}
+
+/**
+ * Builds the cluster that `text` describes, in the notation of a row's first cell (see `rows.ts`). With `kind`, the
+ * cluster gets that kind of configuration instead of a plain list of voters.
+ */
+export function clusterFromText(chapters: readonly Chapter[], text: string, kind?: ConfigurationKind): FullCluster {
+  const phrases = phrasesOf(text)
+  const valuesOf = valuesByName(phrases)
+  const numberOf = (name: (typeof keywords)[number]) =>
+    valuesOf.has(name) ? natural(valuesOf.get(name)?.[0]) : undefined
+
+  const clusterSize = numberOf("leads")
+  const options = parseOptions(phrases)
+  if (kind) Object.assign(options, kind.of(options.voters ?? servers(clusterSize ?? 3)))
+
+  if (clusterSize !== undefined) return clusterWithLeader(chapters, clusterSize, options)
+  if (valuesOf.has("configured")) return clusterWithConfiguration(chapters, numberOf("configured") ?? 0, options)
+
+  // n1 is on its own: no server receives what it sends.
+  const cluster = clusterOf(chapters, ["n1"], savedStateWith(options), options)
+  if ("commitIndex" in options) commitUpTo(cluster, natural(valuesOf.get("commitIndex")?.[0]))
+
+  // Deliver the events that lead to the requested state. For example, `replicating` needs an election first.
+  if (/leaderSilent|inPreVote/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
+  if (/inPreVote|elected|replicating/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
+  if (/elected|replicating/.test(text)) grantAllVotes(cluster)
+  if (valuesOf.has("replicating")) startReplicating(cluster, valuesOf.get("replicating") ?? [])
+  return cluster
+}
+
+/** Sends n1 a message from its leader, n2, saying that all entries up to `index` are committed. */
+function commitUpTo(cluster: FullCluster, index: number): void {
+  const indexAndTerm = `${index}/${termAt(cluster.node("n1").log, index)}`
+  handleText(cluster, "n1", `AppendEntries, prevLog ${indexAndTerm}, leaderCommit ${index}`)
+}
+
+/** Makes all other servers vote for n1. */
+function grantAllVotes(cluster: FullCluster): void {
+  const { voters, oldVoters, currentTerm } = cluster.node("n1")
+  for (const id of new Set([...voters, ...oldVoters].toSorted())) {
+    if (id !== "n1") cluster.handle("n1", vote(id, "n1", currentTerm))
+  }
+}
+
+/** Has the given followers acknowledge n1's whole log, then sends them one more entry, which stays unacknowledged. */
+function startReplicating(cluster: FullCluster, followers: readonly ServerId[]): void {
+  for (const id of followers) {
+    const { nextIndex, log } = cluster.node("n1")
+    // Acknowledge the first heartbeat, and then the entry that n1 may have appended on being elected.
+    const probedIndex = (nextIndex[id] ?? 1) - 1
+    for (const index of new Set([probedIndex, lastIndex(log)])) {
+      handleText(cluster, "n1", `success ${index}, from ${id}`)
+    }
+  }
+
+  cluster.propose("n1", "first")
+  cluster.heartbeat("n1")
+}
