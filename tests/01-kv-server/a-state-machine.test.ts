@@ -1,6 +1,6 @@
 // Tests of the key-value store's state machine, `apply`.
 // Some of these tests are tables. Their notation is explained in `machine-rows.ts`.
-import { test, forSeeds, group, holds, matches, same, show } from "#suite"
+import { test, forSeeds, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "../support/tables/machine-rows.ts"
@@ -92,16 +92,20 @@ group("1a", "The state machine", () => {
       SET *a x | SET ? x | KEYS * = [*a ?]
   `)
 
-  test("1a.16", [2], "INCR and INCRBY refuse a value that is not a whole number", () => {
+  test("1a.16", "INCR and INCRBY refuse a value that is not a whole number", { rules: [2] }, () => {
     for (const text of ["abc", "12abc", "abc12", "1.5", "1 2", "1-2", "-", "", " ", "NaN", "Infinity"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
       for (const increment of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }]) {
-        matches(project.apply(state, increment).result, error(notInteger), `SET n ${show(text)}; ${show(increment)}`)
+        assertMatches(
+          project.apply(state, increment).result,
+          error(notInteger),
+          `SET n ${show(text)}; ${show(increment)}`,
+        )
       }
     }
   })
 
-  test("1a.20", [32], "INCR and INCRBY accept only plain decimal integers", () => {
+  test("1a.20", "INCR and INCRBY accept only plain decimal integers", { rules: [32] }, () => {
     for (const text of ["1.5", "1e3", "0x10", "abc", "01", "+1", "-0", "--1", "1_000", "NaN", "Infinity"]) {
       row(`SET n ${text} | INCR n = ${notInteger}`)
       row(`INCRBY n ${text} = ${notInteger}`)
@@ -110,26 +114,30 @@ group("1a", "The state machine", () => {
     for (const text of ["", " 1", "1 ", "1\n"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
       const { result } = project.apply(state, command("INCR n"))
-      matches(result, error(notInteger), `INCR of a key that holds ${show(text)}`)
+      assertMatches(result, error(notInteger), `INCR of a key that holds ${show(text)}`)
     }
   })
 
-  test("1a.21", [32], "integers are exactly 64 bits wide", () => {
+  test("1a.21", "integers are exactly 64 bits wide", { rules: [32] }, () => {
     row("SET n 9007199254740993 | INCR n = 9007199254740994")
     row(`SET n ${max} | INCRBY n -1 = 9223372036854775806 | INCR n = ${max} | INCR n = ${overflow} | GET n = "${max}"`)
     row(`SET n ${min} | INCR n = -9223372036854775807 | INCRBY n -1 = ${min} | INCRBY n -1 = ${overflow}`)
     row(`SET n -1 | INCRBY n 9223372036854775808 = ${notInteger}`)
     row(`SET n 9223372036854775808 | INCR n = ${notInteger}`)
-    matches(lastResultOf(`SET n ${max}`, "INCR n"), error(overflow), `SET n ${max}; INCR n`)
+    assertMatches(lastResultOf(`SET n ${max}`, "INCR n"), error(overflow), `SET n ${max}; INCR n`)
   })
 
-  test("1a.13", [1, 3], "the empty string is a valid value", () => {
+  test("1a.13", "the empty string is a valid value", { rules: [1, 3] }, () => {
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["k", ""] })
-    matches(project.apply(state, command("GET k")).result, bulk(""), 'SET k ""; GET k')
-    matches(project.apply(state, command("EXISTS k")).result, integer(1), 'SET k ""; EXISTS k')
-    matches(project.apply(state, command("DEL k")).result, integer(1), 'SET k ""; DEL k')
-    matches(project.apply(state, { name: "CAS", args: ["k", "", "x"] }).result, integer(1), 'SET k ""; CAS k "" x')
-    matches(project.apply(state, { name: "PING", args: [""] }).result, bulk(""), 'PING ""')
+    assertMatches(project.apply(state, command("GET k")).result, bulk(""), 'SET k ""; GET k')
+    assertMatches(project.apply(state, command("EXISTS k")).result, integer(1), 'SET k ""; EXISTS k')
+    assertMatches(project.apply(state, command("DEL k")).result, integer(1), 'SET k ""; DEL k')
+    assertMatches(
+      project.apply(state, { name: "CAS", args: ["k", "", "x"] }).result,
+      integer(1),
+      'SET k ""; CAS k "" x',
+    )
+    assertMatches(project.apply(state, { name: "PING", args: [""] }).result, bulk(""), 'PING ""')
   })
 
   rows(`
@@ -144,7 +152,7 @@ group("1a", "The state machine", () => {
       SET 10 x | SET 9 x | SET é x | SET z x | SET B x | SET a x | KEYS * = [10 9 B a z é]
   `)
 
-  test("1a.24", [33], "every short pattern matches the right keys", () => {
+  test("1a.24", "every short pattern matches the right keys", { rules: [33] }, () => {
     const keys = [...stringsOf(["a", "b"], 3), "*", "*a", "A"].toSorted()
     const { state } = applyAll(keys.map((key) => ({ name: "SET", args: [key, "x"] })))
 
@@ -153,17 +161,17 @@ group("1a", "The state machine", () => {
       const wanted = new RegExp(`^${source}$`)
       const { result } = project.apply(state, { name: "KEYS", args: [pattern] })
       const expected = array(...keys.filter((key) => wanted.test(key)).map(bulk))
-      matches(result, expected, `the keys are ${show(keys)}; KEYS ${show(pattern)}`)
+      assertMatches(result, expected, `the keys are ${show(keys)}; KEYS ${show(pattern)}`)
     }
   })
 
-  test("1a.23", [33], "in a pattern, every character except * and ? is literal", () => {
+  test("1a.23", "in a pattern, every character except * and ? is literal", { rules: [33] }, () => {
     row("SET a.b x | SET acb x | KEYS a.b = [a.b]")
     row("SET [ab] x | SET a x | KEYS [ab] = [[ab]]")
     row("SET a+ x | SET aa x | KEYS a+ = [a+]")
     row("SET a x | SET a? x | KEYS a? = [a?]")
     for (const key of ["a(b", "^a", "a$", "{a}", "a)"]) row(`SET ${key} x | SET a x | KEYS ${key} = [${key}]`)
-    matches(lastResultOf("SET a|b x", "SET a x", "KEYS a|b"), array(bulk("a|b")), "SET a|b x; SET a x; KEYS a|b")
+    assertMatches(lastResultOf("SET a|b x", "SET a x", "KEYS a|b"), array(bulk("a|b")), "SET a|b x; SET a x; KEYS a|b")
     row(`SET ${"a".repeat(60)} x | KEYS *a*a*a*a*a*a*a*a*a*ab = []`)
     row("SET mississippi x | KEYS *iss*ip* = [mississippi] | KEYS m*ss?p = []")
     row("SET a\\b x | KEYS a\\* = [a\\b]")
@@ -171,28 +179,46 @@ group("1a", "The state machine", () => {
 
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["two\nlines", "x"] })
     const { result } = project.apply(state, command("KEYS two*"))
-    same(project.apply(state, command("KEYS two?lines")).result, result, "a key with a line break; KEYS two?lines")
-    matches(result, array(bulk("two\nlines")), "a key with a line break; KEYS two*")
+    assertEqual(
+      project.apply(state, command("KEYS two?lines")).result,
+      result,
+      "a key with a line break; KEYS two?lines",
+    )
+    assertMatches(result, array(bulk("two\nlines")), "a key with a line break; KEYS two*")
   })
 
-  test("1a.6", [36], "an unknown command or the wrong argument count returns an error instead of throwing", () => {
-    row("NOPE = ERR unknown command | constructor = ERR unknown command")
+  test(
+    "1a.6",
+    "an unknown command or the wrong argument count returns an error instead of throwing",
+    { rules: [36] },
+    () => {
+      row("NOPE = ERR unknown command | constructor = ERR unknown command")
 
-    const arities = { GET: 1, SET: 2, INCR: 1, INCRBY: 2, CAS: 3, KEYS: 1, ECHO: 1 }
-    const withArguments = (name: string, count: number) => name + " x".repeat(count)
-    const wrong = Object.entries(arities).flatMap(([name, n]) => [
-      withArguments(name, n - 1),
-      withArguments(name, n + 1),
-    ])
-    for (const line of [...wrong, "DEL", "EXISTS", "PING x x"]) row(`${line} = ERR wrong number of arguments`)
-  })
+      const arities = { GET: 1, SET: 2, INCR: 1, INCRBY: 2, CAS: 3, KEYS: 1, ECHO: 1 }
+      const withArguments = (name: string, count: number) => name + " x".repeat(count)
+      const wrong = Object.entries(arities).flatMap(([name, n]) => [
+        withArguments(name, n - 1),
+        withArguments(name, n + 1),
+      ])
+      for (const line of [...wrong, "DEL", "EXISTS", "PING x x"]) row(`${line} = ERR wrong number of arguments`)
+    },
+  )
 
-  test("1a.19", [36], "an error that quotes a command's name is a byte string, so that it can be sent", () => {
-    const name = "\u00b5\u00ff"
-    const { result } = project.apply(project.emptyState, { name, args: [] })
-    const scenario = `the unknown command ${show(name)} (\`toUpperCase\` turns both bytes into characters above U+00FF)`
-    holds(result.type === "error" && isBytes(result), scenario, "an error with no character above U+00FF", show(result))
-  })
+  test(
+    "1a.19",
+    "an error that quotes a command's name is a byte string, so that it can be sent",
+    { rules: [36] },
+    () => {
+      const name = "\u00b5\u00ff"
+      const { result } = project.apply(project.emptyState, { name, args: [] })
+      const scenario = `the unknown command ${show(name)} (\`toUpperCase\` turns both bytes into characters above U+00FF)`
+      assertTrue(result.type === "error" && isBytes(result), {
+        scenario,
+        expected: "an error with no character above U+00FF",
+        got: show(result),
+      })
+    },
+  )
 
   rows(`
     1a.7 [36] a command that returns an error does not change the state
@@ -204,26 +230,26 @@ group("1a", "The state machine", () => {
       SET k 007 | GET k = "007" | CAS k 7 x = 0 | SET k a | CAS k A x = 0 | DEL K = 0
   `)
 
-  test("1a.9", [4], "`apply` is pure: earlier states do not change", () => {
+  test("1a.9", "`apply` is pure: earlier states do not change", { rules: [4] }, () => {
     const first = project.apply(project.emptyState, command("SET k old")).state
     const second = project.apply(first, command("SET k new")).state
     project.apply(second, command("DEL k"))
 
-    matches(project.apply(first, command("GET k")).result, bulk("old"), "GET on the state before the second SET")
-    matches(project.apply(second, command("GET k")).result, bulk("new"), "GET on the state before the DEL")
-    matches(project.apply(project.emptyState, command("GET k")).result, nothing, "GET on the empty state")
+    assertMatches(project.apply(first, command("GET k")).result, bulk("old"), "GET on the state before the second SET")
+    assertMatches(project.apply(second, command("GET k")).result, bulk("new"), "GET on the state before the DEL")
+    assertMatches(project.apply(project.emptyState, command("GET k")).result, nothing, "GET on the empty state")
   })
 
-  test("1a.10", [4], "the same commands always give the same state and results", () => {
-    forSeeds(1, 2, (seed) => {
+  test("1a.10", "the same commands always give the same state and results", { rules: [4] }, () => {
+    forSeeds({ first: 1, count: 2 }, (seed) => {
       const random = new Random(seed)
       const commands = Array.from({ length: 60 }, () => anyCommand(random))
-      same(applyAll(commands), applyAll(commands), "the same 60 commands applied twice")
+      assertEqual(applyAll(commands), applyAll(commands), "the same 60 commands applied twice")
     })
   })
 
-  test("1a.17", [1, 2, 3, 36, 37], "random commands give the results that the rules say", () => {
-    forSeeds(1, 20, (seed) => {
+  test("1a.17", "random commands give the results that the rules say", { rules: [1, 2, 3, 36, 37] }, () => {
+    forSeeds({ first: 1, count: 20 }, (seed) => {
       const random = new Random(seed)
       const model = new StoreModel()
       let state = project.emptyState
@@ -252,7 +278,7 @@ group("1a", "The state machine", () => {
     }
   })
 
-  test("1a.18", [1], "300 keys do not disturb each other", () => {
+  test("1a.18", "300 keys do not disturb each other", { rules: [1] }, () => {
     const { execute } = start()
     const model = new StoreModel()
     const keys = Array.from({ length: 300 }, (_, i) => `key${i * 7919}`)
@@ -269,15 +295,15 @@ group("1a", "The state machine", () => {
     }
   })
 
-  test("1a.11", [38], "a state is plain JSON: it can be stored and loaded", () => {
+  test("1a.11", "a state is plain JSON: it can be stored and loaded", { rules: [38] }, () => {
     const { state } = applyAll(["SET a 1", "INCR n", "SET b x", "DEL a"].map(command))
     // A bigint would make `JSON.stringify` throw. Replacing it makes the comparison fail instead.
     const stored = JSON.stringify(state, (_, part: unknown) => (typeof part === "bigint" ? "a bigint" : part))
     const loaded: unknown = JSON.parse(stored)
-    same(loaded, state, "the state after a JSON round trip")
+    assertEqual(loaded, state, "the state after a JSON round trip")
 
     for (const line of ["GET a", "GET b", "GET n", "KEYS *"]) {
-      same(
+      assertEqual(
         project.apply(loaded, command(line)).result,
         project.apply(state, command(line)).result,
         `SET a 1; INCR n; SET b x; DEL a; state stored as JSON and loaded; ${line}`,
@@ -285,30 +311,35 @@ group("1a", "The state machine", () => {
     }
   })
 
-  test("1a.12", [5], "any byte string can be a key, even `__proto__`, `constructor` or the empty string", () => {
-    for (const key of ["__proto__", "constructor", "toString", "", "\u0000\u00ff", "\r\n", " k "]) {
-      const get = { name: "GET", args: [key] }
-      matches(project.apply(project.emptyState, get).result, nothing, `GET ${show(key)} on the empty state`)
+  test(
+    "1a.12",
+    "any byte string can be a key, even `__proto__`, `constructor` or the empty string",
+    { rules: [5] },
+    () => {
+      for (const key of ["__proto__", "constructor", "toString", "", "\u0000\u00ff", "\r\n", " k "]) {
+        const get = { name: "GET", args: [key] }
+        assertMatches(project.apply(project.emptyState, get).result, nothing, `GET ${show(key)} on the empty state`)
 
-      const { state } = project.apply(project.emptyState, { name: "SET", args: [key, "v"] })
-      matches(project.apply(state, get).result, bulk("v"), `SET ${show(key)} v; GET ${show(key)}`)
-      matches(project.apply(state, command("KEYS *")).result, array(bulk(key)), `SET ${show(key)} v; KEYS *`)
+        const { state } = project.apply(project.emptyState, { name: "SET", args: [key, "v"] })
+        assertMatches(project.apply(state, get).result, bulk("v"), `SET ${show(key)} v; GET ${show(key)}`)
+        assertMatches(project.apply(state, command("KEYS *")).result, array(bulk(key)), `SET ${show(key)} v; KEYS *`)
 
-      const gone = project.apply(state, { name: "DEL", args: [key] })
-      matches(gone.result, integer(1), `SET ${show(key)} v; DEL ${show(key)}`)
-      matches(project.apply(gone.state, get).result, nothing, `SET, DEL, GET ${show(key)}`)
-    }
-  })
+        const gone = project.apply(state, { name: "DEL", args: [key] })
+        assertMatches(gone.result, integer(1), `SET ${show(key)} v; DEL ${show(key)}`)
+        assertMatches(project.apply(gone.state, get).result, nothing, `SET, DEL, GET ${show(key)}`)
+      }
+    },
+  )
 
-  test("1a.14", [5, 38], "unusual keys survive a JSON round trip and the deletion of other keys", () => {
+  test("1a.14", "unusual keys survive a JSON round trip and the deletion of other keys", { rules: [5, 38] }, () => {
     const original = applyAll(["SET __proto__ v", "SET x 1", "DEL x"].map(command)).state
     const state: unknown = JSON.parse(JSON.stringify(original))
 
-    matches(
+    assertMatches(
       project.apply(state, command("GET __proto__")).result,
       bulk("v"),
       "SET __proto__ v; SET x; DEL x; JSON round trip; GET __proto__",
     )
-    matches(project.apply(state, command("GET constructor")).result, nothing, "the same state; GET constructor")
+    assertMatches(project.apply(state, command("GET constructor")).result, nothing, "the same state; GET constructor")
   })
 })

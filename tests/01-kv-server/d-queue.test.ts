@@ -1,5 +1,5 @@
 /** Tests of `AsyncQueue`, a queue whose `shift` waits until there is an item. */
-import { awaiting, test, group, holds, refuses, rejects, same, show, turn } from "#suite"
+import { awaiting, test, group, assertTrue, assertThrows, assertRejects, assertEqual, show, turn } from "#suite"
 import { project } from "./support/project.ts"
 
 /** Whether the promise has resolved by the time all pending callbacks have run. A rejection fails the test. */
@@ -50,14 +50,14 @@ function play(calls: readonly string[]) {
         () => (got[at] = "a rejection"),
       )
     } else if (isClosed) {
-      refuses(() => queue.push(pushed), "QueueClosed", [], done.join(", "))
+      assertThrows(() => queue.push(pushed), { name: "QueueClosed" }, done.join(", "))
     } else {
       queue.push(pushed)
       pushed++
     }
 
     // A waiting call may take its item a little later, so `size` is certain only if no call has had to wait.
-    if (got.length === 0) same(queue.size, pushed, `${done.join(", ")}: size`)
+    if (got.length === 0) assertEqual(queue.size, pushed, `${done.join(", ")}: size`)
   }
 
   const withoutItem = isClosed ? "a rejection" : "nothing yet"
@@ -66,139 +66,159 @@ function play(calls: readonly string[]) {
 }
 
 group("1d", "An asynchronous queue", () => {
-  test("1d.1", [11], "items are shifted in the order they were pushed", async () => {
+  test("1d.1", "items are shifted in the order they were pushed", { rules: [11] }, async () => {
     const queue = new project.AsyncQueue<string>()
     for (const item of ["a", "b", "c"]) queue.push(item)
-    same(queue.size, 3, "size after three pushes")
-    same(await take(queue, 3), ["a", "b", "c"], "push a, b, c; shift three times")
-    same(queue.size, 0, "size after three shifts")
+    assertEqual(queue.size, 3, "size after three pushes")
+    assertEqual(await take(queue, 3), ["a", "b", "c"], "push a, b, c; shift three times")
+    assertEqual(queue.size, 0, "size after three shifts")
   })
 
-  test("1d.2", [11, 12], "`shift` waits for an item", async () => {
+  test("1d.2", "`shift` waits for an item", { rules: [11, 12] }, async () => {
     const queue = new project.AsyncQueue<number>()
     const item = queue.shift()
-    same(await isSettled(item), false, "shift on an empty queue, nothing pushed yet: whether the promise is settled")
-    same(queue.size, 0, "size while a call to shift is waiting")
+    assertEqual(
+      await isSettled(item),
+      false,
+      "shift on an empty queue, nothing pushed yet: whether the promise is settled",
+    )
+    assertEqual(queue.size, 0, "size while a call to shift is waiting")
 
     queue.push(7)
-    same(await item, 7, "shift on an empty queue, then push 7")
-    same(queue.size, 0, "size afterwards: the item went to the waiting call")
+    assertEqual(await item, 7, "shift on an empty queue, then push 7")
+    assertEqual(queue.size, 0, "size afterwards: the item went to the waiting call")
   })
 
-  test("1d.3", [13], "the longest-waiting `shift` call gets the next item", async () => {
+  test("1d.3", "the longest-waiting `shift` call gets the next item", { rules: [13] }, async () => {
     const queue = new project.AsyncQueue<number>()
     const waiting = [queue.shift(), queue.shift(), queue.shift()]
     for (const item of [1, 2, 3]) queue.push(item)
-    same(await Promise.all(waiting), [1, 2, 3], "three shifts, then push 1, 2, 3: what each shift returns")
+    assertEqual(await Promise.all(waiting), [1, 2, 3], "three shifts, then push 1, 2, 3: what each shift returns")
   })
 
-  test("1d.4", [11, 12], "any value can be an item, even undefined, null, 0 or false", async () => {
+  test("1d.4", "any value can be an item, even undefined, null, 0 or false", { rules: [11, 12] }, async () => {
     const queue = new project.AsyncQueue<unknown>()
     const items = [undefined, null, 0, false, ""]
     for (const item of items) queue.push(item)
-    same(queue.size, 5, "size after pushing undefined, null, 0, false and the empty string")
+    assertEqual(queue.size, 5, "size after pushing undefined, null, 0, false and the empty string")
 
     for (const item of items) {
       const shifted = queue.shift()
       const scenario = `push ${formatItems(items)}; shift until ${show(item)} is next`
-      holds(await isSettled(shifted), scenario, show(item), "nothing: shift is still waiting")
-      same(await shifted, item, scenario)
+      assertTrue(await isSettled(shifted), { scenario, expected: show(item), got: "nothing: shift is still waiting" })
+      assertEqual(await shifted, item, scenario)
     }
   })
 
-  test("1d.5", [11, 14], "with 10 consumers and 1,000 items, each item is taken once and in order", async () => {
-    const queue = new project.AsyncQueue<number>()
-    const takers = Array.from({ length: 10 }, () => take(queue, 100))
-    for (let i = 0; i < 1000; i++) {
-      queue.push(i)
-      if (i % 7 === 0) await Promise.resolve()
-    }
+  test(
+    "1d.5",
+    "with 10 consumers and 1,000 items, each item is taken once and in order",
+    { rules: [11, 14] },
+    async () => {
+      const queue = new project.AsyncQueue<number>()
+      const takers = Array.from({ length: 10 }, () => take(queue, 100))
+      for (let i = 0; i < 1000; i++) {
+        queue.push(i)
+        if (i % 7 === 0) await Promise.resolve()
+      }
 
-    const got = await Promise.all(takers)
-    for (const items of got) same(items, sorted(items), "ten consumers take a hundred items each: one consumer's items")
-    same(sorted(got.flat()), upTo(1000), "ten consumers take a hundred items each: all items taken")
+      const got = await Promise.all(takers)
+      for (const items of got)
+        assertEqual(items, sorted(items), "ten consumers take a hundred items each: one consumer's items")
+      assertEqual(sorted(got.flat()), upTo(1000), "ten consumers take a hundred items each: all items taken")
 
-    for (const item of upTo(1500)) queue.push(item)
-    same(await take(queue, 1500), upTo(1500), "then 1,500 items are pushed before any is taken: the items")
-  })
+      for (const item of upTo(1500)) queue.push(item)
+      assertEqual(await take(queue, 1500), upTo(1500), "then 1,500 items are pushed before any is taken: the items")
+    },
+  )
 
-  test("1d.6", [15], "items left in the queue can still be taken after `close`", async () => {
+  test("1d.6", "items left in the queue can still be taken after `close`", { rules: [15] }, async () => {
     const queue = new project.AsyncQueue<string>()
     queue.push("a")
     queue.push("b")
     queue.close()
-    same(await take(queue, 2), ["a", "b"], "push a, b; close; shift twice")
-    await rejects(queue.shift(), "QueueClosed", [], "push a, b; close; shift a third time")
+    assertEqual(await take(queue, 2), ["a", "b"], "push a, b; close; shift twice")
+    await assertRejects(queue.shift(), { name: "QueueClosed" }, "push a, b; close; shift a third time")
   })
 
-  test("1d.7", [15], "`close` rejects pending `shift` calls", async () => {
+  test("1d.7", "`close` rejects pending `shift` calls", { rules: [15] }, async () => {
     const queue = new project.AsyncQueue<string>()
     const waiting = [queue.shift(), queue.shift()]
     const refused = waiting.map((shift) =>
-      rejects(shift, "QueueClosed", [], "two shifts on an empty queue, then close"),
+      assertRejects(shift, { name: "QueueClosed" }, "two shifts on an empty queue, then close"),
     )
     queue.close()
     await Promise.all(refused)
   })
 
-  test("1d.8", [15], "`push` after `close` throws; closing twice is harmless", () => {
+  test("1d.8", "`push` after `close` throws; closing twice is harmless", { rules: [15] }, () => {
     const queue = new project.AsyncQueue<string>()
     queue.close()
     queue.close()
     const push = () => {
       queue.push("late")
     }
-    refuses(push, "QueueClosed", [], "push after close")
+    assertThrows(push, { name: "QueueClosed" }, "push after close")
   })
 
-  test("1d.9", [42], "`for await` takes every item and ends when the queue is closed and empty", async () => {
-    const queue = new project.AsyncQueue<number>()
-    const got: number[] = []
+  test(
+    "1d.9",
+    "`for await` takes every item and ends when the queue is closed and empty",
+    { rules: [42] },
+    async () => {
+      const queue = new project.AsyncQueue<number>()
+      const got: number[] = []
 
-    queue.push(1)
-    const loop = drain(queue, got)
-    queue.push(2)
-    await turn()
-    queue.push(3)
-    queue.close()
-    await loop
-    same(got, [1, 2, 3], "push 1, start a loop, push 2, wait, push 3, close")
-  })
+      queue.push(1)
+      const loop = drain(queue, got)
+      queue.push(2)
+      await turn()
+      queue.push(3)
+      queue.close()
+      await loop
+      assertEqual(got, [1, 2, 3], "push 1, start a loop, push 2, wait, push 3, close")
+    },
+  )
 
-  test("1d.10", [14, 42], "with two loops over one queue, each item goes to exactly one of them", async () => {
-    const queue = new project.AsyncQueue<number>()
-    const got: number[] = []
-    const loops = [drain(queue, got), drain(queue, got)]
-    for (let i = 0; i < 20; i++) queue.push(i)
-    queue.close()
-    await Promise.all(loops)
-    same(sorted(got), upTo(20), "two loops over a queue that receives 20 items")
-  })
+  test(
+    "1d.10",
+    "with two loops over one queue, each item goes to exactly one of them",
+    { rules: [14, 42] },
+    async () => {
+      const queue = new project.AsyncQueue<number>()
+      const got: number[] = []
+      const loops = [drain(queue, got), drain(queue, got)]
+      for (let i = 0; i < 20; i++) queue.push(i)
+      queue.close()
+      await Promise.all(loops)
+      assertEqual(sorted(got), upTo(20), "two loops over a queue that receives 20 items")
+    },
+  )
 
-  test("1d.11", [42], "leaving a loop early does not lose an item or close the queue", async () => {
+  test("1d.11", "leaving a loop early does not lose an item or close the queue", { rules: [42] }, async () => {
     const queue = new project.AsyncQueue<number>()
     for (const item of [1, 2, 3]) queue.push(item)
     for await (const item of queue) {
-      same(item, 1, "the first iteration of a loop over 1, 2, 3")
+      assertEqual(item, 1, "the first iteration of a loop over 1, 2, 3")
       break
     }
-    same(queue.size, 2, "size after `break` in the first iteration")
+    assertEqual(queue.size, 2, "size after `break` in the first iteration")
 
     queue.push(4)
-    same(await take(queue, 3), [2, 3, 4], "`break`, push 4, then three shifts")
+    assertEqual(await take(queue, 3), [2, 3, 4], "`break`, push 4, then three shifts")
   })
 
-  test("1d.12", [15, 42], "a waiting loop ends when the queue is closed", async () => {
+  test("1d.12", "a waiting loop ends when the queue is closed", { rules: [15, 42] }, async () => {
     const queue = new project.AsyncQueue<number>()
     const got: number[] = []
     const loop = drain(queue, got)
     await turn()
     queue.close()
     await awaiting("a loop over an empty queue to end, after close", loop)
-    same(got, [], "a loop over an empty queue, then close: the items")
+    assertEqual(got, [], "a loop over an empty queue, then close: the items")
   })
 
-  test("1d.13", [11, 42], "a loop also takes undefined, null, 0 and false", async () => {
+  test("1d.13", "a loop also takes undefined, null, 0 and false", { rules: [11, 42] }, async () => {
     const queue = new project.AsyncQueue<unknown>()
     const items = [undefined, null, 0, false, "last"]
     const got: unknown[] = []
@@ -206,24 +226,30 @@ group("1d", "An asynchronous queue", () => {
     for (const item of items) queue.push(item)
     queue.close()
     await loop
-    same(got, items, `start a loop; push ${formatItems(items)}; close`)
+    assertEqual(got, items, `start a loop; push ${formatItems(items)}; close`)
   })
 
-  test("1d.14", [11, 12, 13, 14, 15], "every order of four calls of `push`, `shift` and `close` works", async () => {
-    let orders: readonly (readonly string[])[] = [[]]
-    for (let i = 0; i < 4; i++) {
-      orders = orders.flatMap((order) => ["push", "shift", "close"].map((call) => [...order, call]))
-    }
+  test(
+    "1d.14",
+    "every order of four calls of `push`, `shift` and `close` works",
+    { rules: [11, 12, 13, 14, 15] },
+    async () => {
+      let orders: readonly (readonly string[])[] = [[]]
+      for (let i = 0; i < 4; i++) {
+        orders = orders.flatMap((order) => ["push", "shift", "close"].map((call) => [...order, call]))
+      }
 
-    const runs = orders.map(play)
-    await turn()
-    for (const { got, expected, scenario } of runs) same(got, expected, `${scenario}: what each shift has returned`)
-  })
+      const runs = orders.map(play)
+      await turn()
+      for (const { got, expected, scenario } of runs)
+        assertEqual(got, expected, `${scenario}: what each shift has returned`)
+    },
+  )
 
-  test("1d.15", [13, 14], "1,100 calls of `shift` may wait at once", async () => {
+  test("1d.15", "1,100 calls of `shift` may wait at once", { rules: [13, 14] }, async () => {
     const queue = new project.AsyncQueue<number>()
     const waiting = Promise.all(upTo(1_100).map(() => queue.shift()))
     for (const item of upTo(1_100)) queue.push(item)
-    same(await waiting, upTo(1_100), "1,100 shifts, then 1,100 pushes: what each shift returns")
+    assertEqual(await waiting, upTo(1_100), "1,100 shifts, then 1,100 pushes: what each shift returns")
   })
 })

@@ -2,7 +2,7 @@
  * Tests of the encoder and the streaming decoder for RESP, the protocol of Redis. `wire` is a message as it is sent.
  */
 import fc from "fast-check"
-import { test, forAll, group, holds, matches, refuses, same, show } from "#suite"
+import { test, forAll, group, assertTrue, assertMatches, assertThrows, assertEqual, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { mixedTexts } from "../support/mixed-sizes.ts"
 import {
@@ -98,92 +98,129 @@ function requireProtocolError(wire: string, description: string, limits?: Parame
   for (const { chunks, how } of chunkings(wire)) {
     const { values, error } = decode(chunks, limits)
     const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
-    // Call `holds` only on a failure, because formatting its message takes longer than decoding.
+    // Call `assertTrue` only on a failure, because formatting its message takes longer than decoding.
     if (isRefused) continue
-    holds(false, description + how, "no values, and an error starting with “Protocol error”", show({ values, error }))
+    assertTrue(false, {
+      scenario: description + how,
+      expected: "no values, and an error starting with “Protocol error”",
+      got: show({ values, error }),
+    })
   }
 }
 
 group("1e", "Framing", () => {
-  test("1e.1", [16], "`encode` writes a simple string", () => {
-    same(latin1(project.encode(simple("OK"))), "+OK\r\n", 'encode { type: "simple", value: "OK" }')
+  test("1e.1", "`encode` writes a simple string", { rules: [16] }, () => {
+    assertEqual(latin1(project.encode(simple("OK"))), "+OK\r\n", 'encode { type: "simple", value: "OK" }')
   })
 
-  test("1e.2", [16], "`encode` writes every kind of message", () => {
-    for (const [value, wire] of encodings) same(latin1(project.encode(value)), wire, `encode ${show(value)}`)
+  test("1e.2", "`encode` writes every kind of message", { rules: [16] }, () => {
+    for (const [value, wire] of encodings) assertEqual(latin1(project.encode(value)), wire, `encode ${show(value)}`)
 
     for (const value of [...mixedBulks, array(...mixedBulks)]) {
-      same(latin1(project.encode(value)), wireOf(value), `encode ${mixedDescription}; each alone, then as one array`)
+      assertEqual(
+        latin1(project.encode(value)),
+        wireOf(value),
+        `encode ${mixedDescription}; each alone, then as one array`,
+      )
     }
   })
 
-  test("1e.3", [17], "a bulk string's length is measured in bytes, and any byte value is allowed", () => {
+  test("1e.3", "a bulk string's length is measured in bytes, and any byte value is allowed", { rules: [17] }, () => {
     const text = Buffer.from("naïve €", "utf8").toString("latin1")
     const wire = Buffer.concat([Buffer.from("$10\r\n"), Buffer.from("naïve €", "utf8"), Buffer.from("\r\n")])
-    same(latin1(project.encode(bulk(text))), latin1(wire), "encode a bulk string with the UTF-8 bytes of “naïve €”")
+    assertEqual(
+      latin1(project.encode(bulk(text))),
+      latin1(wire),
+      "encode a bulk string with the UTF-8 bytes of “naïve €”",
+    )
 
     const all = String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i))
-    same(latin1(project.encode(bulk(all))), `$256\r\n${all}\r\n`, "encode a bulk string of all 256 byte values")
+    assertEqual(latin1(project.encode(bulk(all))), `$256\r\n${all}\r\n`, "encode a bulk string of all 256 byte values")
   })
 
-  test("1e.4", [18], "`encode` rejects a character that does not fit in one byte", () => {
-    refuses(() => project.encode(bulk("10 €")), "RangeError", ["€"], "encode a bulk string that contains “€”")
-    refuses(() => project.encode(bulk("a 😀")), "RangeError", ["😀"], "encode a bulk string that contains “😀”")
-    refuses(() => project.encode(simple("€")), "RangeError", ["€"], "encode the simple string “€”")
-    refuses(() => project.encode({ type: "error", value: "€" }), "RangeError", ["€"], "encode the error “€”")
-    refuses(() => project.encode(array(bulk("a"), bulk("\u0100"))), "RangeError", [], "an array containing U+0100")
+  test("1e.4", "`encode` rejects a character that does not fit in one byte", { rules: [18] }, () => {
+    assertThrows(
+      () => project.encode(bulk("10 €")),
+      { name: "RangeError", mentions: ["€"] },
+      "encode a bulk string that contains “€”",
+    )
+    assertThrows(
+      () => project.encode(bulk("a 😀")),
+      { name: "RangeError", mentions: ["😀"] },
+      "encode a bulk string that contains “😀”",
+    )
+    assertThrows(
+      () => project.encode(simple("€")),
+      { name: "RangeError", mentions: ["€"] },
+      "encode the simple string “€”",
+    )
+    assertThrows(
+      () => project.encode({ type: "error", value: "€" }),
+      { name: "RangeError", mentions: ["€"] },
+      "encode the error “€”",
+    )
+    assertThrows(
+      () => project.encode(array(bulk("a"), bulk("\u0100"))),
+      { name: "RangeError" },
+      "an array containing U+0100",
+    )
   })
 
-  test("1e.5", [19], "a line break in an error or a simple string cannot inject another message", () => {
+  test("1e.5", "a line break in an error or a simple string cannot inject another message", { rules: [19] }, () => {
     const error = latin1(project.encode({ type: "error", value: "ERR unknown command 'x\r\n+OK'" }))
-    same(error, "-ERR unknown command 'x  +OK'\r\n", "encode an error whose text contains \\r\\n")
-    same(latin1(project.encode(simple("a\nb\rc"))), "+a b c\r\n", "encode a simple string containing \\n and \\r")
+    assertEqual(error, "-ERR unknown command 'x  +OK'\r\n", "encode an error whose text contains \\r\\n")
+    assertEqual(
+      latin1(project.encode(simple("a\nb\rc"))),
+      "+a b c\r\n",
+      "encode a simple string containing \\n and \\r",
+    )
   })
 
-  test("1e.6", [20], "the decoder reads every kind of message", () => {
-    for (const [value, wire] of encodings) matches(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
-    matches(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
+  test("1e.6", "the decoder reads every kind of message", { rules: [20] }, () => {
+    for (const [value, wire] of encodings)
+      assertMatches(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
+    assertMatches(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
 
     const integers = bytes(":+5\r\n:-0\r\n:00000000000000000000007\r\n")
-    matches(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
-    matches(
+    assertMatches(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
+    assertMatches(
       decode([bytes("*2\r\n*-1\r\n:-007\r\n")]).values,
       [array(nothing, integer(-7))],
       "an array of *-1 and :-007",
     )
   })
 
-  test("1e.7", [21], "half a message produces no value until the other half arrives", () => {
+  test("1e.7", "half a message produces no value until the other half arrives", { rules: [21] }, () => {
     const first = bytes("*2\r\n$4\r\nEC")
     const second = bytes("HO\r\n$2\r\nhi\r\n")
-    matches(decode([first]), { values: [], error: null }, `only the chunk ${formatChunk(first)}`)
-    matches(
+    assertMatches(decode([first]), { values: [], error: null }, `only the chunk ${formatChunk(first)}`)
+    assertMatches(
       decode([first, second]).values,
       [array(bulk("ECHO"), bulk("hi"))],
       `${formatChunk(first)}, then ${formatChunk(second)}`,
     )
   })
 
-  test("1e.8", [21], "a chunk may contain several messages and end in the middle of another", () => {
+  test("1e.8", "a chunk may contain several messages and end in the middle of another", { rules: [21] }, () => {
     const wire = bytes("+a\r\n+b\r\n$1\r\nc\r\n:4\r\n+e")
     const values = [simple("a"), simple("b"), bulk("c"), integer(4)]
-    matches(decode([wire]).values, values, formatChunk(wire))
-    matches(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${formatChunk(wire)}, then "\\r\\n"`)
+    assertMatches(decode([wire]).values, values, formatChunk(wire))
+    assertMatches(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${formatChunk(wire)}, then "\\r\\n"`)
 
     const many = Array.from({ length: 1_100 }, (_, i) => integer(i))
     const long = [...mixedBulks, ...many]
     const scenario = `one chunk with ${mixedDescription}, then 1,100 integers`
-    matches(decode([bytes(long.map(wireOf).join(""))]).values, long, scenario)
+    assertMatches(decode([bytes(long.map(wireOf).join(""))]).values, long, scenario)
   })
 
-  test("1e.9", [21], "a stream that arrives byte by byte produces the same messages", () => {
+  test("1e.9", "a stream that arrives byte by byte produces the same messages", { rules: [21] }, () => {
     for (const [value, wire] of encodings) {
       const chunks = wire.split("").map(bytes)
-      matches(decode(chunks), { values: [value], error: null }, `${show(wire)}, one byte at a time`)
+      assertMatches(decode(chunks), { values: [value], error: null }, `${show(wire)}, one byte at a time`)
     }
   })
 
-  test("1e.10", [21, 22], "a stream produces the same messages no matter where it is split", () => {
+  test("1e.10", "a stream produces the same messages no matter where it is split", { rules: [21, 22] }, () => {
     const example = fc.record({
       values: fc.array(anyValue, { minLength: 1, maxLength: 5 }),
       at: fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { maxLength: 6 }),
@@ -194,64 +231,81 @@ group("1e", "Framing", () => {
       const chunks = splitAt(stream, at)
       // `formatChunk` is too slow for so many chunks.
       const scenario = chunks.map((chunk) => JSON.stringify(latin1(chunk))).join(", then ")
-      matches(decode(chunks), { values, error: null }, scenario)
+      assertMatches(decode(chunks), { values, error: null }, scenario)
     }
-    forAll(example, roundTrip, () => "messages in chunks", 100)
+    forAll(example, roundTrip, { scenario: () => "messages in chunks", runs: 100 })
 
     // A message must be returned with its last byte, since the sender may wait for a reply before it sends more.
     const decoder = new project.RespDecoder()
     for (const value of mixedBulks) {
       const chunks = splitAt(bytes(wireOf(value)), [0.3, 0.6])
       const values = chunks.flatMap((chunk) => decoder.push(chunk).values)
-      matches(values, [value], `${mixedDescription}, each in three chunks: the values after the third`)
+      assertMatches(values, [value], `${mixedDescription}, each in three chunks: the values after the third`)
     }
   })
 
-  test("1e.11", [22], "a bulk string may contain line breaks and whole messages", () => {
+  test("1e.11", "a bulk string may contain line breaks and whole messages", { rules: [22] }, () => {
     const inner = "a\r\nb\r\n$3\r\nfoo\r\n"
     const wire = `$${inner.length}\r\n${inner}\r\n+next\r\n`
-    matches(decode([bytes(wire)]).values, [bulk(inner), simple("next")], show(wire))
+    assertMatches(decode([bytes(wire)]).values, [bulk(inner), simple("next")], show(wire))
 
     const halves = [bytes("$2\r\n\r"), bytes("\n\r\n")]
-    matches(
+    assertMatches(
       decode(halves).values,
       [bulk("\r\n")],
       "a bulk string containing only a line break, split between \\r and \\n",
     )
   })
 
-  test("1e.12", [17], "a bulk string is made of bytes: a chunk may end in the middle of a UTF-8 character", () => {
-    const euro = [...Buffer.from("$3\r\n€\r\n", "utf8")].map((byte) => Uint8Array.of(byte))
-    matches(decode(euro).values, [bulk("\u00e2\u0082\u00ac")], "“$3\\r\\n€\\r\\n” in UTF-8, byte by byte")
-    matches(
-      decode([bytes("$2\r\n\u00ff\u00fe\r\n")]).values,
-      [bulk("\u00ff\u00fe")],
-      "bytes ff fe, which are not UTF-8",
-    )
-  })
+  test(
+    "1e.12",
+    "a bulk string is made of bytes: a chunk may end in the middle of a UTF-8 character",
+    { rules: [17] },
+    () => {
+      const euro = [...Buffer.from("$3\r\n€\r\n", "utf8")].map((byte) => Uint8Array.of(byte))
+      assertMatches(decode(euro).values, [bulk("\u00e2\u0082\u00ac")], "“$3\\r\\n€\\r\\n” in UTF-8, byte by byte")
+      assertMatches(
+        decode([bytes("$2\r\n\u00ff\u00fe\r\n")]).values,
+        [bulk("\u00ff\u00fe")],
+        "bytes ff fe, which are not UTF-8",
+      )
+    },
+  )
 
-  test("1e.13", [23], "an inline command is split into words at spaces and tabs", () => {
+  test("1e.13", "an inline command is split into words at spaces and tabs", { rules: [23] }, () => {
     const set = array(bulk("SET"), bulk("k"), bulk("v"))
-    matches(decode([bytes("SET k v\r\n")]).values, [set], "“SET k v\\r\\n”")
+    assertMatches(decode([bytes("SET k v\r\n")]).values, [set], "“SET k v\\r\\n”")
 
     const grave = array(bulk("SET"), bulk("k"), bulk("\u00c3\u00a0"))
-    matches(decode([bytes("SET k \u00c3\u00a0\r\n")]).values, [grave], "“SET k à” in UTF-8, whose second byte is A0")
+    assertMatches(
+      decode([bytes("SET k \u00c3\u00a0\r\n")]).values,
+      [grave],
+      "“SET k à” in UTF-8, whose second byte is A0",
+    )
 
     const quoted = array(bulk("ECHO"), bulk('"a'), bulk('b"'))
-    matches(decode([bytes('ECHO "a b"\r\n')]).values, [quoted], 'ECHO "a b": quotes have no special meaning')
-    matches(decode([bytes("  SET  k\tv \r\nPING\r\n")]).values, [set, array(bulk("PING"))], "several spaces and a tab")
+    assertMatches(decode([bytes('ECHO "a b"\r\n')]).values, [quoted], 'ECHO "a b": quotes have no special meaning')
+    assertMatches(
+      decode([bytes("  SET  k\tv \r\nPING\r\n")]).values,
+      [set, array(bulk("PING"))],
+      "several spaces and a tab",
+    )
 
     const pieces = [bytes("PI"), bytes("NG\r"), bytes("\n")]
-    matches(decode(pieces).values, [array(bulk("PING"))], "“PING\\r\\n” in three chunks")
+    assertMatches(decode(pieces).values, [array(bulk("PING"))], "“PING\\r\\n” in three chunks")
   })
 
-  test("1e.14", [23], "an inline command may end with LF alone; an empty line produces no message", () => {
-    matches(decode([bytes("PING\nPING\n")]).values, [array(bulk("PING")), array(bulk("PING"))], "“PING\\nPING\\n”")
-    matches(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
+  test("1e.14", "an inline command may end with LF alone; an empty line produces no message", { rules: [23] }, () => {
+    assertMatches(
+      decode([bytes("PING\nPING\n")]).values,
+      [array(bulk("PING")), array(bulk("PING"))],
+      "“PING\\nPING\\n”",
+    )
+    assertMatches(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
 
     const signs = array(bulk("INCRBY"), bulk("*"), bulk("-1"))
-    matches(decode([bytes(" \t\nINCRBY * -1\n")]).values, [signs], "a space and a tab, then “INCRBY * -1\\n”")
-    matches(decode([bytes("\u00a0\n")]).values, [array(bulk("\u00a0"))], "a line with only the byte A0, a word")
+    assertMatches(decode([bytes(" \t\nINCRBY * -1\n")]).values, [signs], "a space and a tab, then “INCRBY * -1\\n”")
+    assertMatches(decode([bytes("\u00a0\n")]).values, [array(bulk("\u00a0"))], "a line with only the byte A0, a word")
   })
 
   const malformed = [
@@ -287,7 +341,7 @@ group("1e", "Framing", () => {
     ["\u0016\u0003\u0001\u0002\u0000\r\n", "unprintable bytes: the start of a TLS connection"],
   ] as const
 
-  test("1e.15", [24], "`push` reports garbage as a protocol error instead of throwing", () => {
+  test("1e.15", "`push` reports garbage as a protocol error instead of throwing", { rules: [24] }, () => {
     for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
 
     const controlBytes = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code))
@@ -299,19 +353,19 @@ group("1e", "Framing", () => {
     }
   })
 
-  test("1e.16", [24], "messages before the garbage are still returned", () => {
+  test("1e.16", "messages before the garbage are still returned", { rules: [24] }, () => {
     const { values, error } = decode([bytes("+a\r\n:1\r\n$oops\r\n+b\r\n")])
-    matches(values, [simple("a"), integer(1)], "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”: the values")
-    holds(error !== null, "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”", "an error", "null")
+    assertMatches(values, [simple("a"), integer(1)], "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”: the values")
+    assertTrue(error !== null, { scenario: "“+a\\r\\n:1\\r\\n$oops\\r\\n+b\\r\\n”", expected: "an error", got: "null" })
   })
 
-  test("1e.17", [24], "after an error, `push` returns the same error again and no more values", () => {
+  test("1e.17", "after an error, `push` returns the same error again and no more values", { rules: [24] }, () => {
     const decoder = new project.RespDecoder()
     const { error } = decoder.push(bytes("$oops\r\n"))
-    matches(decoder.push(bytes("+OK\r\n")), { values: [], error }, "“$oops\\r\\n”, then “+OK\\r\\n”")
+    assertMatches(decoder.push(bytes("+OK\r\n")), { values: [], error }, "“$oops\\r\\n”, then “+OK\\r\\n”")
   })
 
-  test("1e.18", [25], "a message that exceeds a limit is rejected before the rest arrives", () => {
+  test("1e.18", "a message that exceeds a limit is rejected before the rest arrives", { rules: [25] }, () => {
     const limits = { maxLineBytes: 20, maxBulkBytes: 10, maxItems: 3, maxDepth: 2 }
     const tooBig = [
       ["$11\r\n", "a bulk string header that declares 11 bytes"],
@@ -334,22 +388,22 @@ group("1e", "Framing", () => {
     }
   })
 
-  test("1e.19", [25], "a message exactly at the limits is accepted", () => {
+  test("1e.19", "a message exactly at the limits is accepted", { rules: [25] }, () => {
     const limits = { maxLineBytes: 20, maxBulkBytes: 10, maxItems: 3, maxDepth: 2 }
     const wire = "$10\r\n0123456789\r\n*3\r\n:1\r\n:2\r\n*1\r\n:3\r\n+1234567890123456789\r\n"
     for (const { chunks, how } of chunkings(wire)) {
       const { values, error } = decode([...chunks, ...chunks], limits)
       const scenario = `limits ${show(limits)}; ${show(wire)}, twice${how}`
-      same(error, null, scenario)
-      same(values.length, 6, `${scenario}: the number of messages`)
+      assertEqual(error, null, scenario)
+      assertEqual(values.length, 6, `${scenario}: the number of messages`)
     }
 
     for (const atLimit of ["$16777216\r\n", "*65536\r\n", "*1\r\n".repeat(8), `+${"x".repeat(65_535)}\r\n`]) {
-      same(decode([bytes(atLimit)]).error, null, `default limits; ${show(atLimit.slice(0, 40))}`)
+      assertEqual(decode([bytes(atLimit)]).error, null, `default limits; ${show(atLimit.slice(0, 40))}`)
     }
   })
 
-  test("1e.20", [26], "the caller may reuse a chunk after `push`", () => {
+  test("1e.20", "the caller may reuse a chunk after `push`", { rules: [26] }, () => {
     const wire = "*2\r\n$3\r\nabc\r\n+de\r\n"
     for (let at = 1; at < wire.length; at++) {
       const decoder = new project.RespDecoder()
@@ -361,7 +415,7 @@ group("1e", "Framing", () => {
       }
 
       const scenario = `${show(wire.slice(0, at))} in two chunks, each overwritten after its push; then ${show(wire.slice(at))}`
-      matches(decoder.push(bytes(wire.slice(at))).values, [array(bulk("abc"), simple("de"))], scenario)
+      assertMatches(decoder.push(bytes(wire.slice(at))).values, [array(bulk("abc"), simple("de"))], scenario)
     }
 
     const decoder = new project.RespDecoder()
@@ -371,7 +425,7 @@ group("1e", "Framing", () => {
         chunk.fill(0)
         return decoded.values
       })
-      matches(values, [value], `${mixedDescription}, each in three chunks that are overwritten after their push`)
+      assertMatches(values, [value], `${mixedDescription}, each in three chunks that are overwritten after their push`)
     }
   })
 })

@@ -4,7 +4,7 @@
  * and yellow from 95. A press can end the other direction's green after 15 ticks. Sums such as `ticks(35 + 15)` are
  * made of these numbers.
  */
-import { test, fail, group, holds, matches, same } from "#suite"
+import { test, fail, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import { countStates, modelLights, expectLights, stateLimit, visitAllStates } from "./support/model.ts"
 import {
   requireShownMatches,
@@ -27,28 +27,28 @@ import {
 const stepState = (state: unknown, event: (typeof allEvents)[number]) => project.step(state, event).state
 
 group("2a", "The basic cycle", () => {
-  test("2a.1", [1], "the crossing starts with east-west green and north-south red", () => {
+  test("2a.1", "the crossing starts with east-west green and north-south red", { rules: [1] }, () => {
     expectLights([], ewGreen)
   })
 
-  test("2a.2", [2], "east-west stays green for 30 seconds", () => {
+  test("2a.2", "east-west stays green for 30 seconds", { rules: [2] }, () => {
     expectLights(ticks(1), ewGreen)
     expectLights(ticks(29), ewGreen)
     expectLights(ticks(30), ewYellow)
   })
 
-  test("2a.3", [2], "yellow lasts 5 seconds; then the other direction is green", () => {
+  test("2a.3", "yellow lasts 5 seconds; then the other direction is green", { rules: [2] }, () => {
     expectLights(ticks(34), ewYellow)
     expectLights(ticks(35), nsGreen)
   })
 
-  test("2a.4", [2], "north-south stays green for 60 seconds", () => {
+  test("2a.4", "north-south stays green for 60 seconds", { rules: [2] }, () => {
     expectLights(ticks(94), nsGreen)
     expectLights(ticks(95), nsYellow)
     expectLights(ticks(99), nsYellow)
   })
 
-  test("2a.5", [2], "after 100 seconds, the cycle repeats with the same timing", () => {
+  test("2a.5", "after 100 seconds, the cycle repeats with the same timing", { rules: [2] }, () => {
     expectLights(ticks(100), ewGreen)
     expectLights(ticks(129), ewGreen)
     expectLights(ticks(130), ewYellow)
@@ -56,14 +56,14 @@ group("2a", "The basic cycle", () => {
     expectLights(ticks(200), ewGreen)
   })
 
-  test("2a.6", [4], "once the effects are executed, the hardware shows what `lights` returns", () => {
+  test("2a.6", "once the effects are executed, the hardware shows what `lights` returns", { rules: [4] }, () => {
     for (let n = 0; n <= 200; n++) {
       const { state, shown } = play(ticks(n))
       requireShownMatches(shown, state, ticks(n))
     }
   })
 
-  test("2a.7", [5], "red is set before green: the lights are safe even between two effects", () => {
+  test("2a.7", "red is set before green: the lights are safe even between two effects", { rules: [5] }, () => {
     let state = project.initial
     let shown = project.lights(state)
 
@@ -77,24 +77,34 @@ group("2a", "The basic cycle", () => {
     }
   })
 
-  test("2a.8", [12], "`step` does not modify its arguments, and the same input always gives the same state", () => {
-    const before = play(ticks(12)).state
-    const once = project.step(before, tick)
-    same(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
-    matches(project.lights(before), ewGreen, "the lights in the old state (12 ticks) after one more tick")
-  })
+  test(
+    "2a.8",
+    "`step` does not modify its arguments, and the same input always gives the same state",
+    { rules: [12] },
+    () => {
+      const before = play(ticks(12)).state
+      const once = project.step(before, tick)
+      assertEqual(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
+      assertMatches(project.lights(before), ewGreen, "the lights in the old state (12 ticks) after one more tick")
+    },
+  )
 })
 
 group("2b", "Buttons", () => {
-  test("2b.1", [6, 7], "a press immediately ends the other direction's green if it has lasted 15 seconds", () => {
-    expectLights([...ticks(15), press("NS")], ewYellow)
-    expectLights([...ticks(22), press("NS")], ewYellow)
-    expectLights([...ticks(29), press("NS")], ewYellow)
-    expectLights([...ticks(35 + 15), press("EW")], nsYellow)
-    expectLights([...ticks(35 + 40), press("EW")], nsYellow)
-  })
+  test(
+    "2b.1",
+    "a press immediately ends the other direction's green if it has lasted 15 seconds",
+    { rules: [6, 7] },
+    () => {
+      expectLights([...ticks(15), press("NS")], ewYellow)
+      expectLights([...ticks(22), press("NS")], ewYellow)
+      expectLights([...ticks(29), press("NS")], ewYellow)
+      expectLights([...ticks(35 + 15), press("EW")], nsYellow)
+      expectLights([...ticks(35 + 40), press("EW")], nsYellow)
+    },
+  )
 
-  test("2b.2", [8], "a press in the first 15 seconds ends the green phase at 15 seconds", () => {
+  test("2b.2", "a press in the first 15 seconds ends the green phase at 15 seconds", { rules: [8] }, () => {
     for (const n of [0, 1, 7, 13, 14]) {
       expectLights([...ticks(n), press("NS")], ewGreen)
       expectLights([...ticks(n), press("NS"), ...ticks(14 - n)], ewGreen)
@@ -104,31 +114,31 @@ group("2b", "Buttons", () => {
     expectLights([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
   })
 
-  test("2b.3", [8], "in every cycle, the 15 seconds start when the light turns green", () => {
+  test("2b.3", "in every cycle, the 15 seconds start when the light turns green", { rules: [8] }, () => {
     expectLights([...ticks(100 + 14), press("NS")], ewGreen)
     expectLights([...ticks(100 + 15), press("NS")], ewYellow)
     expectLights([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
     expectLights([...ticks(15), press("NS"), ...ticks(5 + 15), press("EW")], nsYellow)
   })
 
-  test("2b.4", [10], "a shortened green phase is followed by a full yellow phase", () => {
+  test("2b.4", "a shortened green phase is followed by a full yellow phase", { rules: [10] }, () => {
     expectLights([...ticks(20), press("NS"), ...ticks(4)], ewYellow)
     expectLights([...ticks(20), press("NS"), ...ticks(5)], nsGreen)
   })
 
-  test("2b.5", [9], "a press for a direction showing yellow applies to the next cycle", () => {
+  test("2b.5", "a press for a direction showing yellow applies to the next cycle", { rules: [9] }, () => {
     const pressed = [...ticks(97), press("NS")]
     expectLights([...pressed, ...ticks(3 + 14)], ewGreen)
     expectLights([...pressed, ...ticks(3 + 15)], ewYellow)
   })
 
-  test("2b.6", [9], "a press for a direction showing green has no effect", () => {
+  test("2b.6", "a press for a direction showing green has no effect", { rules: [9] }, () => {
     expectLights([...ticks(10), press("EW"), ...ticks(20)], ewYellow)
     expectLights([...ticks(10), press("EW"), ...ticks(35 - 10 + 59)], nsGreen)
     expectLights([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
   })
 
-  test("2b.7", [9], "a press takes effect only once: it is cleared when its direction turns green", () => {
+  test("2b.7", "a press takes effect only once: it is cleared when its direction turns green", { rules: [9] }, () => {
     const served = [...ticks(15), press("NS"), ...ticks(5 + 60 + 5)]
     expectLights([...served, ...ticks(29)], ewGreen)
     expectLights([...served, ...ticks(30)], ewYellow)
@@ -137,7 +147,7 @@ group("2b", "Buttons", () => {
     expectLights([...inYellow, ...ticks(29)], ewGreen)
   })
 
-  test("2b.8", [10], "a press never shortens the yellow phase, whichever button is pressed", () => {
+  test("2b.8", "a press never shortens the yellow phase, whichever button is pressed", { rules: [10] }, () => {
     for (const direction of ["NS", "EW"] as const) {
       expectLights([...ticks(31), press(direction), ...ticks(3)], ewYellow)
       expectLights([...ticks(31), press(direction), ...ticks(4)], nsGreen)
@@ -146,39 +156,44 @@ group("2b", "Buttons", () => {
     }
   })
 
-  test("2b.9", [10], "a press never extends a phase; several presses count as one", () => {
+  test("2b.9", "a press never extends a phase; several presses count as one", { rules: [10] }, () => {
     expectLights([...ticks(5), press("NS"), press("NS"), press("NS"), ...ticks(10)], ewYellow)
     expectLights([...ticks(29), press("EW"), tick], ewYellow)
     expectLights([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
   })
 
-  test("2b.10", [6, 9], "each button's press is remembered separately", () => {
+  test("2b.10", "each button's press is remembered separately", { rules: [6, 9] }, () => {
     const both = [...ticks(32), press("EW"), press("NS")]
     expectLights([...both, ...ticks(3 + 14)], nsGreen)
     expectLights([...both, ...ticks(3 + 15)], nsYellow)
     expectLights([...both, ...ticks(3 + 15 + 5 + 29)], ewGreen)
   })
 
-  test("2b.11", [4, 7], "when a press changes a light, the effects are returned in the same step", () => {
+  test("2b.11", "when a press changes a light, the effects are returned in the same step", { rules: [4, 7] }, () => {
     const events = [...ticks(20), press("NS")]
     const { state, shown } = play(events)
     requireShownMatches(shown, state, events)
   })
 
-  test("2b.12", [2, 7, 8, 9, 10], "whichever buttons are pressed, the lights are correct in every state", () => {
-    visitAllStates(project.initial, stepState, ({ crossing, model, events }) => {
-      const got = project.lights(crossing)
-      const expected = modelLights(model)
-      if (got.NS === expected.NS && got.EW === expected.EW) return
-      fail("wrong-result", `expected ${formatLights(expected)}, got ${formatLights(got)}`, {
-        scenario: `${formatEvents(events)} (found by searching all states; no shorter sequence shows a difference)`,
-        expected: formatLights(expected),
-        got: formatLights(got),
+  test(
+    "2b.12",
+    "whichever buttons are pressed, the lights are correct in every state",
+    { rules: [2, 7, 8, 9, 10] },
+    () => {
+      visitAllStates(project.initial, stepState, ({ crossing, model, events }) => {
+        const got = project.lights(crossing)
+        const expected = modelLights(model)
+        if (got.NS === expected.NS && got.EW === expected.EW) return
+        fail("wrong-result", `expected ${formatLights(expected)}, got ${formatLights(got)}`, {
+          scenario: `${formatEvents(events)} (found by searching all states; no shorter sequence shows a difference)`,
+          expected: formatLights(expected),
+          got: formatLights(got),
+        })
       })
-    })
-  })
+    },
+  )
 
-  test("2b.13", [3], "at least one direction is always red, and lights change in the right order", () => {
+  test("2b.13", "at least one direction is always red, and lights change in the right order", { rules: [3] }, () => {
     const next = { green: "yellow", yellow: "red", red: "green" } as const
     visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       const before = project.lights(crossing)
@@ -189,13 +204,13 @@ group("2b", "Buttons", () => {
         for (const direction of ["NS", "EW"] as const) {
           const from = before[direction]
           const to = after[direction]
-          if (from !== to) same(to, next[from], `${formatEvents([...events, event])}: the colour after ${from}`)
+          if (from !== to) assertEqual(to, next[from], `${formatEvents([...events, event])}: the colour after ${from}`)
         }
       }
     })
   })
 
-  test("2b.14", [4, 5], "in every state, the effects are safe and consistent with `lights`", () => {
+  test("2b.14", "in every state, the effects are safe and consistent with `lights`", { rules: [4, 5] }, () => {
     visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       for (const event of allEvents) {
         const { state, effects } = project.step(crossing, event)
@@ -209,21 +224,24 @@ group("2b", "Buttons", () => {
     })
   })
 
-  test("2b.15", [12], "there are fewer than 1,000 states, so no counter grows without bound", () => {
+  test("2b.15", "there are fewer than 1,000 states, so no counter grows without bound", { rules: [12] }, () => {
     const states = countStates(project.initial, stepState)
-    holds(
-      states < stateLimit,
-      "every sequence of ticks and presses: the number of distinct states, compared as JSON",
-      `fewer than ${stateLimit}`,
-      `at least ${stateLimit}: does a counter grow without bound?`,
-    )
+    assertTrue(states < stateLimit, {
+      scenario: "every sequence of ticks and presses: the number of distinct states, compared as JSON",
+      expected: `fewer than ${stateLimit}`,
+      got: `at least ${stateLimit}: does a counter grow without bound?`,
+    })
 
     visitAllStates(project.initial, stepState, ({ crossing, events }) => {
-      same(JSON.parse(JSON.stringify(crossing)), crossing, `${formatEvents(events)}: the state after a JSON round trip`)
+      assertEqual(
+        JSON.parse(JSON.stringify(crossing)),
+        crossing,
+        `${formatEvents(events)}: the state after a JSON round trip`,
+      )
     })
   })
 
-  test("2b.16", [11], "from every state, a press turns its direction green within 25 seconds", () => {
+  test("2b.16", "from every state, a press turns its direction green within 25 seconds", { rules: [11] }, () => {
     visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       for (const direction of ["NS", "EW"] as const) {
         let state = project.step(crossing, press(direction)).state
@@ -234,12 +252,12 @@ group("2b", "Buttons", () => {
         }
 
         const scenario = `${formatEvents([...events, press(direction)])}, then only ticks`
-        holds(seconds <= 25, scenario, `${direction} green within 25 s`, "still not green")
+        assertTrue(seconds <= 25, { scenario, expected: `${direction} green within 25 s`, got: "still not green" })
       }
     })
   })
 
-  test("2b.17", [11], "from every state, each direction is green again within 100 seconds", () => {
+  test("2b.17", "from every state, each direction is green again within 100 seconds", { rules: [11] }, () => {
     visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       const green = new Set<string>()
       let state = crossing
@@ -251,7 +269,7 @@ group("2b", "Buttons", () => {
         state = project.step(state, tick).state
       }
 
-      same(
+      assertEqual(
         [...green].toSorted(),
         ["EW", "NS"],
         `${formatEvents(events)}, then 100 ticks: the directions that were green`,

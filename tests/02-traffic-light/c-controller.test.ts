@@ -4,7 +4,7 @@
  */
 import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
-import { awaiting, test, group, holds, rejects, same, turns, until, type After } from "#suite"
+import { awaiting, test, group, assertTrue, assertRejects, assertEqual, turns, until, type After } from "#suite"
 import type { Controller } from "../../projects/02-traffic-light/contract.ts"
 import { FakeClock } from "../support/fake-clock.ts"
 import { project } from "./support/project.ts"
@@ -87,25 +87,34 @@ async function requireFree(after: After, port: number, scenario: string): Promis
     (error: unknown) => String(error),
   )
   again.bind(port, "127.0.0.1")
-  same(await free, "free", scenario)
+  assertEqual(await free, "free", scenario)
 }
 
 group("2c", "The controller", () => {
-  test("2c.1", [13], "on startup, the controller sets both lights, the red one first", async ({ after }) => {
+  test("2c.1", "on startup, the controller sets both lights, the red one first", { rules: [13] }, async ({ after }) => {
     const { hardware } = await startFixture(after)
-    same(withoutRepeats(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams on startup")
+    assertEqual(withoutRepeats(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams on startup")
   })
 
-  test("2c.2", [14], "the clock ticks every second: after 30 ticks, east-west turns yellow", async ({ after }) => {
-    const { clock, hardware } = await startFixture(after)
-    clock.advanceSeconds(30)
-    await hardware.waitForLights("NS-R EW-Y")
-    clock.advanceSeconds(5)
-    await hardware.waitForLights("NS-G EW-R")
-    same(withoutRepeats(hardware.datagrams), ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"], "35 seconds: the datagrams")
-  })
+  test(
+    "2c.2",
+    "the clock ticks every second: after 30 ticks, east-west turns yellow",
+    { rules: [14] },
+    async ({ after }) => {
+      const { clock, hardware } = await startFixture(after)
+      clock.advanceSeconds(30)
+      await hardware.waitForLights("NS-R EW-Y")
+      clock.advanceSeconds(5)
+      await hardware.waitForLights("NS-G EW-R")
+      assertEqual(
+        withoutRepeats(hardware.datagrams),
+        ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"],
+        "35 seconds: the datagrams",
+      )
+    },
+  )
 
-  test("2c.3", [14], "only the expected datagrams are sent in a 100-second cycle", async ({ after }) => {
+  test("2c.3", "only the expected datagrams are sent in a 100-second cycle", { rules: [14] }, async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     const phases = [
       { seconds: 30, shown: "NS-R EW-Y" },
@@ -121,26 +130,31 @@ group("2c", "The controller", () => {
 
     await controller.close()
     await turns()
-    same(
+    assertEqual(
       withoutRepeats(hardware.datagrams),
       ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"],
       "100 seconds: the datagrams",
     )
   })
 
-  test("2c.4", [14], "a press does not count as a tick: a press at 14 s takes effect at 15 s", async ({ after }) => {
-    const { clock, hardware, controller } = await startFixture(after)
-    clock.advanceSeconds(14)
-    hardware.send("NS-B", controller.port)
-    // This is not a race, because the light changes even if the press arrives after the next tick.
-    await turns()
-    same(hardware.shown, "NS-R EW-G", "14 seconds, then NS-B: the lights, before the 15th second")
+  test(
+    "2c.4",
+    "a press does not count as a tick: a press at 14 s takes effect at 15 s",
+    { rules: [14] },
+    async ({ after }) => {
+      const { clock, hardware, controller } = await startFixture(after)
+      clock.advanceSeconds(14)
+      hardware.send("NS-B", controller.port)
+      // This is not a race, because the light changes even if the press arrives after the next tick.
+      await turns()
+      assertEqual(hardware.shown, "NS-R EW-G", "14 seconds, then NS-B: the lights, before the 15th second")
 
-    clock.advanceSeconds(1)
-    await hardware.waitForLights("NS-R EW-Y")
-  })
+      clock.advanceSeconds(1)
+      await hardware.waitForLights("NS-R EW-Y")
+    },
+  )
 
-  test("2c.5", [24], "the datagrams NS-B and EW-B count as button presses", async ({ after }) => {
+  test("2c.5", "the datagrams NS-B and EW-B count as button presses", { rules: [24] }, async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.advanceSeconds(20)
     hardware.send("NS-B", controller.port)
@@ -152,7 +166,7 @@ group("2c", "The controller", () => {
     await hardware.waitForLights("NS-Y EW-R")
   })
 
-  test("2c.6", [25], "any other datagram is ignored", async ({ after }) => {
+  test("2c.6", "any other datagram is ignored", { rules: [25] }, async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.advanceSeconds(20)
 
@@ -174,13 +188,13 @@ group("2c", "The controller", () => {
 
     clock.advanceSeconds(9)
     await turns()
-    same(hardware.shown, "NS-R EW-G", "20 seconds, twelve invalid datagrams, 9 seconds: the lights")
+    assertEqual(hardware.shown, "NS-R EW-G", "20 seconds, twelve invalid datagrams, 9 seconds: the lights")
 
     clock.advanceSeconds(1)
     await hardware.waitForLights("NS-R EW-Y")
   })
 
-  test("2c.7", [14, 15], "events are handled one at a time, in order of arrival", async ({ after }) => {
+  test("2c.7", "events are handled one at a time, in order of arrival", { rules: [14, 15] }, async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     const startup = ["NS-R", "EW-G"]
     const cycle = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
@@ -196,64 +210,77 @@ group("2c", "The controller", () => {
     }
 
     await controller.close()
-    same(withoutRepeats(hardware.datagrams), expected, "the clock advances by 100 seconds, five times: the datagrams")
+    assertEqual(
+      withoutRepeats(hardware.datagrams),
+      expected,
+      "the clock advances by 100 seconds, five times: the datagrams",
+    )
   })
 
-  test("2c.8", [15], "`close` stops the clock and frees the port; nothing is sent after that", async ({ after }) => {
-    const { clock, hardware, controller } = await startFixture(after)
-    await awaiting("`controller.close` to resolve", controller.close())
-    same(clock.running, 0, "clock timers still running after close")
+  test(
+    "2c.8",
+    "`close` stops the clock and frees the port; nothing is sent after that",
+    { rules: [15] },
+    async ({ after }) => {
+      const { clock, hardware, controller } = await startFixture(after)
+      await awaiting("`controller.close` to resolve", controller.close())
+      assertEqual(clock.running, 0, "clock timers still running after close")
 
-    const before = hardware.datagrams.length
-    clock.advanceSeconds(100)
-    hardware.send("NS-B", controller.port)
-    await turns()
-    same(hardware.datagrams.length, before, "close, then 100 seconds and a press: number of datagrams")
-    await requireFree(after, controller.port, "the controller's port after close")
-  })
+      const before = hardware.datagrams.length
+      clock.advanceSeconds(100)
+      hardware.send("NS-B", controller.port)
+      await turns()
+      assertEqual(hardware.datagrams.length, before, "close, then 100 seconds and a press: number of datagrams")
+      await requireFree(after, controller.port, "the controller's port after close")
+    },
+  )
 
-  test("2c.11", [15], "presses that arrive while the controller is closing are harmless", async ({ after }) => {
-    const { clock, hardware, controller } = await startFixture(after)
-    const { port } = controller
-    clock.advanceSeconds(500)
-    for (let i = 0; i < 20; i++) hardware.send("NS-B", controller.port)
-    const closing = controller.close()
-    for (let i = 0; i < 20; i++) hardware.send("EW-B", controller.port)
+  test(
+    "2c.11",
+    "presses that arrive while the controller is closing are harmless",
+    { rules: [15] },
+    async ({ after }) => {
+      const { clock, hardware, controller } = await startFixture(after)
+      const { port } = controller
+      clock.advanceSeconds(500)
+      for (let i = 0; i < 20; i++) hardware.send("NS-B", controller.port)
+      const closing = controller.close()
+      for (let i = 0; i < 20; i++) hardware.send("EW-B", controller.port)
 
-    await awaiting("`controller.close` to resolve, with 500 ticks still in the queue", closing)
-    await requireFree(after, port, "500 ticks, then close: the controller's port, as soon as `close` has resolved")
+      await awaiting("`controller.close` to resolve, with 500 ticks still in the queue", closing)
+      await requireFree(after, port, "500 ticks, then close: the controller's port, as soon as `close` has resolved")
 
-    await turns()
-    const before = hardware.datagrams.length
-    await turns()
-    same(hardware.datagrams.length, before, "500 ticks, 40 presses while closing: datagrams sent after close")
-  })
+      await turns()
+      const before = hardware.datagrams.length
+      await turns()
+      assertEqual(hardware.datagrams.length, before, "500 ticks, 40 presses while closing: datagrams sent after close")
+    },
+  )
 
-  test("2c.10", [13], "startController rejects when its port is in use", async ({ after }) => {
+  test("2c.10", "startController rejects when its port is in use", { rules: [13] }, async ({ after }) => {
     const { clock, controller, hardware } = await startFixture(after)
     const target = { host: "127.0.0.1", port: hardware.socket.address().port }
     const second = project.startController({ clock, port: controller.port, hardware: target })
-    await rejects(second, undefined, [], "a second controller on the same port")
-    same(clock.running, 1, "running clock timers (only the first controller's should remain)")
+    await assertRejects(second, { name: "Error" }, "a second controller on the same port")
+    assertEqual(clock.running, 1, "running clock timers (only the first controller's should remain)")
   })
 
-  test("2c.9", [15], "two controllers in one process do not affect each other", async ({ after }) => {
+  test("2c.9", "two controllers in one process do not affect each other", { rules: [15] }, async ({ after }) => {
     const one = await startFixture(after)
     const two = await startFixture(after)
 
     one.clock.advanceSeconds(30)
     await one.hardware.waitForLights("NS-R EW-Y")
-    same(two.hardware.shown, "NS-R EW-G", "30 seconds on the first controller's clock: the second one's lights")
+    assertEqual(two.hardware.shown, "NS-R EW-G", "30 seconds on the first controller's clock: the second one's lights")
 
     two.clock.advanceSeconds(30)
     await two.hardware.waitForLights("NS-R EW-Y")
     const sent = withoutRepeats(two.hardware.datagrams)
-    same(sent, ["NS-R", "EW-G", "EW-Y"], "then 30 seconds on the second one's clock: its datagrams")
-    holds(
-      one.controller.port !== two.controller.port,
-      "two controllers, both with port 0",
-      "two different ports",
-      "the same port",
-    )
+    assertEqual(sent, ["NS-R", "EW-G", "EW-Y"], "then 30 seconds on the second one's clock: its datagrams")
+    assertTrue(one.controller.port !== two.controller.port, {
+      scenario: "two controllers, both with port 0",
+      expected: "two different ports",
+      got: "the same port",
+    })
   })
 })

@@ -1,6 +1,6 @@
 /** Tests of `explore`, the student's model checker. The small state machines that it explores are in `machines.ts`. */
 import fc from "fast-check"
-import { test, cpuTime, fail, forAll, group, holds, matches, same, settings } from "#suite"
+import { test, cpuTime, fail, forAll, group, assertTrue, assertMatches, assertEqual, settings } from "#suite"
 import type { Exploration, Progress } from "../../projects/02-traffic-light/contract.ts"
 import { brokenLight, counter, distances, graph, jugs, locks } from "./support/machines.ts"
 import { countStates } from "./support/model.ts"
@@ -59,80 +59,106 @@ function withDeadline<Event>(exploration: Exploration<number, Event>): Explorati
 }
 
 group("2d", "The model checker", () => {
-  test("2d.1", [16], "`explore` counts the states of a counter", () => {
+  test("2d.1", "`explore` counts the states of a counter", { rules: [16] }, () => {
     for (const n of [1, 2, 7, 100]) {
       const expected = { states: n, complete: true, violation: null }
-      matches(project.explore(counter(n)), expected, `a counter from 0 to ${n - 1}`)
+      assertMatches(project.explore(counter(n)), expected, `a counter from 0 to ${n - 1}`)
     }
   })
 
-  test("2d.2", [16], "a state reachable in several ways is counted once", () => {
-    same(project.explore(jugs).states, 16, "two jugs of 3 and 5 litres: distinct states")
+  test("2d.2", "a state reachable in several ways is counted once", { rules: [16] }, () => {
+    assertEqual(project.explore(jugs).states, 16, "two jugs of 3 and 5 litres: distinct states")
     const diamond = graph([[1, 2], [3], [3], [0]])
-    same(project.explore(diamond).states, 4, "a diamond: 0→1, 0→2, 1→3, 2→3, 3→0")
+    assertEqual(project.explore(diamond).states, 4, "a diamond: 0→1, 0→2, 1→3, 2→3, 3→0")
   })
 
-  test("2d.3", [16], "states are compared by value: the order of properties does not matter", () => {
+  test("2d.3", "states are compared by value: the order of properties does not matter", { rules: [16] }, () => {
     const one = { a: 1, b: { c: 2, d: [3] } }
     const two = { b: { d: [3], c: 2 }, a: 1 }
-    same(countDistinct(one, two), 1, "{ a: 1, b: { c: 2, d: [3] } } and { b: { d: [3], c: 2 }, a: 1 }")
-    same(countDistinct([1, 2], [2, 1]), 2, "[1, 2] and [2, 1] are different states")
-    same(countDistinct(1, "1", null, "null"), 4, '1, "1", null and "null" are four states')
+    assertEqual(countDistinct(one, two), 1, "{ a: 1, b: { c: 2, d: [3] } } and { b: { d: [3], c: 2 }, a: 1 }")
+    assertEqual(countDistinct([1, 2], [2, 1]), 2, "[1, 2] and [2, 1] are different states")
+    assertEqual(countDistinct(1, "1", null, "null"), 4, '1, "1", null and "null" are four states')
   })
 
-  test("2d.19", [16], "nested data: the order of list items matters, but the order of properties does not", () => {
-    same(countDistinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
-    same(countDistinct({ a: { b: 1 } }, { a: { b: 2 } }), 2, "{ a: { b: 1 } } and { a: { b: 2 } }")
-    same(countDistinct([{ a: 1 }], [{ a: 2 }]), 2, "[{ a: 1 }] and [{ a: 2 }]")
-    same(countDistinct({}, []), 2, "{} and []")
-    same(countDistinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
-    same(countDistinct(["a,b"], ["a", "b"]), 2, '["a,b"] and ["a", "b"]')
-    same(countDistinct(1, [1]), 2, "1 and [1]")
-  })
+  test(
+    "2d.19",
+    "nested data: the order of list items matters, but the order of properties does not",
+    { rules: [16] },
+    () => {
+      assertEqual(countDistinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
+      assertEqual(countDistinct({ a: { b: 1 } }, { a: { b: 2 } }), 2, "{ a: { b: 1 } } and { a: { b: 2 } }")
+      assertEqual(countDistinct([{ a: 1 }], [{ a: 2 }]), 2, "[{ a: 1 }] and [{ a: 2 }]")
+      assertEqual(countDistinct({}, []), 2, "{} and []")
+      assertEqual(countDistinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
+      assertEqual(countDistinct(["a,b"], ["a", "b"]), 2, '["a,b"] and ["a", "b"]')
+      assertEqual(countDistinct(1, [1]), 2, "1 and [1]")
+    },
+  )
 
-  test("2d.4", [18], "a violation includes the invariant's name, a state, and the events leading to it", () => {
-    const { violation, complete } = project.explore(jugsWithInvariant)
-    holds(violation !== null, "two jugs; invariant: the large one never holds 4 litres", "a violation", "null")
-    if (violation === null) return
+  test(
+    "2d.4",
+    "a violation includes the invariant's name, a state, and the events leading to it",
+    { rules: [18] },
+    () => {
+      const { violation, complete } = project.explore(jugsWithInvariant)
+      assertTrue(violation !== null, {
+        scenario: "two jugs; invariant: the large one never holds 4 litres",
+        expected: "a violation",
+        got: "null",
+      })
+      if (violation === null) return
 
-    same(violation.invariant, "never 4 litres", "two jugs: the violated invariant's name")
-    same(violation.state.large, 4, "two jugs: litres in the large jug in the reported state")
-    same(stateAfter(jugs, violation.events), violation.state, "two jugs: the state that the violation's events lead to")
-    same(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
+      assertEqual(violation.invariant, "never 4 litres", "two jugs: the violated invariant's name")
+      assertEqual(violation.state.large, 4, "two jugs: litres in the large jug in the reported state")
+      assertEqual(
+        stateAfter(jugs, violation.events),
+        violation.state,
+        "two jugs: the state that the violation's events lead to",
+      )
+      assertEqual(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
 
-    const { states } = project.explore({ ...counter(8), invariants: { "not 7": (n) => n !== 7 } })
-    same(states, 8, "a counter from 0 to 7; invariant: not 7: the number of states found")
-  })
+      const { states } = project.explore({ ...counter(8), invariants: { "not 7": (n) => n !== 7 } })
+      assertEqual(states, 8, "a counter from 0 to 7; invariant: not 7: the number of states found")
+    },
+  )
 
-  test("2d.5", [18], "a violation is reported with a shortest path", () => {
+  test("2d.5", "a violation is reported with a shortest path", { rules: [18] }, () => {
     const events = project.explore(jugsWithInvariant).violation?.events ?? []
-    same(events.length, 6, `two jugs, never 4 litres: events leading to a violation (found: ${events.join(", ")})`)
+    assertEqual(
+      events.length,
+      6,
+      `two jugs, never 4 litres: events leading to a violation (found: ${events.join(", ")})`,
+    )
 
     const detour = graph([[1, 5], [2], [3], [4], [6], [6], []])
     const short = project.explore({ ...detour, invariants: { "not 6": (state) => state !== 6 } }).violation
     sameData(short?.events, [5, 6], "a graph with a long path 0-1-2-3-4-6 and a short one 0-5-6; invariant: not 6")
   })
 
-  test("2d.6", [19], "invariants are also checked in the initial state", () => {
+  test("2d.6", "invariants are also checked in the initial state", { rules: [19] }, () => {
     const { violation } = project.explore({ ...counter(5), invariants: { positive: (state) => state > 0 } })
     sameData(violation, { invariant: "positive", events: [], state: 0 }, "a counter from 0; invariant: positive")
   })
 
-  test("2d.7", [18], "with several invariants, the violation reports the one that failed", () => {
+  test("2d.7", "with several invariants, the violation reports the one that failed", { rules: [18] }, () => {
     const invariants = { small: (n: number) => n < 50, "not seven": (n: number) => n !== 7 }
     const { violation } = project.explore({ ...counter(20), invariants })
-    same(violation?.invariant, "not seven", "a counter; invariants: small, not seven")
-    same(project.explore({ ...counter(5), invariants }).violation, null, "a counter up to 4; the same invariants")
+    assertEqual(violation?.invariant, "not seven", "a counter; invariants: small, not seven")
+    assertEqual(
+      project.explore({ ...counter(5), invariants }).violation,
+      null,
+      "a counter up to 4; the same invariants",
+    )
   })
 
-  test("2d.8", [20], "each deadlock is reported with the events that lead to it", () => {
+  test("2d.8", "each deadlock is reported with the events that lead to it", { rules: [20] }, () => {
     const explored = project.explore(locks)
     const { deadlocks } = explored
-    matches(explored, { states: 6, violation: null }, "two processes take two locks in opposite orders")
-    same(deadlocks.length, 1, "two processes take two locks in opposite orders: deadlocks")
+    assertMatches(explored, { states: 6, violation: null }, "two processes take two locks in opposite orders")
+    assertEqual(deadlocks.length, 1, "two processes take two locks in opposite orders: deadlocks")
     sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds the lock the other needs")
-    same(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
-    same(
+    assertEqual(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
+    assertEqual(
       stateAfter(locks, deadlocks[0]?.events ?? []),
       deadlocks[0]?.state,
       "the state that the deadlock's events lead to",
@@ -142,7 +168,7 @@ group("2d", "The model checker", () => {
     sameData(chain.deadlocks[0]?.events, [1, 2, 3], "a chain 0→1→2→3: the events that lead to its deadlock")
   })
 
-  test("2d.9", [20], "a state is also a deadlock if every event leads back to it", () => {
+  test("2d.9", "a state is also a deadlock if every event leads back to it", { rules: [20] }, () => {
     const deadlocks = <S, E>(machine: Exploration<S, E>) => project.explore(machine).deadlocks.map(({ state }) => state)
     sameData(deadlocks(graph([[1, 2], [1], [0]])), [1], "a graph 0→1, 0→2, 1→1, 2→0: the deadlocks")
 
@@ -154,76 +180,79 @@ group("2d", "The model checker", () => {
     sameData(deadlocks(counter(2)), [], "a counter from 0 to 1: deadlocks")
   })
 
-  test("2d.10", [17], "maxStates stops the search, leaving `complete` false", () => {
+  test("2d.10", "maxStates stops the search, leaving `complete` false", { rules: [17] }, () => {
     const stopped = { states: 10, complete: false, violation: null }
-    matches(project.explore({ ...counter(1000), maxStates: 10 }), stopped, "a 1000-state counter, maxStates 10")
-    same(project.explore({ ...counter(1000), maxStates: 1 }).states, 1, "a 1000-state counter, maxStates 1")
+    assertMatches(project.explore({ ...counter(1000), maxStates: 10 }), stopped, "a 1000-state counter, maxStates 10")
+    assertEqual(project.explore({ ...counter(1000), maxStates: 1 }).states, 1, "a 1000-state counter, maxStates 1")
 
     const last = project.explore({ ...counter(1000), maxStates: 10, invariants: { "not 9": (n) => n !== 9 } })
-    same(last.violation?.state, 9, "a 1000-state counter, maxStates 10, invariant: not 9 (the tenth state)")
+    assertEqual(last.violation?.state, 9, "a 1000-state counter, maxStates 10, invariant: not 9 (the tenth state)")
 
     const exact = { states: 10, complete: true }
-    matches(project.explore({ ...counter(10), maxStates: 10 }), exact, "a 10-state counter, maxStates 10")
+    assertMatches(project.explore({ ...counter(10), maxStates: 10 }), exact, "a 10-state counter, maxStates 10")
   })
 
-  test("2d.11", [17], "maxStates stops the search of a machine with infinitely many states", () => {
+  test("2d.11", "maxStates stops the search of a machine with infinitely many states", { rules: [17] }, () => {
     const machine: Exploration<number, number> = {
       initial: 0,
       events: () => [1, 2],
       step: (state, event) => ({ state: state * 2 + event, effects: [] }),
     }
-    same(project.explore({ ...machine, maxStates: 500 }).states, 500, "infinitely many states, maxStates 500")
+    assertEqual(project.explore({ ...machine, maxStates: 500 }).states, 500, "infinitely many states, maxStates 500")
   })
 
-  test("2d.12", [21], "with a key function, states with the same key count as one", () => {
+  test("2d.12", "with a key function, states with the same key count as one", { rules: [21] }, () => {
     const machine = { ...counter(100), key: (state: number) => String(state % 10) }
-    same(project.explore(machine).states, 10, "a 100-state counter, key: the last digit")
+    assertEqual(project.explore(machine).states, 10, "a 100-state counter, key: the last digit")
   })
 
-  test("2d.13", [22], "progress is reported once per depth, with the number of states found so far", () => {
+  test("2d.13", "progress is reported once per depth, with the number of states found so far", { rules: [22] }, () => {
     const reported: Progress[] = []
     project.explore({ ...graph([[1, 2], [3], [3], []]), onProgress: (progress) => reported.push({ ...progress }) })
     const expected = [3, 4, 4].map((states, depth) => ({ states, depth }))
-    matches(reported, expected, "a diamond 0→1, 0→2, 1→3, 2→3")
+    assertMatches(reported, expected, "a diamond 0→1, 0→2, 1→3, 2→3")
   })
 
-  test("2d.14", [16], "`explore` can handle a chain of 20,000 states", { timeFactor: 5 }, () => {
-    same(project.explore(withDeadline(counter(20_000))).states, 20_000, "a 20,000-state counter")
+  test("2d.14", "`explore` can handle a chain of 20,000 states", { rules: [16], timeFactor: 5 }, () => {
+    assertEqual(project.explore(withDeadline(counter(20_000))).states, 20_000, "a 20,000-state counter")
     const { violation } = project.explore({
       ...withDeadline(counter(20_000)),
       invariants: { early: (n) => n < 19_999 },
     })
-    same(violation?.events.length, 19_999, "a 20,000-state counter: the number of events leading to its last state")
+    assertEqual(
+      violation?.events.length,
+      19_999,
+      "a 20,000-state counter: the number of events leading to its last state",
+    )
   })
 
-  test("2d.15", [16, 18, 20], "states, shortest paths and deadlocks are correct for any graph", () => {
+  test("2d.15", "states, shortest paths and deadlocks are correct for any graph", { rules: [16, 18, 20] }, () => {
     forAll(
       anyGraph,
       (edges) => {
         const reachable = distances(edges)
         const explored = project.explore(graph(edges))
         const { deadlocks } = explored
-        matches(explored, { states: reachable.size, complete: true }, "the reachable states")
+        assertMatches(explored, { states: reachable.size, complete: true }, "the reachable states")
 
         const stuck = [...reachable.keys()].filter((n) => (edges[n] ?? []).every((next) => next === n))
         const found = deadlocks.map(({ state }) => state)
-        same(found.toSorted(), stuck.toSorted(), "the deadlocks")
+        assertEqual(found.toSorted(), stuck.toSorted(), "the deadlocks")
 
         for (const { state, events } of deadlocks) {
-          same(events.length, reachable.get(state), `events leading to deadlock ${state}`)
+          assertEqual(events.length, reachable.get(state), `events leading to deadlock ${state}`)
         }
 
         for (const [goal, distance] of reachable) {
           const { violation } = project.explore({ ...graph(edges), invariants: { never: (state) => state !== goal } })
-          same(violation?.events.length, distance, `events leading to a violation in state ${goal}`)
+          assertEqual(violation?.events.length, distance, `events leading to a violation in state ${goal}`)
         }
       },
-      formatGraph,
-      60,
+      { scenario: formatGraph, runs: 60 },
     )
   })
 
-  test("2d.16", [18], "`explore` finds the bug in a broken traffic light", () => {
+  test("2d.16", "`explore` finds the bug in a broken traffic light", { rules: [18] }, () => {
     const safe = ({ NS, EW }: { NS: string; EW: string }) => NS === "red" || EW === "red"
     const { violation } = project.explore({ ...brokenLight, invariants: { "one is red": safe } })
     const scenario = "a light that turns green while the other is yellow; invariant: one is red"
@@ -232,8 +261,8 @@ group("2d", "The model checker", () => {
 
   test(
     "2d.17",
-    [3, 16, 20],
     "your model checker confirms that your crossing is always safe and has no deadlock",
+    { rules: [3, 16, 20] },
     () => {
       const explored = project.explore({
         initial: project.initial,
@@ -247,17 +276,17 @@ group("2d", "The model checker", () => {
           },
         },
       })
-      matches(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
+      assertMatches(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
 
       const states = countStates(project.initial, (state, event) => project.step(state, event).state)
-      same(explored.states, states, "the number of states of your crossing")
+      assertEqual(explored.states, states, "the number of states of your crossing")
     },
   )
 
-  test("2d.18", [23], "`explore` does not modify its arguments", () => {
+  test("2d.18", "`explore` does not modify its arguments", { rules: [23] }, () => {
     const machine = { ...jugs, invariants: { any: () => true } }
     const one = project.explore(machine)
     const two = project.explore(machine)
-    same(one, two, "two calls to explore with the same machine")
+    assertEqual(one, two, "two calls to explore with the same machine")
   })
 })

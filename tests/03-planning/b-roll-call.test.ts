@@ -3,7 +3,7 @@
  * "Who" is there, and they reply "Me". Its meeting opens when a majority is present.
  */
 import * as z from "zod"
-import { test, group, rethrow, returns, same, show, subject, wrapAsExport } from "#suite"
+import { test, group, rethrow, returns, assertEqual, show, subject, wrapAsExport } from "#suite"
 import type { ServerId, Stepped } from "../../projects/03-planning/contract.ts"
 import { compose } from "../../projects/03-planning/given/kernel.ts"
 import type {
@@ -72,15 +72,15 @@ function formatEffect(result: CallEffect): string {
 }
 
 function expectMeeting({ state, scenario }: Result, expected: Meeting): void {
-  same(meetingOf(state), meetingOf(expected), scenario)
+  assertEqual(meetingOf(state), meetingOf(expected), scenario)
 }
 
 function expectEffects({ effects, scenario }: Result, ...expected: readonly CallEffect[]): void {
-  same(effects.map(formatEffect), expected.map(formatEffect), `${scenario}\ncompared: the effects`)
+  assertEqual(effects.map(formatEffect), expected.map(formatEffect), `${scenario}\ncompared: the effects`)
 }
 
 group("3b", "The roll call", () => {
-  test("3b.1", [2], "a Who is answered with a Me, in the question's round", () => {
+  test("3b.1", "a Who is answered with a Me, in the question's round", { rules: [2] }, () => {
     const n2 = server("n2", 3, { round: 4, present: ["n2"], isOpen: false })
 
     for (const question of [who("n1", "n2", 4), who("n3", "n2", 7), who("n1", "n2", 1)]) {
@@ -90,7 +90,7 @@ group("3b", "The roll call", () => {
     }
   })
 
-  test("3b.2", [3], "a call starts the next round, with only the caller present", () => {
+  test("3b.2", "a call starts the next round, with only the caller present", { rules: [3] }, () => {
     const first = handle(server("n1", 3, { round: 0, present: [], isOpen: false }), call)
     expectMeeting(first, { round: 1, present: ["n1"], isOpen: false })
 
@@ -98,7 +98,7 @@ group("3b", "The roll call", () => {
     expectMeeting(later, { round: 5, present: ["n2"], isOpen: false })
   })
 
-  test("3b.3", [4], "a call asks the others in the new round, which `node` does not have yet", () => {
+  test("3b.3", "a call asks the others in the new round, which `node` does not have yet", { rules: [4] }, () => {
     const ofThree = handle(server("n1", 3, { round: 1, present: ["n1"], isOpen: false }), call)
     expectEffects(ofThree, send(who("n1", "n2", 2)), send(who("n1", "n3", 2)))
 
@@ -106,7 +106,7 @@ group("3b", "The roll call", () => {
     expectEffects(ofTwo, send(who("n2", "n1", 7)))
   })
 
-  test("3b.4", [5], "whoever answers is present, and is listed once", () => {
+  test("3b.4", "whoever answers is present, and is listed once", { rules: [5] }, () => {
     const first = handle(server("n1", 7, { round: 2, present: ["n1", "n2"], isOpen: false }), me("n4", "n1", 2))
     expectMeeting(first, { round: 2, present: ["n1", "n2", "n4"], isOpen: false })
     expectEffects(first)
@@ -114,14 +114,14 @@ group("3b", "The roll call", () => {
     expectMeeting(handle(first.state, me("n4", "n1", 2)), first.state)
   })
 
-  test("3b.5", [5], "only a reply from this round counts", () => {
+  test("3b.5", "only a reply from this round counts", { rules: [5] }, () => {
     const n1 = server("n1", 5, { round: 2, present: ["n1"], isOpen: false })
     expectMeeting(handle(n1, me("n2", "n1", 2)), { ...n1, present: ["n1", "n2"] })
     expectMeeting(handle(n1, me("n2", "n1", 1)), n1)
     expectMeeting(handle(n1, me("n2", "n1", 3)), n1)
   })
 
-  test("3b.6", [6, 7], "the meeting opens when a majority is present, and not before", () => {
+  test("3b.6", "the meeting opens when a majority is present, and not before", { rules: [6, 7] }, () => {
     const half = handle(server("n1", 4, { round: 1, present: ["n1"], isOpen: false }), me("n2", "n1", 1))
     expectMeeting(half, { round: 1, present: ["n1", "n2"], isOpen: false })
 
@@ -130,7 +130,7 @@ group("3b", "The roll call", () => {
     expectEffects(majority, opened)
   })
 
-  test("3b.7", [6, 7], "a trigger opens the meeting, whatever the event was", () => {
+  test("3b.7", "a trigger opens the meeting, whatever the event was", { rules: [6, 7] }, () => {
     const alone = handle(server("n1", 1, { round: 0, present: [], isOpen: false }), call)
     expectMeeting(alone, { round: 1, present: ["n1"], isOpen: true })
     expectEffects(alone, opened)
@@ -139,7 +139,7 @@ group("3b", "The roll call", () => {
     expectMeeting(handle(due, who("n3", "n1", 1)), { ...due, isOpen: true })
   })
 
-  test("3b.8", [5, 7], "a server that answers late joins the meeting, which does not open again", () => {
+  test("3b.8", "a server that answers late joins the meeting, which does not open again", { rules: [5, 7] }, () => {
     const late = handle(server("n1", 3, { round: 1, present: ["n1", "n2"], isOpen: true }), me("n3", "n1", 1))
     expectMeeting(late, { round: 1, present: ["n1", "n2", "n3"], isOpen: true })
     expectEffects(late)

@@ -1,20 +1,8 @@
 /** Tests of `encodeMessage` and `decodeMessage`, which convert between packets (Raft messages and pings) and bytes. */
 import fc from "fast-check"
-import { test, forAll, group, same, show } from "#suite"
+import { test, forAll, group, assertEqual, show, assertThrows } from "#suite"
 import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts"
-import {
-  noPoints,
-  append,
-  bytes,
-  packets,
-  project,
-  refusal,
-  refuses,
-  success,
-  vote,
-  voteRequest,
-  wireOf,
-} from "./support/project.ts"
+import { append, bytes, packets, project, refusal, success, vote, voteRequest, wireOf } from "./support/project.ts"
 
 const natural = fc.oneof(fc.nat(5), fc.maxSafeNat(), fc.constant(Number.MAX_SAFE_INTEGER))
 
@@ -87,7 +75,7 @@ function withField(packet: unknown, path: readonly string[], value: unknown): ob
 
 /** Checks that `encoded` cannot be decoded and that the error contains all of `words`. */
 function refusesBytes(encoded: Uint8Array, words: readonly string[], description: string): void {
-  refuses(() => project.decodeMessage(encoded), words, `decode ${description}`)
+  assertThrows(() => project.decodeMessage(encoded), { mentions: words }, `decode ${description}`)
 }
 
 /** Checks that an invalid value at `path` is rejected with an error that mentions the path. */
@@ -118,19 +106,19 @@ function hasWrongType(packet: Packet, path: string, value: unknown): boolean {
 const isTermOrIndex = (path: string): boolean => /(term|index|commit)$/i.test(path)
 
 group("3d", "Packets as bytes", () => {
-  test("3d.1", [14], "an encoded packet decodes to the same packet", () => {
+  test("3d.1", "an encoded packet decodes to the same packet", { rules: [14] }, () => {
     for (const packet of packets) {
-      same(project.decodeMessage(project.encodeMessage(packet)), packet, `${packet.type}, encoded and decoded`)
+      assertEqual(project.decodeMessage(project.encodeMessage(packet)), packet, `${packet.type}, encoded and decoded`)
     }
     const spaced = bytes(JSON.stringify({ ...voteRequest, v: 1 }, null, 2))
-    same(project.decodeMessage(spaced), voteRequest, "a RequestVote with whitespace, and with “v” at the end")
+    assertEqual(project.decodeMessage(spaced), voteRequest, "a RequestVote with whitespace, and with “v” at the end")
   })
 
-  test("3d.2", [14], "a missing optional field stays missing; an empty list stays empty", () => {
+  test("3d.2", "a missing optional field stays missing; an empty list stays empty", { rules: [14] }, () => {
     for (const packet of [success, { ...append, entries: [] }, { ...refusal, conflict: { term: null, index: 1 } }]) {
       const back = project.decodeMessage(project.encodeMessage(packet))
-      same(back, packet, `${packet.type}, encoded and decoded`)
-      same(
+      assertEqual(back, packet, `${packet.type}, encoded and decoded`)
+      assertEqual(
         Object.keys(back).toSorted(),
         Object.keys(packet).toSorted(),
         `the fields of ${packet.type}, encoded and decoded`,
@@ -138,33 +126,38 @@ group("3d", "Packets as bytes", () => {
     }
   })
 
-  test("3d.3", [14], "every packet is unchanged after encoding and decoding", () => {
+  test("3d.3", "every packet is unchanged after encoding and decoding", { rules: [14] }, () => {
     const roundTrip = (packet: Packet) => {
-      same(project.decodeMessage(project.encodeMessage(packet)), packet, "encoded and decoded")
+      assertEqual(project.decodeMessage(project.encodeMessage(packet)), packet, "encoded and decoded")
     }
-    forAll(anyPacket, roundTrip, show, 300)
+    forAll(anyPacket, roundTrip, { runs: 300 })
   })
 
-  test("3d.4", [46], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', noPoints, () => {
-    for (const packet of packets) same(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
-    forAll(anyPacket, (packet) => same(wireOf(packet), { v: 1, ...packet }, "encoded"), show, 100)
+  test("3d.4", 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', { rules: [46], points: 0 }, () => {
+    for (const packet of packets) assertEqual(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
+    forAll(anyPacket, (packet) => assertEqual(wireOf(packet), { v: 1, ...packet }, "encoded"), { runs: 100 })
   })
 
-  test("3d.5", [15], "a packet with a different version is rejected; the error mentions both versions", () => {
-    for (const v of [0, 2, 17]) {
-      refusesBytes(encodeByHand({ ...vote, v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
-    }
+  test(
+    "3d.5",
+    "a packet with a different version is rejected; the error mentions both versions",
+    { rules: [15] },
+    () => {
+      for (const v of [0, 2, 17]) {
+        refusesBytes(encodeByHand({ ...vote, v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
+      }
 
-    const future = "a version 2 packet whose type does not exist in version 1"
-    refusesBytes(encodeByHand({ v: 2, type: "Unknown" }), ["version"], future)
+      const future = "a version 2 packet whose type does not exist in version 1"
+      refusesBytes(encodeByHand({ v: 2, type: "Unknown" }), ["version"], future)
 
-    for (const v of ["1", null, true, [1], 1.5]) {
-      refusesBytes(encodeByHand({ ...vote, v }), ["version"], `a packet whose v is ${show(v)}`)
-    }
-    refusesBytes(bytes(JSON.stringify(vote)), ["version"], "a packet without a “v” field")
-  })
+      for (const v of ["1", null, true, [1], 1.5]) {
+        refusesBytes(encodeByHand({ ...vote, v }), ["version"], `a packet whose v is ${show(v)}`)
+      }
+      refusesBytes(bytes(JSON.stringify(vote)), ["version"], "a packet without a “v” field")
+    },
+  )
 
-  test("3d.6", [16], "a missing field is rejected, and the error mentions it", () => {
+  test("3d.6", "a missing field is rejected, and the error mentions it", { rules: [16] }, () => {
     for (const packet of packets) {
       for (const path of pathsOf(packet)) {
         // A list with one entry fewer is still valid, and `conflict` is optional.
@@ -174,7 +167,7 @@ group("3d", "Packets as bytes", () => {
     }
   })
 
-  test("3d.7", [16], "a field of the wrong type is rejected, and the error mentions it", () => {
+  test("3d.7", "a field of the wrong type is rejected, and the error mentions it", { rules: [16] }, () => {
     for (const packet of packets) {
       for (const path of pathsOf(packet)) {
         if (path.endsWith(".command")) continue
@@ -186,7 +179,7 @@ group("3d", "Packets as bytes", () => {
     }
   })
 
-  test("3d.8", [16], "terms and indexes are natural numbers up to 2^53 - 1", () => {
+  test("3d.8", "terms and indexes are natural numbers up to 2^53 - 1", { rules: [16] }, () => {
     let seen = 0
     for (const packet of packets) {
       for (const path of pathsOf(packet).filter(isTermOrIndex)) {
@@ -194,20 +187,20 @@ group("3d", "Packets as bytes", () => {
         for (const wrong of [-1, 1.5, 2 ** 53, 1e300, "3"]) refusesAt(packet, path, wrong)
       }
     }
-    same(seen, 15, "the number of numeric fields tried (this tests the suite itself)")
+    assertEqual(seen, 15, "the number of numeric fields tried (this tests the suite itself)")
 
     const huge = JSON.stringify({ v: 1, ...voteRequest }).replace('"term":4', '"term":1e999')
     refusesBytes(bytes(huge), ["term"], "a RequestVote with term 1e999")
   })
 
-  test("3d.9", [16], "an empty server id is rejected", () => {
+  test("3d.9", "an empty server id is rejected", { rules: [16] }, () => {
     for (const packet of packets) {
       refusesAt(packet, "from", "")
       refusesAt(packet, "to", "")
     }
   })
 
-  test("3d.10", [16], "the error identifies a nested field by its path", () => {
+  test("3d.10", "the error identifies a nested field by its path", { rules: [16] }, () => {
     refusesAt(append, "entries.2.term", -3)
     refusesAt(append, "entries.1.command", undefined)
     refusesAt(append, "entries.0.term", "2")
@@ -218,16 +211,16 @@ group("3d", "Packets as bytes", () => {
     refusesAt({ ...append, entries }, "entries.37.term", 0.5)
   })
 
-  test("3d.11", [16], "a packet of an unknown type is rejected", () => {
+  test("3d.11", "a packet of an unknown type is rejected", { rules: [16] }, () => {
     for (const type of ["Hello", "appendEntries", "", "toString", "__proto__", "constructor"]) {
       refusesBytes(encodeByHand({ ...voteRequest, type }), ["type"], `a packet of type ${show(type)}`)
     }
   })
 
-  test("3d.12", [17], "fields that are not in the contract are dropped", () => {
+  test("3d.12", "fields that are not in the contract are dropped", { rules: [17] }, () => {
     for (const packet of packets) {
       const back = project.decodeMessage(encodeByHand({ ...packet, colour: "red" }))
-      same(
+      assertEqual(
         Object.keys(back).toSorted(),
         Object.keys(packet).toSorted(),
         `the fields of ${packet.type}, sent with a “colour” field`,
@@ -237,16 +230,28 @@ group("3d", "Packets as bytes", () => {
     const entries = [{ term: 1, command: { colour: "red" }, colour: "red" }]
     const back = project.decodeMessage(encodeByHand({ ...append, entries }))
     const first = back.type === "AppendEntries" ? back.entries[0] : undefined
-    same(Object.keys(first ?? {}).toSorted(), ["command", "term"], "the fields of an entry sent with a “colour” field")
-    same(first?.command, { colour: "red" }, "an entry whose command has a “colour” field: the command is unchanged")
+    assertEqual(
+      Object.keys(first ?? {}).toSorted(),
+      ["command", "term"],
+      "the fields of an entry sent with a “colour” field",
+    )
+    assertEqual(
+      first?.command,
+      { colour: "red" },
+      "an entry whose command has a “colour” field: the command is unchanged",
+    )
 
     const conflict = { term: 1, index: 4, colour: "red" }
     const reply = project.decodeMessage(encodeByHand({ ...refusal, conflict }))
     const received = reply.type === "AppendEntriesResponse" ? reply.conflict : undefined
-    same(Object.keys(received ?? {}).toSorted(), ["index", "term"], "a conflict's fields, sent with a “colour” field")
+    assertEqual(
+      Object.keys(received ?? {}).toSorted(),
+      ["index", "term"],
+      "a conflict's fields, sent with a “colour” field",
+    )
   })
 
-  test("3d.13", [17], "fields inside `__proto__` are not fields of the packet", () => {
+  test("3d.13", "fields inside `__proto__` are not fields of the packet", { rules: [17] }, () => {
     for (const packet of packets) {
       const nested = bytes(`{"v":1,"__proto__":${JSON.stringify(packet)}}`)
       refusesBytes(nested, [], `a packet whose fields are all inside "__proto__"`)
@@ -258,11 +263,15 @@ group("3d", "Packets as bytes", () => {
 
     const back = project.decodeMessage(bytes(text))
     const kept = back.type === "AppendEntries" ? JSON.stringify(back.entries[0]?.command) : ""
-    same(kept, command, "a command with a __proto__ key, converted back to JSON")
-    same("admin" in {}, false, "a command with a __proto__ key: whether its `admin` field leaked into Object.prototype")
+    assertEqual(kept, command, "a command with a __proto__ key, converted back to JSON")
+    assertEqual(
+      "admin" in {},
+      false,
+      "a command with a __proto__ key: whether its `admin` field leaked into Object.prototype",
+    )
   })
 
-  test("3d.14", [18], "bytes that are not UTF-8, not JSON or not an object cause an Error", () => {
+  test("3d.14", "bytes that are not UTF-8, not JSON or not an object cause an Error", { rules: [18] }, () => {
     const garbage = [
       "",
       " ",
@@ -289,7 +298,7 @@ group("3d", "Packets as bytes", () => {
     }
   })
 
-  test("3d.15", [18], "JSON nested 100,000 levels deep causes an Error; 40 levels are accepted", () => {
+  test("3d.15", "JSON nested 100,000 levels deep causes an Error; 40 levels are accepted", { rules: [18] }, () => {
     const deep = `${"[".repeat(100_000)}${"]".repeat(100_000)}`
     const objects = `${'{"a":'.repeat(100_000)}1${"}".repeat(100_000)}`
     const entries = [`[{"term":1,"command":${deep}}]`, deep].map((list) =>
@@ -302,6 +311,6 @@ group("3d", "Packets as bytes", () => {
     let command: Json = 1
     for (let i = 0; i < 40; i++) command = [command]
     const packet = { ...append, entries: [{ term: 1, command }] }
-    same(project.decodeMessage(project.encodeMessage(packet)), packet, "a command nested 40 levels deep")
+    assertEqual(project.decodeMessage(project.encodeMessage(packet)), packet, "a command nested 40 levels deep")
   })
 })

@@ -1,5 +1,5 @@
 /** Tests of a server's console: `runLine`, and the commands `ping` and `peers`. */
-import { awaiting, test, group, holds, matches, same, show, turns, type After } from "#suite"
+import { awaiting, test, group, assertTrue, assertMatches, assertEqual, show, turns, type After } from "#suite"
 import type {
   Cluster,
   ConsoleCommands,
@@ -56,18 +56,26 @@ const pong = (to: Ping, more: Partial<Ping> = {}): Ping => ({
 
 function requireAlive(output: string, server: string, scenario: string): void {
   const fits = new RegExp(`^${server} is alive \\(\\d+(\\.\\d+)? ms\\)$`).test(output)
-  holds(fits, scenario, `“${server} is alive (1.2 ms)”, showing the round-trip time`, show(output))
+  assertTrue(fits, {
+    scenario,
+    expected: `“${server} is alive (1.2 ms)”, showing the round-trip time`,
+    got: show(output),
+  })
 }
 
 function requireSilent(output: string, server: string, scenario: string): void {
-  holds(output.startsWith(`${server} does not answer`), scenario, `“${server} does not answer …”`, show(output))
+  assertTrue(output.startsWith(`${server} does not answer`), {
+    scenario,
+    expected: `“${server} does not answer …”`,
+    got: show(output),
+  })
 }
 
 /** Checks that `count` Pings have been sent, and returns the last one. */
 async function lastPing(console: Console, count: number, scenario: string): Promise<Ping> {
   await turns()
   const last = console.sent.at(-1)
-  same(console.sent.length, count, `${scenario}: Pings sent`)
+  assertEqual(console.sent.length, count, `${scenario}: Pings sent`)
   return last ?? { type: "Ping", from: "", to: "", nonce: Number.NaN }
 }
 
@@ -94,33 +102,31 @@ async function runLine(line: string, commands: ConsoleCommands = echo): Promise<
 }
 
 function requireMentions(output: string, words: readonly string[], scenario: string): void {
-  holds(
+  assertTrue(
     words.every((word) => output.includes(word)),
-    scenario,
-    `output containing ${words.join(", ")}`,
-    show(output),
+    { scenario, expected: `output containing ${words.join(", ")}`, got: show(output) },
   )
 }
 
 group("3f", "The console", () => {
-  test("3f.1", [33], "`ping` sends a Ping and reports how long the Pong took", async () => {
+  test("3f.1", "`ping` sends a Ping and reports how long the Pong took", { rules: [33] }, async () => {
     const console = fakeConsole()
     const output = console.run("ping n2")
     const ping = await lastPing(console, 1, "“ping n2” typed at n1")
-    matches(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
+    assertMatches(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
 
     console.onPing(pong(ping))
     requireAlive(await output, "n2", "“ping n2”, then n2's Pong")
   })
 
-  test("3f.2", [33], "the Pong may arrive before `send` has returned", async () => {
+  test("3f.2", "the Pong may arrive before `send` has returned", { rules: [33] }, async () => {
     const console = fakeConsole({}, (ping) => {
       console.onPing(pong(ping))
     })
     requireAlive(await console.run("ping n3"), "n3", "a network whose `send` calls onPing synchronously")
   })
 
-  test("3f.3", [33], "two concurrent pings each get their own result", async () => {
+  test("3f.3", "two concurrent pings each get their own result", { rules: [33] }, async () => {
     const console = fakeConsole()
     let first = ""
     const one = console.run("ping n2").then((output) => (first = output))
@@ -129,17 +135,21 @@ group("3f", "The console", () => {
 
     const [toN2, toN3] = console.sent
     if (!toN2 || !toN3) return
-    holds(toN2.nonce !== toN3.nonce, "two concurrent pings", "two different nonces", `${toN2.nonce} twice`)
+    assertTrue(toN2.nonce !== toN3.nonce, {
+      scenario: "two concurrent pings",
+      expected: "two different nonces",
+      got: `${toN2.nonce} twice`,
+    })
 
     console.onPing(pong(toN3))
     requireAlive(await two, "n3", "n3's Pong arrives first")
-    same(first, "", "n3's Pong has arrived: the output of “ping n2” so far")
+    assertEqual(first, "", "n3's Pong has arrived: the output of “ping n2” so far")
 
     console.onPing(pong(toN2))
     requireAlive(await one, "n2", "n2's Pong arrives second")
   })
 
-  test("3f.4", [33], "two concurrent pings to the same server each get a result", async () => {
+  test("3f.4", "two concurrent pings to the same server each get a result", { rules: [33] }, async () => {
     const console = fakeConsole()
     const both = [console.run("ping n2"), console.run("ping n2")]
     await lastPing(console, 2, "two concurrent “ping n2” commands")
@@ -147,13 +157,13 @@ group("3f", "The console", () => {
     for (const output of both) requireAlive(await output, "n2", "two concurrent “ping n2” commands, then both Pongs")
   })
 
-  test("3f.5", [34], "`ping` reports that a server did not respond", async () => {
+  test("3f.5", "`ping` reports that a server did not respond", { rules: [34] }, async () => {
     const console = fakeConsole({ timeoutMs: 5 })
     requireSilent(await console.run("ping n2"), "n2", "“ping n2” gets no Pong; the timeout is 5 ms")
     requireSilent(await console.run("ping n3"), "n3", "then “ping n3” gets no Pong")
   })
 
-  test("3f.6", [34], "`ping` ignores a Pong with the wrong nonce or from the wrong server", async () => {
+  test("3f.6", "`ping` ignores a Pong with the wrong nonce or from the wrong server", { rules: [34] }, async () => {
     const wrong = fakeConsole({ timeoutMs: 250 })
     const output = wrong.run("ping n2")
     const ping = await lastPing(wrong, 1, "“ping n2”")
@@ -168,7 +178,7 @@ group("3f", "The console", () => {
     )
   })
 
-  test("3f.7", [34], "a late Pong is not matched to a later ping; a duplicate is harmless", async () => {
+  test("3f.7", "a late Pong is not matched to a later ping; a duplicate is harmless", { rules: [34] }, async () => {
     const console = fakeConsole({ timeoutMs: 150 })
     requireSilent(await console.run("ping n2"), "n2", "the first “ping n2” gets no Pong")
 
@@ -188,7 +198,7 @@ group("3f", "The console", () => {
     console.onPing(pong(late))
   })
 
-  test("3f.8", [35], "an unknown server is not pinged; the output lists the known servers", async () => {
+  test("3f.8", "an unknown server is not pinged; the output lists the known servers", { rules: [35] }, async () => {
     const console = fakeConsole()
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
       requireMentions(await console.run(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
@@ -199,95 +209,122 @@ group("3f", "The console", () => {
     requireMentions(unknown, ["n9"], "“ping n9”")
     requireMentions(itself, ["n1"], "“ping n1” at n1 itself")
     const differs = itself !== unknown.replaceAll("n9", "n1")
-    holds(
-      differs,
-      "“ping n1” at n1 itself",
-      "output that says that n1 is this server, not an unknown one",
-      show(itself),
-    )
-    same(console.sent, [], "what these commands sent")
+    assertTrue(differs, {
+      scenario: "“ping n1” at n1 itself",
+      expected: "output that says that n1 is this server, not an unknown one",
+      got: show(itself),
+    })
+    assertEqual(console.sent, [], "what these commands sent")
   })
 
-  test("3f.9", [36], "the reply to a Ping is a Pong with the same nonce", async () => {
+  test("3f.9", "the reply to a Ping is a Pong with the same nonce", { rules: [36] }, async () => {
     const console = fakeConsole()
     console.onPing({ type: "Ping", from: "n3", to: "n1", nonce: 4711 })
     await turns()
-    matches(
+    assertMatches(
       console.sent,
       [{ type: "Pong", from: "n1", to: "n3", nonce: 4711 }],
       "what is sent when a Ping from n3 arrives",
     )
   })
 
-  test("3f.10", [36], "a Ping that arrives while `ping` is waiting does not count as the reply", async () => {
-    const console = fakeConsole({ timeoutMs: 150 })
-    const output = console.run("ping n2")
-    const ping = await lastPing(console, 1, "“ping n2”")
-    console.onPing({ type: "Ping", from: "n2", to: "n1", nonce: ping.nonce })
-    requireSilent(await output, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
+  test(
+    "3f.10",
+    "a Ping that arrives while `ping` is waiting does not count as the reply",
+    { rules: [36] },
+    async () => {
+      const console = fakeConsole({ timeoutMs: 150 })
+      const output = console.run("ping n2")
+      const ping = await lastPing(console, 1, "“ping n2”")
+      console.onPing({ type: "Ping", from: "n2", to: "n1", nonce: ping.nonce })
+      requireSilent(await output, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
+    },
+  )
+
+  test(
+    "3f.11",
+    "`peers` shows each peer's address, connection status and message counts",
+    { rules: [37] },
+    async () => {
+      const peers = [
+        peer("n2"),
+        peer("n3", { connected: false, queued: 17, dropped: 4 }),
+        peer("n4", { address: { host: "::1", port: 9 } }),
+      ]
+      const output = await fakeConsole({ peers }).run("peers")
+      const lines = output.split("\n")
+      assertEqual(lines.length, 3, `the number of lines in the output of “peers”, with three peers: ${show(output)}`)
+
+      const [lineOfN2 = "", lineOfN3 = "", lineOfN4 = ""] = lines
+      requireMentions(lineOfN2, ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
+      assertTrue(!lineOfN2.includes("not connected"), {
+        scenario: "the line for n2, which is connected",
+        expected: "connected",
+        got: "not connected",
+      })
+      requireMentions(
+        lineOfN3,
+        ["n3", "127.0.0.1:7003", "not connected", "17", "4"],
+        "the line for n3: not connected, 17 messages queued, 4 dropped",
+      )
+      requireMentions(lineOfN4, ["n4", "[::1]:9"], "the line for n4, whose host is ::1")
+    },
+  )
+
+  test("3f.12", "a line's first word is the command, and the rest are its arguments", { rules: [38] }, async () => {
+    assertEqual(await runLine("echo a b"), "a|b", "“echo a b”")
+    assertEqual(await runLine("  echo\t a   b  "), "a|b", "“echo a b” with extra spaces and a tab")
+    assertEqual(await runLine("echo"), "", "“echo” alone")
+    assertEqual(await runLine("later"), "now", "a command that returns a Promise")
   })
 
-  test("3f.11", [37], "`peers` shows each peer's address, connection status and message counts", async () => {
-    const peers = [
-      peer("n2"),
-      peer("n3", { connected: false, queued: 17, dropped: 4 }),
-      peer("n4", { address: { host: "::1", port: 9 } }),
-    ]
-    const output = await fakeConsole({ peers }).run("peers")
-    const lines = output.split("\n")
-    same(lines.length, 3, `the number of lines in the output of “peers”, with three peers: ${show(output)}`)
-
-    const [lineOfN2 = "", lineOfN3 = "", lineOfN4 = ""] = lines
-    requireMentions(lineOfN2, ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
-    holds(!lineOfN2.includes("not connected"), "the line for n2, which is connected", "connected", "not connected")
-    requireMentions(
-      lineOfN3,
-      ["n3", "127.0.0.1:7003", "not connected", "17", "4"],
-      "the line for n3: not connected, 17 messages queued, 4 dropped",
-    )
-    requireMentions(lineOfN4, ["n4", "[::1]:9"], "the line for n4, whose host is ::1")
+  test("3f.13", "an empty line produces empty output", { rules: [38] }, async () => {
+    for (const line of ["", "   ", "\t"]) assertEqual(await runLine(line), "", `the line ${show(line)}`)
   })
 
-  test("3f.12", [38], "a line's first word is the command, and the rest are its arguments", async () => {
-    same(await runLine("echo a b"), "a|b", "“echo a b”")
-    same(await runLine("  echo\t a   b  "), "a|b", "“echo a b” with extra spaces and a tab")
-    same(await runLine("echo"), "", "“echo” alone")
-    same(await runLine("later"), "now", "a command that returns a Promise")
+  test(
+    "3f.14",
+    "for an unknown command, the output mentions it and lists the known commands",
+    { rules: [39] },
+    async () => {
+      for (const name of ["frobnicate", "constructor", "__proto__", "toString", "ECHO"]) {
+        requireMentions(await runLine(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
+      }
+    },
+  )
+
+  test(
+    "3f.15",
+    "`help` prints a line for each command, with its usage and its help text",
+    { rules: [40] },
+    async () => {
+      const lines = (await runLine("help")).split("\n")
+      for (const { usage, help } of Object.values(echo)) {
+        const line = lines.find((text) => text.includes(usage) && text.includes(help))
+        const commandsOnLine = Object.values(echo).filter((command) => line?.includes(command.help))
+        const hasOwnLine = commandsOnLine.length === 1
+        assertTrue(hasOwnLine, {
+          scenario: "“help”",
+          expected: `a separate line with “${usage}” and “${help}”`,
+          got: show(lines),
+        })
+      }
+
+      requireMentions(await runLine("help"), ["help"], "“help” itself is a command")
+      requireMentions(
+        await fakeConsole().run("help"),
+        ["ping <server>", "peers"],
+        "“help” with the commands from netCommands",
+      )
+    },
+  )
+
+  test("3f.16", "when a command fails, the output is the error message", { rules: [41] }, async () => {
+    assertEqual(await runLine("fail"), "the disk is full", "“fail”, a command that fails")
+    assertEqual(await runLine("reject"), "the disk is still full", "“reject”, a command that rejects")
   })
 
-  test("3f.13", [38], "an empty line produces empty output", async () => {
-    for (const line of ["", "   ", "\t"]) same(await runLine(line), "", `the line ${show(line)}`)
-  })
-
-  test("3f.14", [39], "for an unknown command, the output mentions it and lists the known commands", async () => {
-    for (const name of ["frobnicate", "constructor", "__proto__", "toString", "ECHO"]) {
-      requireMentions(await runLine(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
-    }
-  })
-
-  test("3f.15", [40], "`help` prints a line for each command, with its usage and its help text", async () => {
-    const lines = (await runLine("help")).split("\n")
-    for (const { usage, help } of Object.values(echo)) {
-      const line = lines.find((text) => text.includes(usage) && text.includes(help))
-      const commandsOnLine = Object.values(echo).filter((command) => line?.includes(command.help))
-      const hasOwnLine = commandsOnLine.length === 1
-      holds(hasOwnLine, "“help”", `a separate line with “${usage}” and “${help}”`, show(lines))
-    }
-
-    requireMentions(await runLine("help"), ["help"], "“help” itself is a command")
-    requireMentions(
-      await fakeConsole().run("help"),
-      ["ping <server>", "peers"],
-      "“help” with the commands from netCommands",
-    )
-  })
-
-  test("3f.16", [41], "when a command fails, the output is the error message", async () => {
-    same(await runLine("fail"), "the disk is full", "“fail”, a command that fails")
-    same(await runLine("reject"), "the disk is still full", "“reject”, a command that rejects")
-  })
-
-  test("3f.17", [33, 37], "n1 can ping n2 over a real network", async ({ after }) => {
+  test("3f.17", "n1 can ping n2 over a real network", { rules: [33, 37] }, async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startConsole("n1", after, cluster)
     await startConsole("n2", after, cluster)
@@ -295,7 +332,11 @@ group("3f", "The console", () => {
 
     const peers = await runLine("peers", one.commands)
     requireMentions(peers, ["n2", "connected"], "“peers” after the ping")
-    holds(!peers.includes("not connected"), "“peers” after the ping", "n2 to be connected", show(peers))
+    assertTrue(!peers.includes("not connected"), {
+      scenario: "“peers” after the ping",
+      expected: "n2 to be connected",
+      got: show(peers),
+    })
   })
 })
 

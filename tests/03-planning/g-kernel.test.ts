@@ -1,7 +1,7 @@
 /** Tests of the kernel, `compose`, which combines features (guards, handlers and triggers) into one `step` function. */
-import { test, group, holds, matches, same, show } from "#suite"
+import { test, group, assertTrue, assertMatches, assertEqual, show, assertThrows } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
-import { newNode, project, refuses } from "./support/project.ts"
+import { newNode, project } from "./support/project.ts"
 
 // The kernel is provided, and later projects rely on its behaviour. The features here operate on a node from the
 // project under test and handle two events: `go` and `stay`.
@@ -57,15 +57,20 @@ const apply: TestFeature = {
 
 // Provided code earns no points.
 group("3g", "Composing features (given)", { points: 0 }, () => {
-  test("3g.1", [47, 49], "all guards run before any handler, and each part sees what earlier parts changed", () => {
-    const node = newNode()
-    const step = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), reporting("b"))
-    const order = ["a guard 1", "a guard 2", "b guard 1", "b guard 2", "a handler", "b handler"]
-    const expected = order.map((where, i) => `${where} in term ${i}`)
-    same(step(node, go).effects, expected, "two features with two guards and a handler each")
-  })
+  test(
+    "3g.1",
+    "all guards run before any handler, and each part sees what earlier parts changed",
+    { rules: [47, 49] },
+    () => {
+      const node = newNode()
+      const step = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), reporting("b"))
+      const order = ["a guard 1", "a guard 2", "b guard 1", "b guard 2", "a handler", "b handler"]
+      const expected = order.map((where, i) => `${where} in term ${i}`)
+      assertEqual(step(node, go).effects, expected, "two features with two guards and a handler each")
+    },
+  )
 
-  test("3g.2", [47], "guards see every event, even one that their feature does not handle", () => {
+  test("3g.2", "guards see every event, even one that their feature does not handle", { rules: [47] }, () => {
     const node = newNode()
     const watcher: TestFeature = {
       name: "watchman",
@@ -78,34 +83,43 @@ group("3g", "Composing features (given)", { points: 0 }, () => {
     }
 
     const step = project.compose<RaftNode, string, [{ readonly type: "elsewhere" }, Go]>(other, watcher)
-    same(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "another feature's event")
+    assertEqual(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "another feature's event")
   })
 
-  test("3g.3", [48], "when a guard stops an event, no later guard or handler sees it; the triggers still run", () => {
-    const node = newNode()
-    const strict: TestFeature = {
-      name: "strict",
-      guards: {
-        stop: (_, event) =>
-          event.type === "go" ? { stop: true, set: { currentTerm: 9 }, effects: ["refused"] } : undefined,
-      },
-      handlers: idle,
-    }
+  test(
+    "3g.3",
+    "when a guard stops an event, no later guard or handler sees it; the triggers still run",
+    { rules: [48] },
+    () => {
+      const node = newNode()
+      const strict: TestFeature = {
+        name: "strict",
+        guards: {
+          stop: (_, event) =>
+            event.type === "go" ? { stop: true, set: { currentTerm: 9 }, effects: ["refused"] } : undefined,
+        },
+        handlers: idle,
+      }
 
-    const step = project.compose<RaftNode, string, [Go, Go, Go]>(strict, reporting("a"), climb("climb", 1))
-    const reported = { effects: ["refused", "climb 1"], because: ["strict.stop", "climb.climb"] }
-    const stopped = { state: { commitIndex: 1, lastApplied: 0, currentTerm: 9 }, ...reported }
-    matches(step(node, go), stopped, "the first feature's guard stops the event")
+      const step = project.compose<RaftNode, string, [Go, Go, Go]>(strict, reporting("a"), climb("climb", 1))
+      const reported = { effects: ["refused", "climb 1"], because: ["strict.stop", "climb.climb"] }
+      const stopped = { state: { commitIndex: 1, lastApplied: 0, currentTerm: 9 }, ...reported }
+      assertMatches(step(node, go), stopped, "the first feature's guard stops the event")
 
-    const late = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), strict)
-    const seen = ["a guard 1 in term 0", "a guard 2 in term 1", "refused"]
-    same(late(node, go).effects, seen, "the second feature's guard stops the event: no handler sees it")
+      const late = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), strict)
+      const seen = ["a guard 1 in term 0", "a guard 2 in term 1", "refused"]
+      assertEqual(late(node, go).effects, seen, "the second feature's guard stops the event: no handler sees it")
 
-    const passed = late(node, stay).because.includes("a.first")
-    holds(passed, "another event, which the guard lets through", "the other parts to act", "they do not")
-  })
+      const passed = late(node, stay).because.includes("a.first")
+      assertTrue(passed, {
+        scenario: "another event, which the guard lets through",
+        expected: "the other parts to act",
+        got: "they do not",
+      })
+    },
+  )
 
-  test("3g.4", [49], "each handler sees only its own event type, and handlers run in feature order", () => {
+  test("3g.4", "each handler sees only its own event type, and handlers run in feature order", { rules: [49] }, () => {
     const node = newNode()
     const adder = (name: string): TestFeature => ({
       name,
@@ -119,14 +133,14 @@ group("3g", "Composing features (given)", { points: 0 }, () => {
     })
 
     const step = project.compose<RaftNode, string, [Go, Go]>(adder("b"), adder("a"))
-    same(step(node, stay).effects, ["b stays", "a stays"], "a `stay` event")
+    assertEqual(step(node, stay).effects, ["b stays", "a stays"], "a `stay` event")
 
     const went = step(node, { type: "go", by: 3 })
-    same(went.effects, ["b goes", "a goes"], "a `go` event")
-    same(went.state.currentTerm, 33, "the term after two handlers have each appended a digit to it")
+    assertEqual(went.effects, ["b goes", "a goes"], "a `go` event")
+    assertEqual(went.state.currentTerm, 33, "the term after two handlers have each appended a digit to it")
   })
 
-  test("3g.5", [50], "triggers run in rounds until none of them fires", () => {
+  test("3g.5", "triggers run in rounds until none of them fires", { rules: [50] }, () => {
     const node = newNode()
     // `apply` comes first in each round, so it does not fire until the round after `climb` has fired.
     const step = project.compose<RaftNode, string, [Go, Go]>(apply, climb("climb", 2))
@@ -135,19 +149,23 @@ group("3g", "Composing features (given)", { points: 0 }, () => {
       effects: ["climb 1", "apply 1", "climb 2", "apply 2"],
       because: ["climb.climb", "apply.next", "climb.climb", "apply.next"],
     }
-    matches(step(node, stay), expected, "a trigger that makes another trigger fire twice")
+    assertMatches(step(node, stay), expected, "a trigger that makes another trigger fire twice")
   })
 
-  test("3g.6", [50], "after a step, the triggers have settled, so an ignored event changes nothing", () => {
+  test("3g.6", "after a step, the triggers have settled, so an ignored event changes nothing", { rules: [50] }, () => {
     const node = newNode()
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 3), apply)
     const { state } = step(node, stay)
     const again = step(state, stay)
-    holds(again.state === state, "the same step again", "the same state object", show(again.state))
-    matches(again, { effects: [], because: [] }, "the same step again")
+    assertTrue(again.state === state, {
+      scenario: "the same step again",
+      expected: "the same state object",
+      got: show(again.state),
+    })
+    assertMatches(again, { effects: [], because: [] }, "the same step again")
   })
 
-  test("3g.7", [51], "triggers that never stop firing cause an error that lists them", () => {
+  test("3g.7", "triggers that never stop firing cause an error that lists them", { rules: [51] }, () => {
     const node = newNode()
     const flip: TestFeature = {
       name: "flip",
@@ -156,10 +174,10 @@ group("3g", "Composing features (given)", { points: 0 }, () => {
     }
 
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 1), flip)
-    refuses(() => step(node, stay), ["flip.flop"], "a trigger that always fires")
+    assertThrows(() => step(node, stay), { mentions: ["flip.flop"] }, "a trigger that always fires")
   })
 
-  test("3g.8", [52], "`because` lists the parts that acted, and no others", () => {
+  test("3g.8", "`because` lists the parts that acted, and no others", { rules: [52] }, () => {
     const node = newNode()
     const half: TestFeature = {
       name: "half",
@@ -171,36 +189,44 @@ group("3g", "Composing features (given)", { points: 0 }, () => {
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(half, climb("climb", 1), apply)
     const { state, because } = step(node, go)
     const acted = ["half.always", "half.go", "climb.climb", "apply.next"]
-    same(because, acted, "a guard that does nothing, one that acts, a handler, and triggers")
-    same(step(state, stay).because, ["half.always"], "an event whose handler does nothing, when no trigger fires")
+    assertEqual(because, acted, "a guard that does nothing, one that acts, a handler, and triggers")
+    assertEqual(
+      step(state, stay).because,
+      ["half.always"],
+      "an event whose handler does nothing, when no trigger fires",
+    )
   })
 
-  test("3g.9", [53], "a step does not modify its arguments; the same input gives the same result", () => {
+  test("3g.9", "a step does not modify its arguments; the same input gives the same result", { rules: [53] }, () => {
     const node = newNode()
     const before = show(node)
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
     const first = step(node, go)
-    same(show(node), before, "the original state, after the step")
-    same(show(step(node, go)), show(first), "the same step again")
+    assertEqual(show(node), before, "the original state, after the step")
+    assertEqual(show(step(node, go)), show(first), "the same step again")
 
     const other = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
-    same(show(other(node, go)), show(first), "the same features, composed again")
+    assertEqual(show(other(node, go)), show(first), "the same features, composed again")
   })
 
-  test("3g.10", [53], "a field that no part sets still refers to the same object", () => {
+  test("3g.10", "a field that no part sets still refers to the same object", { rules: [53] }, () => {
     const node = newNode()
     const step = project.compose<RaftNode, string, [Go]>(reporting("a"))
     const { state } = step(node, go)
     const isKept = state.log === node.log && state.voters === node.voters
-    holds(isKept, "a step that sets the term", "the same objects for log and voters", "different objects")
+    assertTrue(isKept, {
+      scenario: "a step that sets the term",
+      expected: "the same objects for log and voters",
+      got: "different objects",
+    })
   })
 
-  test("3g.11", [47], "isMessage distinguishes messages from other events", () => {
+  test("3g.11", "isMessage distinguishes messages from other events", { rules: [47] }, () => {
     const { id } = newNode()
     const message = { type: "RequestVote", from: "n2", to: id, term: 1, lastLogIndex: 0, lastLogTerm: 0 }
-    same(project.isMessage(message), true, "isMessage with a RequestVote message")
-    same(project.isMessage({ type: "electionTimeout" }), false, "isMessage with an electionTimeout event")
+    assertEqual(project.isMessage(message), true, "isMessage with a RequestVote message")
+    assertEqual(project.isMessage({ type: "electionTimeout" }), false, "isMessage with an electionTimeout event")
     const propose: { type: string; command: object } = { type: "propose", command: { term: 1 } }
-    same(project.isMessage(propose), false, "isMessage with a propose event")
+    assertEqual(project.isMessage(propose), false, "isMessage with a propose event")
   })
 })

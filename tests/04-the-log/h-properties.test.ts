@@ -1,6 +1,6 @@
 // Tests of the log functions on all small logs and messages, and on very large ones.
 // The shorthand for logs and messages is explained in `logs.ts`.
-import { test, citing, group, isEqual, matches, rethrow, same, settings, show } from "#suite"
+import { test, citing, group, isEqual, assertMatches, rethrow, assertEqual, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { withOffsets, boundaryOffsets } from "../support/raft/offsets.ts"
@@ -156,27 +156,31 @@ function requireRead(log: Log): void {
   const last = entries.at(-1)?.term ?? base.term
   const scenario = `a log with ${formatLog(log)}`
   citing([1], () => {
-    same(sampledProject.lastIndex(log), end, `${scenario}: lastIndex`)
-    same(sampledProject.lastTerm(log), last, `${scenario}: lastTerm`)
+    assertEqual(sampledProject.lastIndex(log), end, `${scenario}: lastIndex`)
+    assertEqual(sampledProject.lastTerm(log), last, `${scenario}: lastTerm`)
   })
 
   const edges = [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)
   for (const index of edges) {
     const offset = index - base.index - 1
     const term = index === base.index ? base.term : (entries[offset]?.term ?? null)
-    citing([2], () => same(sampledProject.termAt(log, index), term, `${scenario}: termAt ${index}`))
+    citing([2], () => assertEqual(sampledProject.termAt(log, index), term, `${scenario}: termAt ${index}`))
     if (index <= base.index) continue
 
     citing([3], () => {
       for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
         const expected = entries.slice(offset, offset + max)
-        matches(sampledProject.entriesFrom(log, index, max), expected, `${scenario}: entriesFrom ${index}, max ${max}`)
+        assertMatches(
+          sampledProject.entriesFrom(log, index, max),
+          expected,
+          `${scenario}: entriesFrom ${index}, max ${max}`,
+        )
       }
     })
   }
 
   citing([4], () => {
-    matches(
+    assertMatches(
       sampledProject.appendNewCommand(log, last + 1, "x"),
       { base, entries: [...entries, { term: last + 1, command: "x" }] },
       `${scenario}: appendNewCommand, term ${last + 1}`,
@@ -231,15 +235,35 @@ function onFullStack(body: () => void): void {
 }
 
 group("4h", "Properties of every log and every message", () => {
-  test("4h.1", [5, 6, 7, 8], "a message succeeds only when the log has prevTerm at prevIndex", tryMessages("refused"))
+  test(
+    "4h.1",
+    "a message succeeds only when the log has prevTerm at prevIndex",
+    { rules: [5, 6, 7, 8] },
+    tryMessages("refused"),
+  )
 
-  test("4h.2", [9], "on success, the new entries are in the log, right after prevIndex", tryMessages("appended"))
+  test(
+    "4h.2",
+    "on success, the new entries are in the log, right after prevIndex",
+    { rules: [9] },
+    tryMessages("appended"),
+  )
 
-  test("4h.3", [10], "a conflicting entry is removed, along with all that follow it", tryMessages("replaced"))
+  test(
+    "4h.3",
+    "a conflicting entry is removed, along with all that follow it",
+    { rules: [10] },
+    tryMessages("replaced"),
+  )
 
-  test("4h.4", [7, 11, 12, 13, 15], "no entry is removed unless there is a conflict", tryMessages("unchanged"))
+  test(
+    "4h.4",
+    "no entry is removed unless there is a conflict",
+    { rules: [7, 11, 12, 13, 15] },
+    tryMessages("unchanged"),
+  )
 
-  test("4h.5", [14], "an index and a term identify an entry, regardless of its command", () => {
+  test("4h.5", "an index and a term identify an entry, regardless of its command", { rules: [14] }, () => {
     forCases("unchanged", ({ log, prevIndex, prevTerm, sent }) => {
       const copies = sent.map(({ term }, i) => ({ term, command: i === 0 ? "another" : i }))
       sameObject(
@@ -250,7 +274,7 @@ group("4h", "Properties of every log and every message", () => {
     })
   })
 
-  test("4h.6", [6, 9, 10, 11], "messages are handled the same way when indexes and terms are large", () => {
+  test("4h.6", "messages are handled the same way when indexes and terms are large", { rules: [6, 9, 10, 11] }, () => {
     for (const [i, offsets] of boundaryOffsets.entries()) {
       const copiesPerEntry = i + 1
       for (const example of sample(cases, { period: 53, offset: i })) {
@@ -259,21 +283,26 @@ group("4h", "Properties of every log and every message", () => {
     }
   })
 
-  test("4h.7", [1, 2, 3, 4], "the other functions are correct for all small logs and for large numbers", () => {
-    const { seedShift } = settings()
-    // Terms get a different offset than indexes, so that code that confuses the two fails.
-    const termOffset = 1 + Math.floor(seedShift / 8)
-    const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
+  test(
+    "4h.7",
+    "the other functions are correct for all small logs and for large numbers",
+    { rules: [1, 2, 3, 4] },
+    () => {
+      const { seedShift } = settings()
+      // Terms get a different offset than indexes, so that code that confuses the two fails.
+      const termOffset = 1 + Math.floor(seedShift / 8)
+      const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
 
-    for (const offsets of [...seededOffsets, ...boundaryOffsets]) {
-      for (const log of logs) requireRead(withOffsets(log, offsets))
-    }
-  })
+      for (const offsets of [...seededOffsets, ...boundaryOffsets]) {
+        for (const log of logs) requireRead(withOffsets(log, offsets))
+      }
+    },
+  )
 
   test(
     "4h.8",
-    [1, 2, 3, 4, 6, 9, 10, 11],
     "entries are treated alike, even if their commands are null, empty or equal",
+    { rules: [1, 2, 3, 4, 6, 9, 10, 11] },
     () => {
       for (const [i, command] of emptyJsonValues.entries()) {
         try {
@@ -289,54 +318,67 @@ group("4h", "Properties of every log and every message", () => {
     },
   )
 
-  test("4h.9", [1, 2, 3, 4, 9, 10, 11], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
-    const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
-    const scenario = "a log with 150,000 entries in term 1"
-    citing([1], () => {
-      same(sampledProject.lastIndex(long), 150_000, `${scenario}: lastIndex`)
-      same(sampledProject.lastTerm(long), 1, `${scenario}: lastTerm`)
-    })
-    citing([2], () => same(sampledProject.termAt(long, 150_000), 1, `${scenario}: termAt the last index`))
-    citing([3], () => {
-      same(sampledProject.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
-    })
+  test(
+    "4h.9",
+    "the functions handle long logs and messages",
+    { rules: [1, 2, 3, 4, 9, 10, 11], timeFactor: 10 },
+    () => {
+      const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
+      const scenario = "a log with 150,000 entries in term 1"
+      citing([1], () => {
+        assertEqual(sampledProject.lastIndex(long), 150_000, `${scenario}: lastIndex`)
+        assertEqual(sampledProject.lastTerm(long), 1, `${scenario}: lastTerm`)
+      })
+      citing([2], () => assertEqual(sampledProject.termAt(long, 150_000), 1, `${scenario}: termAt the last index`))
+      citing([3], () => {
+        assertEqual(
+          sampledProject.entriesFrom(long, 1).length,
+          150_000,
+          `${scenario}: the number of entries from index 1 on`,
+        )
+      })
 
-    citing([4], () => {
-      const longer = sampledProject.appendNewCommand(long, 2, "new")
-      same(longer.entries.length, 150_001, `${scenario}, after appending a command: the number of entries`)
-    })
+      citing([4], () => {
+        const longer = sampledProject.appendNewCommand(long, 2, "new")
+        assertEqual(longer.entries.length, 150_001, `${scenario}, after appending a command: the number of entries`)
+      })
 
-    citing([9], () => {
-      const { log } = sampledProject.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
-      same(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
-    })
+      citing([9], () => {
+        const { log } = sampledProject.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
+        assertEqual(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
+      })
 
-    citing([11], () => {
-      const late = sampledProject.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
-      same(late.log.entries.length, 150_000, `${scenario} receives the first 12,000 again: the number of entries`)
-    })
+      citing([11], () => {
+        const late = sampledProject.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
+        assertEqual(
+          late.log.entries.length,
+          150_000,
+          `${scenario} receives the first 12,000 again: the number of entries`,
+        )
+      })
 
-    citing([10], () => {
-      const truncated = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
-      same(
-        truncated.log.entries.length,
-        11,
-        `${scenario} receives a conflicting entry at index 11: the number of entries`,
-      )
-    })
+      citing([10], () => {
+        const truncated = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
+        assertEqual(
+          truncated.log.entries.length,
+          11,
+          `${scenario} receives a conflicting entry at index 11: the number of entries`,
+        )
+      })
 
-    for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))
+      for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))
 
-    const newEntries = entries(2, Array<number>(12_000).fill(3))
-    for (const sharedCount of [0, 6_000]) {
-      // The log is built here, since on a full stack V8 would have no room to compile `logOf`.
-      const before = logOf(1, ...Array<number>(sharedCount).fill(3), 4)
-      const appendAll = (): void => {
-        const { success, log } = sampledProject.appendEntries(before, 1, 1, newEntries)
-        const description = `12,000 term 3 entries, of which the log already has ${sharedCount}: success, and the number of entries`
-        same([success, log.entries.length], [true, 12_001], description)
+      const newEntries = entries(2, Array<number>(12_000).fill(3))
+      for (const sharedCount of [0, 6_000]) {
+        // The log is built here, since on a full stack V8 would have no room to compile `logOf`.
+        const before = logOf(1, ...Array<number>(sharedCount).fill(3), 4)
+        const appendAll = (): void => {
+          const { success, log } = sampledProject.appendEntries(before, 1, 1, newEntries)
+          const description = `12,000 term 3 entries, of which the log already has ${sharedCount}: success, and the number of entries`
+          assertEqual([success, log.entries.length], [true, 12_001], description)
+        }
+        citing([9, 10], () => onFullStack(appendAll))
       }
-      citing([9, 10], () => onFullStack(appendAll))
-    }
-  })
+    },
+  )
 })

@@ -1,6 +1,6 @@
 // Tests of how a leader updates nextIndex and matchIndex when a follower replies.
 // These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
-import { test, group, holds, same } from "#suite"
+import { test, group, assertTrue, assertEqual } from "#suite"
 import { successReply, leader, logOf, refusalReply, sentOfType, servers } from "../support/raft/build.ts"
 import { formatStep } from "../support/raft/format.ts"
 import { project, rows } from "./support/project.ts"
@@ -24,7 +24,7 @@ group("5d", "What a leader learns from replies", () => {
       leader, log 1, matchIndex n2=1 n3=1 | propose then answered heartbeat | entry 2 to n2 n3
   `)
 
-  test("5d.5", [3], "a message carries at most maxEntries entries", () => {
+  test("5d.5", "a message carries at most maxEntries entries", { rules: [3] }, () => {
     const node = leader("n1", { log: logOf(...Array.from({ length: 250 }, () => 1)), nextIndex: { n2: 1, n3: 1 } })
 
     const afterHeartbeat = project.step(node, { type: "heartbeatTimeout" })
@@ -33,7 +33,11 @@ group("5d", "What a leader learns from replies", () => {
 
     const messages = [afterHeartbeat, answered, proposed].flatMap(({ effects }) => sentOfType(effects, "AppendEntries"))
     const most = Math.max(...messages.map(({ entries }) => entries.length))
-    holds(most <= 100, "a follower that lacks 250 entries", "at most 100 entries in one AppendEntries", String(most))
+    assertTrue(most <= 100, {
+      scenario: "a follower that lacks 250 entries",
+      expected: "at most 100 entries in one AppendEntries",
+      got: String(most),
+    })
   })
 
   rows(`
@@ -54,12 +58,12 @@ group("5d", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5, matchIndex n2=5 | success false   | matchIndex n2=5 n3=0
   `)
 
-  test("5d.10", [10, 11], "a reply changes nextIndex and matchIndex only for its sender", () => {
+  test("5d.10", "a reply changes nextIndex and matchIndex only for its sender", { rules: [10, 11] }, () => {
     const node = leader("n1", { voters: servers(4), currentTerm: 5, log: logOf(1, 2, 3), nextIndex: { n2: 3 } })
     for (const reply of [successReply("n2", "n1", 5, 2), refusalReply("n2", "n1", 5)]) {
       const { nextIndex, matchIndex } = project.step(node, reply).state
-      same([nextIndex["n3"], nextIndex["n4"]], [4, 4], `${formatStep(node, reply)}\nnextIndex of n3 and n4`)
-      same([matchIndex["n3"], matchIndex["n4"]], [0, 0], `${formatStep(node, reply)}\nmatchIndex of n3 and n4`)
+      assertEqual([nextIndex["n3"], nextIndex["n4"]], [4, 4], `${formatStep(node, reply)}\nnextIndex of n3 and n4`)
+      assertEqual([matchIndex["n3"], matchIndex["n4"]], [0, 0], `${formatStep(node, reply)}\nmatchIndex of n3 and n4`)
     }
   })
 

@@ -52,7 +52,12 @@ group("5f", "What a follower does", () => {
       log (4/2) 2, commitIndex 4 | AppendEntries, prevLog 5/2, entries 5 | log (4/2) 2 5, success 6
   `)
 
-  test("5f.14", [16, 19], "in random states and roles, a step for an AppendEntries follows every rule", () => {
-    tryAnyStep(sampledProject, { firstSeed: 5400, seedCount: 300, only: "AppendEntries" })
-  })
+  test(
+    "5f.14",
+    "in random states and roles, a step for an AppendEntries follows every rule",
+    { rules: [16, 19] },
+    () => {
+      tryAnyStep(sampledProject, { firstSeed: 5400, seedCount: 300, only: "AppendEntries" })
+    },
+  )
 })

@@ -1,6 +1,6 @@
 /** Tests of log replication in a simulated cluster, which checks every step (see `tests/support/simulated-cluster/stepped-cluster.ts`). */
 import fc from "fast-check"
-import { test, aside, fail, forSeeds, group, holds, same, show } from "#suite"
+import { test, aside, fail, forSeeds, group, assertTrue, assertEqual, show } from "#suite"
 import { commands, leader, logOf, server, servers } from "../support/raft/build.ts"
 import { lastIndex } from "../support/reference.ts"
 import { makeLogsEqual, edgeCaseCommands, runLongPartition } from "../support/simulated-cluster/schedule.ts"
@@ -49,7 +49,7 @@ function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
 }
 
 group("5g", "The whole cluster", () => {
-  test("5g.1", [21], "a command is replicated from the leader to every follower", () => {
+  test("5g.1", "a command is replicated from the leader to every follower", { rules: [21] }, () => {
     for (const n of [2, 3, 5]) {
       const cluster = clusterOf(Array<[]>(n).fill([]), 1)
       cluster.propose("n1", "set x 1")
@@ -58,15 +58,15 @@ group("5g", "The whole cluster", () => {
 
       for (const node of cluster.nodes) {
         const scenario = `three commands in a cluster of ${n}: ${node.id}'s log`
-        same(commands(node), ["set x 1", "set y 2", "one more"], scenario)
+        assertEqual(commands(node), ["set x 1", "set y 2", "one more"], scenario)
       }
     }
   })
 
   test(
     "5g.2",
-    [2, 21],
     "commands arrive unchanged, even if they are repeated, empty or long, or look like numbers",
+    { rules: [2, 21] },
     () => {
       const cluster = clusterOf([[], [], []], 1)
       const all = [...edgeCaseCommands, ...edgeCaseCommands]
@@ -74,24 +74,24 @@ group("5g", "The whole cluster", () => {
       makeLogsEqual(cluster)
 
       for (const node of cluster.nodes) {
-        same(commands(node), [...all, "one more"], `unusual commands, each sent twice: ${node.id}'s log`)
+        assertEqual(commands(node), [...all, "one more"], `unusual commands, each sent twice: ${node.id}'s log`)
       }
     },
   )
 
-  test("5g.3", [21], "followers that are behind by different amounts receive the leader's log", () => {
+  test("5g.3", "followers that are behind by different amounts receive the leader's log", { rules: [21] }, () => {
     makeLogsEqual(clusterOf(figure6, 3))
   })
 
   for (const [i, log] of Object.values(followers).entries()) {
-    test(`5g.${4 + i}`, [21], `a follower with terms ${log.join(" ")} receives the leader's log`, () => {
+    test(`5g.${4 + i}`, `a follower with terms ${log.join(" ")} receives the leader's log`, { rules: [21] }, () => {
       const cluster = clusterOf([leaderTerms, log], 8)
       makeLogsEqual(cluster)
 
       const wanted = [...leaderTerms, 8]
       const entries = cluster.node("n2").log.entries.filter(({ command }) => command !== null)
       const got = entries.map(({ term }) => term)
-      same(
+      assertEqual(
         got,
         wanted,
         `the leader has terms ${leaderTerms.join(" ")} and accepts a command in term 8: the follower's terms`,
@@ -99,22 +99,27 @@ group("5g", "The whole cluster", () => {
     })
   }
 
-  test("5g.10", [21], "six different followers receive the leader's log while clients send more commands", () => {
-    const cluster = clusterOf(Object.values(figure7), 8)
-    for (let command = 0; command < 5; command++) {
-      cluster.propose("n1", `command ${command}`)
-      cluster.deliver()
-    }
-    makeLogsEqual(cluster)
-  })
+  test(
+    "5g.10",
+    "six different followers receive the leader's log while clients send more commands",
+    { rules: [21] },
+    () => {
+      const cluster = clusterOf(Object.values(figure7), 8)
+      for (let command = 0; command < 5; command++) {
+        cluster.propose("n1", `command ${command}`)
+        cluster.deliver()
+      }
+      makeLogsEqual(cluster)
+    },
+  )
 
-  test("5g.11", [3, 21], "a follower that is hundreds of entries behind catches up", () => {
+  test("5g.11", "a follower that is hundreds of entries behind catches up", { rules: [3, 21] }, () => {
     const long = Array.from({ length: 350 }, (_, i) => 1 + Math.floor(i / 50))
     makeLogsEqual(clusterOf([long, []], 9))
     makeLogsEqual(clusterOf([long, long.slice(0, 340)], 9))
   })
 
-  test("5g.12", [10], "entries that do not fit in one message are sent in the next one", () => {
+  test("5g.12", "entries that do not fit in one message are sent in the next one", { rules: [10] }, () => {
     const voters = servers(2)
     const log = logOf(...Array.from({ length: 1_500 }, () => 1))
     const cluster = new Cluster(sampledProject, [
@@ -132,10 +137,14 @@ group("5g", "The whole cluster", () => {
       }
     }
 
-    same(refusals, 0, "n1 has 1,500 entries, n2 none; nextIndex is 1, and every message arrives, in order: refusals")
+    assertEqual(
+      refusals,
+      0,
+      "n1 has 1,500 entries, n2 none; nextIndex is 1, and every message arrives, in order: refusals",
+    )
   })
 
-  test("5g.13", [8, 21], "300 consecutive commands reach every server", { weight: 10 }, () => {
+  test("5g.13", "300 consecutive commands reach every server", { rules: [8, 21], weight: 10 }, () => {
     const cluster = clusterOf([[], [], []], 1)
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
@@ -145,14 +154,19 @@ group("5g", "The whole cluster", () => {
 
     const counts = cluster.nodes.map((node) => commands(node).length)
     const scenario = "n1 replicates 300 commands one at a time, then one more: commands in each log"
-    same(counts, [301, 301, 301], scenario)
+    assertEqual(counts, [301, 301, 301], scenario)
   })
 
-  test("5g.14", [8, 21], "a follower catches up after missing 1,100 terms of commands", { timeFactor: 5 }, () => {
-    runLongPartition(sampledProject, "suite")
-  })
+  test(
+    "5g.14",
+    "a follower catches up after missing 1,100 terms of commands",
+    { rules: [8, 21], timeFactor: 5 },
+    () => {
+      runLongPartition(sampledProject, "suite")
+    },
+  )
 
-  test("5g.15", [6, 21], "lost entries are sent again", () => {
+  test("5g.15", "lost entries are sent again", { rules: [6, 21] }, () => {
     const cluster = clusterOf([[], [], []], 1)
     cluster.settleOrFail()
     for (let command = 0; command < 10; command++) {
@@ -168,7 +182,7 @@ group("5g", "The whole cluster", () => {
     makeLogsEqual(cluster)
   })
 
-  test("5g.16", [12, 13, 21], "old replies that arrive late are harmless", () => {
+  test("5g.16", "old replies that arrive late are harmless", { rules: [12, 13, 21] }, () => {
     const cluster = clusterOf([leaderTerms, followers.a, followers.b, followers.c], 8)
 
     const late = []
@@ -189,14 +203,18 @@ group("5g", "The whole cluster", () => {
       const match = matchIndex[id] ?? 0
       const isRight = next > match && match <= lastIndex(log)
       const expected = `${id}'s nextIndex above its matchIndex`
-      holds(isRight, `${scenario}\n${cluster.trace(4)}`, expected, show({ nextIndex: next, matchIndex: match }))
+      assertTrue(isRight, {
+        scenario: `${scenario}\n${cluster.trace(4)}`,
+        expected,
+        got: show({ nextIndex: next, matchIndex: match }),
+      })
     }
 
     makeLogsEqual(cluster)
   })
 
-  test("5g.17", [20, 21], "50 pairs of logs converge over a faulty network", { timeFactor: 5 }, () => {
-    forSeeds(5000, 50, (seed) => {
+  test("5g.17", "50 pairs of logs converge over a faulty network", { rules: [20, 21], timeFactor: 5 }, () => {
+    forSeeds({ first: 5000, count: 50 }, (seed) => {
       const random = new Random(seed)
       const cluster = clusterOf(randomLogs(seed), 99)
       runWithFaults(cluster, random, 60)
@@ -204,8 +222,8 @@ group("5g", "The whole cluster", () => {
     })
   })
 
-  test("5g.18", [20, 21], "five logs converge over a faulty network, despite crashes", { timeFactor: 5 }, () => {
-    forSeeds(5000, 10, (seed) => {
+  test("5g.18", "five logs converge over a faulty network, despite crashes", { rules: [20, 21], timeFactor: 5 }, () => {
+    forSeeds({ first: 5000, count: 10 }, (seed) => {
       const random = new Random(seed)
       const [leaderLog = [], followerLog = []] = randomLogs(seed)
       const cluster = clusterOf([leaderLog, followerLog, [], [], leaderLog.slice(0, 3)], 99)
@@ -218,14 +236,14 @@ group("5g", "The whole cluster", () => {
     })
   })
 
-  test("5g.19", [15], "when all logs are the same, the servers stop sending messages", () => {
+  test("5g.19", "when all logs are the same, the servers stop sending messages", { rules: [15] }, () => {
     const cluster = clusterOf(figure6, 3)
     makeLogsEqual(cluster)
     cluster.heartbeatRounds("n1", 1)
-    same(cluster.inFlight.length, 0, "messages in flight")
+    assertEqual(cluster.inFlight.length, 0, "messages in flight")
   })
 
-  test("5g.20", [20], "a server's state is plain JSON: storing and loading it changes nothing", () => {
+  test("5g.20", "a server's state is plain JSON: storing and loading it changes nothing", { rules: [20] }, () => {
     const cluster = clusterOf(figure6, 3)
     for (let moves = 0; moves < 30 && cluster.inFlight.length > 0; moves++) {
       const message = cluster.inFlight[0]
@@ -240,12 +258,12 @@ group("5g", "The whole cluster", () => {
       aside(() => {
         const copied = sampledProject.step(again, message)
         const scenario = `${cluster.trace(3)}\nafter ${message.type}, on a server restored from JSON`
-        same(JSON.stringify(copied.state), JSON.stringify(direct.state), `${scenario}: the state`)
-        same(copied.effects, direct.effects, `${scenario}: the effects`)
+        assertEqual(JSON.stringify(copied.state), JSON.stringify(direct.state), `${scenario}: the state`)
+        assertEqual(copied.effects, direct.effects, `${scenario}: the effects`)
       })
       cluster.deliver()
     }
 
-    same(project.maxEntries, 100, "maxEntries")
+    assertEqual(project.maxEntries, 100, "maxEntries")
   })
 })

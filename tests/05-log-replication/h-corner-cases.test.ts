@@ -1,6 +1,6 @@
 // Tests of log replication in unusual states, and in random ones.
 // These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
-import { test, group, holds, matches, rethrow, same, show } from "#suite"
+import { test, group, assertTrue, assertMatches, rethrow, assertEqual, show } from "#suite"
 import { isDeepStrictEqual } from "#host/values"
 import { tryAnyStep } from "../support/raft/any-step.ts"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
@@ -26,7 +26,7 @@ group("5h", "Corner cases", () => {
       servers 7, log 1 1 2, nextIndex n2=9 n7=9, matchIndex n2=8 n7=8 | lead | AppendEntries to n2 n3 n4 n5 n6 n7
   `)
 
-  test("5h.4", [8], "any JSON value can be a command", () => {
+  test("5h.4", "any JSON value can be a command", { rules: [8] }, () => {
     for (const command of [0, "", false, { set: { x: [1, null] } }, ["a", 1]]) {
       const node = leader("n1", { currentTerm: 2, log: logOf(1), matchIndex: { n2: 1, n3: 1 } })
       const event = { type: "propose", command } as const
@@ -37,13 +37,17 @@ group("5h", "Corner cases", () => {
       const answered = project.step(afterHeartbeat.state, successReply("n2", "n1", 2, 1))
 
       const entry = { term: 2, command }
-      matches(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
+      assertMatches(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
       const answers = proposed.effects.filter(({ type }) => type === "accepted")
-      matches(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe reply`)
+      assertMatches(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe reply`)
 
       const effects = [...proposed.effects, ...afterHeartbeat.effects, ...answered.effects]
       const sentEntries = sentOfType(effects, "AppendEntries", "n2").flatMap(({ entries }) => entries)
-      matches(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry n2 receives`)
+      assertMatches(
+        sentEntries[0],
+        entry,
+        `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry n2 receives`,
+      )
     }
   })
 
@@ -87,26 +91,31 @@ group("5h", "Corner cases", () => {
       leader, log 1 5 | AppendEntries, prevLog 1/1, entries 4 5 | unchanged, at most a refusal
   `)
 
-  test("5h.14", [11], "nextIndex may drop below the leader's commitIndex", () => {
+  test("5h.14", "nextIndex may drop below the leader's commitIndex", { rules: [11] }, () => {
     const log = logOf(1, 1, 2, 3, 3)
     const leading = leader("n1", { currentTerm: 3, log, commitIndex: 4, lastApplied: 4, matchIndex: { n3: 5 } })
     const followers = [server("n2", { currentTerm: 3 }), server("n3", { currentTerm: 3, log })]
     makeLogsEqual(new Cluster(sampledProject, [leading, ...followers]))
   })
 
-  test("5h.15", [2, 6, 16, 19, 21], "entries are replicated even if their commands are null, empty or equal", () => {
-    for (const command of emptyJsonValues) {
-      const log = withCommand(logOf(1, 1, 2), command)
-      const followers = [server("n2", { currentTerm: 2 }), server("n3", { currentTerm: 2, log })]
-      try {
-        makeLogsEqual(new Cluster(sampledProject, [leader("n1", { currentTerm: 2, log }), ...followers]))
-      } catch (failure) {
-        rethrow(failure, `the command of each of the leader's first three entries is ${show(command)}`)
+  test(
+    "5h.15",
+    "entries are replicated even if their commands are null, empty or equal",
+    { rules: [2, 6, 16, 19, 21] },
+    () => {
+      for (const command of emptyJsonValues) {
+        const log = withCommand(logOf(1, 1, 2), command)
+        const followers = [server("n2", { currentTerm: 2 }), server("n3", { currentTerm: 2, log })]
+        try {
+          makeLogsEqual(new Cluster(sampledProject, [leader("n1", { currentTerm: 2, log }), ...followers]))
+        } catch (failure) {
+          rethrow(failure, `the command of each of the leader's first three entries is ${show(command)}`)
+        }
       }
-    }
-  })
+    },
+  )
 
-  test("5h.16", [8], "a leader accepts commands, no matter how many entries are uncommitted", () => {
+  test("5h.16", "a leader accepts commands, no matter how many entries are uncommitted", { rules: [8] }, () => {
     const node = leader("n1", { currentTerm: 5, log: logOf(...Array<number>(10_000).fill(5)) })
 
     // `sampledProject` always checks the type of its first result, which is slow for a long log. So make the first call
@@ -116,8 +125,8 @@ group("5h", "Corner cases", () => {
 
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
     const scenario = "the leader receives a command while no follower has any of its 10,000 entries"
-    matches(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the reply`)
-    same(state.log.entries.length, 10_001, `${scenario}: the number of entries`)
+    assertMatches(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the reply`)
+    assertEqual(state.log.entries.length, 10_001, `${scenario}: the number of entries`)
   })
 
   rows(`
@@ -128,21 +137,24 @@ group("5h", "Corner cases", () => {
 
   test(
     "5h.18",
-    [2, 3, 5, 7, 8, 9, 10, 11, 12, 13, 14, 16, 17, 18, 19],
     "in any state, a server handles any event as the rules say",
-    { weight: 10 },
+    { rules: [2, 3, 5, 7, 8, 9, 10, 11, 12, 13, 14, 16, 17, 18, 19], weight: 10 },
     () => {
       tryAnyStep(sampledProject, { firstSeed: 5800, seedCount: 600 })
     },
   )
 
-  test("5h.19", [20], "the same call always gives the same result, and the state is plain JSON", () => {
+  test("5h.19", "the same call always gives the same result, and the state is plain JSON", { rules: [20] }, () => {
     const stepper: Stepper = sampledProject
     const calls: { node: RaftNode; event: RaftEvent; expected: string }[] = []
 
     const checkPlain = (node: RaftNode, description: string) => {
       const restored: unknown = JSON.parse(JSON.stringify(node))
-      holds(isDeepStrictEqual(restored, node), description, "plain JSON data", show(node))
+      assertTrue(isDeepStrictEqual(restored, node), {
+        scenario: description,
+        expected: "plain JSON data",
+        got: show(node),
+      })
     }
 
     const run = (server: string, events: string) => {
@@ -166,7 +178,7 @@ group("5h", "Corner cases", () => {
 
     for (const { node, event, expected } of calls.toReversed()) {
       const { state, effects } = stepper.step(node, event)
-      same(
+      assertEqual(
         JSON.stringify([state, effects]),
         expected,
         `${formatStep(node, event)}, repeated after other calls\nstate and effects`,

@@ -1,5 +1,5 @@
 /** Tests of commitment in a simulated cluster, which checks every step (see `tests/support/simulated-cluster/stepped-cluster.ts`). */
-import { test, forSeeds, group, same } from "#suite"
+import { test, forSeeds, group, assertEqual } from "#suite"
 import { leader, logOf, server, servers } from "../support/raft/build.ts"
 import { lastIndex } from "../support/reference.ts"
 import { Cluster } from "../support/simulated-cluster/stepped-cluster.ts"
@@ -40,7 +40,7 @@ function replicateAmong(cluster: Cluster, leaderId: string, ids: readonly string
 function requireAppliedUpTo(cluster: Cluster, index: number, description: string): void {
   const got = cluster.nodes.map(({ commitIndex, lastApplied }) => [commitIndex, lastApplied])
   const expected = got.map(() => [index, index])
-  same(got, expected, `${description}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
+  assertEqual(got, expected, `${description}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
 }
 
 /**
@@ -64,8 +64,8 @@ group("6e", "The whole cluster", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
     test(
       `6e.${i + 1}`,
-      [1, 11],
       `${n} ${n === 1 ? "server" : "servers"}: commands are committed and applied everywhere`,
+      { rules: [1, 11] },
       () => {
         const cluster = clusterLedByN1(n)
         for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
@@ -75,7 +75,7 @@ group("6e", "The whole cluster", () => {
     )
   }
 
-  test("6e.7", [1, 11], "300 consecutive commands are applied everywhere", () => {
+  test("6e.7", "300 consecutive commands are applied everywhere", { rules: [1, 11] }, () => {
     const cluster = clusterLedByN1(3)
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
@@ -89,8 +89,8 @@ group("6e", "The whole cluster", () => {
 
   test(
     "6e.8",
-    [1, 11],
     "in a network partition, a leader commits only if it can reach a majority of the servers",
+    { rules: [1, 11] },
     () => {
       const cluster = clusterLedByN1(5)
       cluster.partition("n4", "n5")
@@ -99,12 +99,16 @@ group("6e", "The whole cluster", () => {
       // Unlike `heartbeatRounds`, `heartbeat` delivers nothing, so all four are in flight together.
       for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
       cluster.settleOrFail()
-      same(cluster.node("n1").commitIndex, 1, `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`)
+      assertEqual(
+        cluster.node("n1").commitIndex,
+        1,
+        `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`,
+      )
 
       cluster.partition("n1", "n2")
       cluster.propose("n1", "with two of five")
       cluster.heartbeatRounds("n1", 4)
-      same(
+      assertEqual(
         cluster.node("n1").commitIndex,
         1,
         `n1 receives another command while it can reach only n2\n${cluster.format()}\nn1's commitIndex`,
@@ -116,33 +120,38 @@ group("6e", "The whole cluster", () => {
     },
   )
 
-  test("6e.9", [9, 11], "Figure 8: an older entry stored on a majority is overwritten, not committed", () => {
-    const cluster = figure8b()
-    makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
-    cluster.loseAll()
-    replicateAmong(cluster, "n1", ["n1", "n2", "n3"])
-    same(
-      lastIndex(cluster.node("n3").log),
-      2,
-      `n1 leads in term 4 and sends its term 2 entry\n${cluster.format()}\nn3's last index (n1 can reach n3)`,
-    )
-    const scenario = "entry 2, from term 2, is on n1, n2 and n3, and n1 leads in term 4"
-    same(cluster.node("n1").commitIndex, 1, `${scenario}\n${cluster.format()}\nn1's commitIndex`)
+  test(
+    "6e.9",
+    "Figure 8: an older entry stored on a majority is overwritten, not committed",
+    { rules: [9, 11] },
+    () => {
+      const cluster = figure8b()
+      makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
+      cluster.loseAll()
+      replicateAmong(cluster, "n1", ["n1", "n2", "n3"])
+      assertEqual(
+        lastIndex(cluster.node("n3").log),
+        2,
+        `n1 leads in term 4 and sends its term 2 entry\n${cluster.format()}\nn3's last index (n1 can reach n3)`,
+      )
+      const scenario = "entry 2, from term 2, is on n1, n2 and n3, and n1 leads in term 4"
+      assertEqual(cluster.node("n1").commitIndex, 1, `${scenario}\n${cluster.format()}\nn1's commitIndex`)
 
-    makeLeader(cluster, "n5", ["n2", "n3", "n4", "n5"]) // (d) n5 leads in term 5 and overwrites that entry everywhere
-    cluster.propose("n5", "of term 5")
-    cluster.heartbeatRounds("n5", 6)
-    requireAppliedUpTo(
-      cluster,
-      lastIndex(cluster.node("n5").log),
-      "n5, which lacks the term 2 entry, leads in term 5, accepts a command and sends heartbeats",
-    )
-  })
+      makeLeader(cluster, "n5", ["n2", "n3", "n4", "n5"]) // (d) n5 leads in term 5 and overwrites that entry everywhere
+      cluster.propose("n5", "of term 5")
+      cluster.heartbeatRounds("n5", 6)
+      requireAppliedUpTo(
+        cluster,
+        lastIndex(cluster.node("n5").log),
+        "n5, which lacks the term 2 entry, leads in term 5, accepts a command and sends heartbeats",
+      )
+    },
+  )
 
   test(
     "6e.10",
-    [10, 11],
     "Figure 8, with another ending: an older entry is committed along with one from the current term",
+    { rules: [10, 11] },
     () => {
       const cluster = figure8b()
       makeLeader(cluster, "n1", ["n1", "n2", "n3"])
@@ -151,22 +160,21 @@ group("6e", "The whole cluster", () => {
 
       const { log, commitIndex, lastApplied } = cluster.node("n1")
       const scenario = `n1 leads in term 4 and sends n2 and n3 its entries from terms 2 and 4\n${cluster.format()}\nn1's commitIndex and lastApplied`
-      same([commitIndex, lastApplied], [lastIndex(log), lastIndex(log)], scenario)
+      assertEqual([commitIndex, lastApplied], [lastIndex(log), lastIndex(log)], scenario)
     },
   )
 
-  test("6e.11", [1, 6], "after a step, running the triggers again changes nothing", { timeFactor: 5 }, () => {
+  test("6e.11", "after a step, running the triggers again changes nothing", { rules: [1, 6], timeFactor: 5 }, () => {
     const seeds = { first: 6500, count: 6 }
-    forSeeds(seeds.first, seeds.count, (seed) => {
+    forSeeds({ first: seeds.first, count: seeds.count }, (seed) => {
       runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "suite", checkTriggers: true })
     })
   })
 
   test(
     "6e.12",
-    [5, 11],
     "a server cut off by a network partition for 1,100 terms receives and commits all commands",
-    { timeFactor: 5 },
+    { rules: [5, 11], timeFactor: 5 },
     () => {
       const cluster = runLongPartition(sampledProject, "suite")
       cluster.heartbeatRounds("n1", 2)
@@ -186,7 +194,7 @@ group("6e", "The whole cluster", () => {
 
   for (const { id, sizes } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}, with appointed leaders: all servers agree, and everything is eventually committed`
-    test(id, [5, 11], title, { timeFactor: 5 }, () => {
+    test(id, title, { rules: [5, 11], timeFactor: 5 }, () => {
       runSchedules(sampledProject, { sizes, seeds: 12, steps: 200, elections: "suite" })
     })
   }

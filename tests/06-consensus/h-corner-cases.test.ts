@@ -1,6 +1,6 @@
 // Tests of commitment in unusual states, and in random ones.
 // These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
-import { test, citing, group, matches, same, show } from "#suite"
+import { test, citing, group, assertMatches, assertEqual, show } from "#suite"
 import { tryAnyStep } from "../support/raft/any-step.ts"
 import type { Stepper } from "../support/simulated-cluster/stepped-cluster.ts"
 import { emptyJsonValues, logOf, server, withCommand } from "../support/raft/build.ts"
@@ -29,7 +29,7 @@ group("6h", "Corner cases", () => {
   ]
 
   for (const { id, count } of longLogs) {
-    test(id, [3, 6], `${count} entries are committed and applied in one step`, () => {
+    test(id, `${count} entries are committed and applied in one step`, { rules: [3, 6] }, () => {
       const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
       const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
 
@@ -41,7 +41,7 @@ group("6h", "Corner cases", () => {
 
       const applied = effects.filter((effect) => effect.type === "apply").map(({ index }) => index)
       const isInOrder = applied.every((index, i) => index === i + 1)
-      same(
+      assertEqual(
         [state.commitIndex, state.lastApplied, applied.length, isInOrder],
         [count, count, count, true],
         `a heartbeat that commits ${count} entries: commitIndex, lastApplied, how many are applied, and whether they are in order`,
@@ -49,12 +49,12 @@ group("6h", "Corner cases", () => {
     })
   }
 
-  test("6h.4", [6, 7], "every command is applied unchanged, even null, 0 or false", () => {
+  test("6h.4", "every command is applied unchanged, even null, 0 or false", { rules: [6, 7] }, () => {
     const entries = [null, 0, "", false, { set: ["x", 1] }].map((command) => ({ term: 5, command }))
     const node = { ...serverOf("follower"), log: { base: { index: 0, term: 0 }, entries } }
     const message = eventOf("AppendEntries, prevLog 5/5, leaderCommit 5", node)
 
-    matches(
+    assertMatches(
       stepper.step(node, message).effects.filter(({ type }) => type === "apply"),
       entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
       `${formatStep(node, message)}\nthe apply effects`,
@@ -63,8 +63,8 @@ group("6h", "Corner cases", () => {
 
   test(
     "6h.5",
-    [1, 3, 6, 7],
     "entries are committed and applied even if their commands are null, empty or equal",
+    { rules: [1, 3, 6, 7] },
     () => {
       const situations = [
         { server: "leader, log 5 5", event: "success 2", rules: [1, 6] },
@@ -78,7 +78,7 @@ group("6h", "Corner cases", () => {
           const event = eventOf(situation.event, node)
 
           citing(situation.rules, () => {
-            matches(
+            assertMatches(
               stepper.step(node, event).effects.filter(({ type }) => type === "apply"),
               node.log.entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
               `both entries have the command ${show(command)}\n${formatStep(node, event)}\nthe apply effects`,
@@ -89,9 +89,14 @@ group("6h", "Corner cases", () => {
     },
   )
 
-  test("6h.6", [1, 2, 3, 4, 5, 6, 7, 9, 10], "in any state, a server commits and applies as the rules say", () => {
-    tryAnyStep(sampledProject, { firstSeed: 6800, seedCount: 300 })
-  })
+  test(
+    "6h.6",
+    "in any state, a server commits and applies as the rules say",
+    { rules: [1, 2, 3, 4, 5, 6, 7, 9, 10] },
+    () => {
+      tryAnyStep(sampledProject, { firstSeed: 6800, seedCount: 300 })
+    },
+  )
 
   rows(`
     6h.7 [5 6] committing and applying entries changes no other fields

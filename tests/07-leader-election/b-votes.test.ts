@@ -123,7 +123,7 @@ group("7d", "Voting", () => {
       voters n2 n3 n4  | RequestVote, term 6, from n5 | voteGranted, votedFor n5
   `)
 
-  test("7d.6", [14], "a vote survives a crash: votedFor is part of the persistent state", () => {
+  test("7d.6", "a vote survives a crash: votedFor is part of the persistent state", { rules: [14] }, () => {
     const { votedFor } = project.step(server("n1", { currentTerm: 5 }), requestVote("n2", "n1", 5)).state
     row(`votedFor ${votedFor} | RequestVote, from n3 | voteGranted false`)
   })
@@ -162,7 +162,7 @@ group("7d", "Voting", () => {
       log (4/2)     | RequestVote, lastLog 9/1 | voteGranted false
   `)
 
-  test("7d.13", [15, 16, 17], "for any two logs, the vote is granted or refused correctly", () => {
+  test("7d.13", "for any two logs, the vote is granted or refused correctly", { rules: [15, 16, 17] }, () => {
     forAll(
       fc.tuple(logsOfOneCluster, fc.constantFrom(9, 10)),
       ([[voterLog, candidateLog], term]) => {
@@ -175,9 +175,11 @@ group("7d", "Voting", () => {
         const answer = isUpToDate ? "voteGranted, votedFor n2" : "voteGranted false, votedFor null"
         row(`currentTerm 9, log ${voterLog.join(" ")} | ${request} | ${answer}`)
       },
-      ([[voterLog, candidateLog]]) =>
-        `a voter with terms ${String(voterLog)}, a candidate with ${String(candidateLog)}`,
-      200,
+      {
+        scenario: ([[voterLog, candidateLog]]) =>
+          `a voter with terms ${String(voterLog)}, a candidate with ${String(candidateLog)}`,
+        runs: 200,
+      },
     )
   })
 })

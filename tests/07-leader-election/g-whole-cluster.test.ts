@@ -1,5 +1,5 @@
 /** Tests of elections in a simulated cluster, which checks every step (see `tests/support/simulated-cluster/stepped-cluster.ts`). */
-import { test, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, assertTrue, assertEqual } from "#suite"
 import { commands, logOf, server, servers } from "../support/raft/build.ts"
 import { lastIndex } from "../support/reference.ts"
 import { Cluster } from "../support/simulated-cluster/stepped-cluster.ts"
@@ -16,21 +16,21 @@ function newCluster(n: number): Cluster {
 function requireAllFollow(cluster: Cluster, leader: string, expected: readonly string[], description: string): void {
   for (const node of cluster.nodes) {
     const scenario = `${description}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
-    same([node.leader, commands(node), node.commitIndex], [leader, expected, lastIndex(node.log)], scenario)
+    assertEqual([node.leader, commands(node), node.commitIndex], [leader, expected, lastIndex(node.log)], scenario)
   }
 }
 
 /** Checks that every server has committed its whole log. */
 function requireAllCommitted(cluster: Cluster): void {
   const late = cluster.nodes.filter(({ commitIndex, log }) => commitIndex !== lastIndex(log)).map(({ id }) => id)
-  same(late, [], `after heartbeats\n${cluster.format()}\nservers that have not committed everything`)
+  assertEqual(late, [], `after heartbeats\n${cluster.format()}\nservers that have not committed everything`)
 }
 
 const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" || type === "RequestVoteResponse"
 
 group("7g", "The whole cluster", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
-    test(`7g.${i + 1}`, [10, 23], `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, () => {
+    test(`7g.${i + 1}`, `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, { rules: [10, 23] }, () => {
       const cluster = newCluster(n)
       elect(cluster, "n1")
       cluster.propose("n1", "set x 1")
@@ -41,9 +41,8 @@ group("7g", "The whole cluster", () => {
 
   test(
     "7g.7",
-    [5, 10, 23],
     "60 leaders are elected in turn, and all their commands are committed",
-    { weight: 10 },
+    { rules: [5, 10, 23], weight: 10 },
     () => {
       const cluster = newCluster(3)
       for (let term = 1; term <= 60; term++) {
@@ -56,12 +55,12 @@ group("7g", "The whole cluster", () => {
       for (const node of cluster.nodes) {
         const got = [commands(node).length, lastIndex(node.log) - node.commitIndex]
         const description = `the number of commands and of uncommitted entries on ${node.id}`
-        same(got, [240, 0], `60 leaders, 4 commands each\n${cluster.format()}\n${description}`)
+        assertEqual(got, [240, 0], `60 leaders, 4 commands each\n${cluster.format()}\n${description}`)
       }
     },
   )
 
-  test("7g.8", [5, 14, 24], "after a split vote, no leader is elected until the next term", () => {
+  test("7g.8", "after a split vote, no leader is elected until the next term", { rules: [5, 14, 24] }, () => {
     const cluster = newCluster(4)
     cluster.timeout("n1")
     cluster.timeout("n2")
@@ -71,7 +70,7 @@ group("7g", "The whole cluster", () => {
     cluster.deliver(cluster.inFlight.findIndex(({ from, to }) => from === "n2" && to === "n4"))
     cluster.settleOrFail()
 
-    same(
+    assertEqual(
       cluster.leader(),
       undefined,
       `n1 and n2 become candidates in the same term and get two votes each\n${cluster.format()}\nthe leader`,
@@ -82,8 +81,8 @@ group("7g", "The whole cluster", () => {
 
   test(
     "7g.9",
-    [1, 4, 23],
     "a leader cut off by a network partition loses its uncommitted entries when it reconnects",
+    { rules: [1, 4, 23] },
     () => {
       const cluster = newCluster(3)
       elect(cluster, "n1")
@@ -96,7 +95,7 @@ group("7g", "The whole cluster", () => {
       elect(cluster, "n2")
       cluster.propose("n2", "instead")
       cluster.heartbeatRounds("n2", 3)
-      same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
+      assertEqual(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
 
       cluster.heal()
       cluster.heartbeatRounds("n1", 1)
@@ -107,8 +106,8 @@ group("7g", "The whole cluster", () => {
 
   test(
     "7g.10",
-    [16, 17, 24],
     "the election restriction: a server that lacks a committed entry cannot win, but another can",
+    { rules: [16, 17, 24] },
     () => {
       const cluster = newCluster(3)
       elect(cluster, "n1")
@@ -123,16 +122,20 @@ group("7g", "The whole cluster", () => {
       cluster.settleOrFail()
 
       const scenario = `n3 starts an election without the committed entry\n${cluster.trace()}`
-      holds(cluster.node("n3").role !== "leader", scenario, "n3 not to be the leader", cluster.format())
-      same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
+      assertTrue(cluster.node("n3").role !== "leader", {
+        scenario,
+        expected: "n3 not to be the leader",
+        got: cluster.format(),
+      })
+      assertEqual(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
 
       elect(cluster, "n2")
       cluster.heartbeatRounds("n2", 4)
-      same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
+      assertEqual(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
     },
   )
 
-  test("7g.11", [14, 23], "a server that crashes after voting does not vote again", () => {
+  test("7g.11", "a server that crashes after voting does not vote again", { rules: [14, 23] }, () => {
     const cluster = newCluster(3)
     cluster.timeout("n1")
     cluster.loseWhere(({ to }) => to === "n3")
@@ -143,54 +146,67 @@ group("7g", "The whole cluster", () => {
     cluster.settleOrFail()
 
     const scenario = "n2 votes for n1 and crashes, and n3 starts an election in the same term"
-    same(cluster.node("n2").votedFor, "n1", `${scenario}\n${cluster.format()}\nn2's votedFor`)
-    holds(cluster.node("n3").role !== "leader", cluster.trace(), "n3 not to be the leader", cluster.format())
+    assertEqual(cluster.node("n2").votedFor, "n1", `${scenario}\n${cluster.format()}\nn2's votedFor`)
+    assertTrue(cluster.node("n3").role !== "leader", {
+      scenario: cluster.trace(),
+      expected: "n3 not to be the leader",
+      got: cluster.format(),
+    })
   })
 
-  test("7g.12", [13, 23], "Figure 8, with elections: an entry that can still be lost is not committed", () => {
-    const cluster = newCluster(5)
-    elect(cluster, "n1")
-    cluster.propose("n1", "entry 1")
-    cluster.heartbeatRounds("n1", 3)
+  test(
+    "7g.12",
+    "Figure 8, with elections: an entry that can still be lost is not committed",
+    { rules: [13, 23] },
+    () => {
+      const cluster = newCluster(5)
+      elect(cluster, "n1")
+      cluster.propose("n1", "entry 1")
+      cluster.heartbeatRounds("n1", 3)
 
-    cluster.partition("n1", "n2") // (a) only n2 receives n1's entry
-    cluster.propose("n1", "of n1")
-    cluster.heartbeatRounds("n1", 2)
+      cluster.partition("n1", "n2") // (a) only n2 receives n1's entry
+      cluster.propose("n1", "of n1")
+      cluster.heartbeatRounds("n1", 2)
 
-    cluster.partition("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
-    cluster.restart("n1")
-    cluster.timeout("n5")
-    cluster.deliverWhere(isVote)
-    cluster.propose("n5", "of n5")
-    cluster.loseAll()
-    cluster.restart("n5")
-
-    cluster.partition("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
-    cluster.timeout("n1")
-    cluster.settleOrFail()
-    elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
-    cluster.heartbeatRounds("n1", 4)
-    const before = cluster.monitor.committed
-
-    cluster.restart("n1")
-    cluster.partition("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
-    for (let times = 0; times < 3 && cluster.node("n5").role !== "leader"; times++) {
+      cluster.partition("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
+      cluster.restart("n1")
       cluster.timeout("n5")
+      cluster.deliverWhere(isVote)
+      cluster.propose("n5", "of n5")
+      cluster.loseAll()
+      cluster.restart("n5")
+
+      cluster.partition("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
+      cluster.timeout("n1")
       cluster.settleOrFail()
-    }
-    cluster.heartbeatRounds("n5", 4)
+      elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
+      cluster.heartbeatRounds("n1", 4)
+      const before = cluster.monitor.committed
 
-    cluster.heal()
-    const winner = cluster.leader()?.id ?? "n2"
-    if (cluster.leader() === undefined) elect(cluster, winner, 6)
-    cluster.propose(winner, "after all that")
-    cluster.heartbeatRounds(winner, 8)
+      cluster.restart("n1")
+      cluster.partition("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
+      for (let times = 0; times < 3 && cluster.node("n5").role !== "leader"; times++) {
+        cluster.timeout("n5")
+        cluster.settleOrFail()
+      }
+      cluster.heartbeatRounds("n5", 4)
 
-    const scenario = `the whole Figure 8 sequence\n${cluster.trace()}`
-    holds(cluster.monitor.committed > before, scenario, "the last command to be committed", cluster.format())
-  })
+      cluster.heal()
+      const winner = cluster.leader()?.id ?? "n2"
+      if (cluster.leader() === undefined) elect(cluster, winner, 6)
+      cluster.propose(winner, "after all that")
+      cluster.heartbeatRounds(winner, 8)
 
-  test("7g.13", [24], "a follower with a conflicting log receives the newly elected leader's log", () => {
+      const scenario = `the whole Figure 8 sequence\n${cluster.trace()}`
+      assertTrue(cluster.monitor.committed > before, {
+        scenario,
+        expected: "the last command to be committed",
+        got: cluster.format(),
+      })
+    },
+  )
+
+  test("7g.13", "a follower with a conflicting log receives the newly elected leader's log", { rules: [24] }, () => {
     const voters = servers(3)
     const cluster = new Cluster(sampledProject, [
       server("n1", { voters, currentTerm: 6, log: logOf(1, 1, 1, 5) }),
@@ -202,22 +218,25 @@ group("7g", "The whole cluster", () => {
     cluster.propose("n1", "new")
     cluster.heartbeatRounds("n1", 20)
 
-    holds(cluster.hasEqualLogs(), cluster.trace(), "all logs to be the same", cluster.format())
+    assertTrue(cluster.hasEqualLogs(), {
+      scenario: cluster.trace(),
+      expected: "all logs to be the same",
+      got: cluster.format(),
+    })
     requireAllCommitted(cluster)
   })
 
-  test("7g.14", [10, 12], "after a step, running the triggers again changes nothing", { timeFactor: 5 }, () => {
+  test("7g.14", "after a step, running the triggers again changes nothing", { rules: [10, 12], timeFactor: 5 }, () => {
     const seeds = { first: 7500, count: 12 }
-    forSeeds(seeds.first, seeds.count, (seed) => {
+    forSeeds({ first: seeds.first, count: seeds.count }, (seed) => {
       runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "project", checkTriggers: true })
     })
   })
 
   test(
     "7g.15",
-    [20, 23, 24],
     "a server cut off by a network partition for 1,100 terms receives and commits all commands",
-    { timeFactor: 5 },
+    { rules: [20, 23, 24], timeFactor: 5 },
     () => {
       const cluster = runLongPartition(sampledProject, "project")
       cluster.heartbeatRounds("n1", 2)
@@ -236,7 +255,7 @@ group("7g", "The whole cluster", () => {
 
   for (const { id, sizes, seeds, steps } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`
-    test(id, [20, 23, 24], title, { timeFactor: 5 }, () => {
+    test(id, title, { rules: [20, 23, 24], timeFactor: 5 }, () => {
       runSchedules(sampledProject, { sizes, seeds, steps, elections: "project" })
     })
   }

@@ -1,6 +1,6 @@
 // Tests of elections in unusual states, and in random ones.
 // These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
-import { test, group, matches, same } from "#suite"
+import { test, group, assertMatches, assertEqual } from "#suite"
 import { tryAnyStep } from "../support/raft/any-step.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
 import { refusalReply } from "../support/raft/build.ts"
@@ -73,36 +73,45 @@ group("7h", "Corner cases", () => {
 
   test(
     "7h.14",
-    [1, 2, 3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22],
     "in any state, a server handles any event as the rules say",
-    { weight: 10 },
+    { rules: [1, 2, 3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22], weight: 10 },
     () => {
       tryAnyStep(sampledProject, { firstSeed: 7800, seedCount: 600 })
     },
   )
 
-  test("7h.15", [3, 4], "a message with a stale term is dropped, even if its type is from project 11", () => {
-    const node = serverOf(follower)
-    for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
-      const unknown = { type, from: "n3", to: "n1", term: 4 }
-      const scenario = `${formatNode(node)}\nit receives a message of type ${type} and term 4`
-      const { state, effects } = project.step(node, unknown as unknown as Message)
-      matches([state, effects], [node, []], `${scenario}\nthe state and the effects`)
+  test(
+    "7h.15",
+    "a message with a stale term is dropped, even if its type is from project 11",
+    { rules: [3, 4] },
+    () => {
+      const node = serverOf(follower)
+      for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
+        const unknown = { type, from: "n3", to: "n1", term: 4 }
+        const scenario = `${formatNode(node)}\nit receives a message of type ${type} and term 4`
+        const { state, effects } = project.step(node, unknown as unknown as Message)
+        assertMatches([state, effects], [node, []], `${scenario}\nthe state and the effects`)
 
-      const handled = handledWithElection(node, unknown)
-      same(handled, false, `${scenario}; another feature has a handler for it\nwhether that handler is called`)
-    }
-  })
+        const handled = handledWithElection(node, unknown)
+        assertEqual(handled, false, `${scenario}; another feature has a handler for it\nwhether that handler is called`)
+      }
+    },
+  )
 
-  test("7h.16", [1], "a server adopts a newer term from any message, regardless of its sender or type", () => {
-    row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
+  test(
+    "7h.16",
+    "a server adopts a newer term from any message, regardless of its sender or type",
+    { rules: [1] },
+    () => {
+      row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
 
-    const node = serverOf(follower)
-    const unknown = { ...refusalReply("n2", "n1", 8), type: "InstallSnapshot" } as const
-    matches(
-      project.step(node, unknown as unknown as Message).state,
-      { currentTerm: 8, role: "follower", votedFor: null, leader: null },
-      `${formatNode(node)}\nit receives an InstallSnapshot from term 8\nthe state afterwards`,
-    )
-  })
+      const node = serverOf(follower)
+      const unknown = { ...refusalReply("n2", "n1", 8), type: "InstallSnapshot" } as const
+      assertMatches(
+        project.step(node, unknown as unknown as Message).state,
+        { currentTerm: 8, role: "follower", votedFor: null, leader: null },
+        `${formatNode(node)}\nit receives an InstallSnapshot from term 8\nthe state afterwards`,
+      )
+    },
+  )
 })

@@ -1,5 +1,5 @@
 /** Tests of `search`, the student's fuzzer, which runs random schedules until a property is violated. */
-import { test, group, holds, matches, refuses, same } from "#suite"
+import { test, group, assertTrue, assertMatches, assertThrows, assertEqual } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Found, Transition, SearchOptions, SearchProgress } from "../../projects/08-testing/contract.ts"
 import { figure3, lastIndex } from "../support/reference.ts"
@@ -12,7 +12,7 @@ import { failingRestart, timeoutCounters } from "./support/toy-protocols.ts"
 import { expectFinds, formatOptions, quickBugs, requireReplayable } from "./support/searches.ts"
 
 group("8c", "The fuzzer", { timeFactor: 6 }, () => {
-  test("8c.1", [20], "the same options give the same result", async () => {
+  test("8c.1", "the same options give the same result", { rules: [20] }, async () => {
     const all = quickBugs.flatMap(({ what, raft, servers }) =>
       [1, 77].map((seed) => ({ what, options: { raft, servers, seed, schedules: 300, properties: figure3 } })),
     )
@@ -24,38 +24,51 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
 
     await reloadProject() // so that the project cannot reuse its earlier results
     for (const { what, options, searched } of first.reverse()) {
-      matches(project.search(options), searched, `${what}\n${formatOptions(options)}, repeated after other searches`)
+      assertMatches(
+        project.search(options),
+        searched,
+        `${what}\n${formatOptions(options)}, repeated after other searches`,
+      )
     }
   })
 
-  test("8c.2", [20], "a search starting from `found.seed` finds the same violation in its first schedule", async () => {
-    for (const { what, raft, servers } of quickBugs) {
-      for (const seed of [1, 4000]) {
-        const options = { raft, servers, seed, schedules: 5000, properties: figure3 }
-        const { found, searched, scenario } = expectFinds(what, options)
-        const { schedules } = searched
-        same(found.seed, seed + schedules - 1, `${scenario}\nthe seed of the last schedule that was tried`)
+  test(
+    "8c.2",
+    "a search starting from `found.seed` finds the same violation in its first schedule",
+    { rules: [20] },
+    async () => {
+      for (const { what, raft, servers } of quickBugs) {
+        for (const seed of [1, 4000]) {
+          const options = { raft, servers, seed, schedules: 5000, properties: figure3 }
+          const { found, searched, scenario } = expectFinds(what, options)
+          const { schedules } = searched
+          assertEqual(found.seed, seed + schedules - 1, `${scenario}\nthe seed of the last schedule that was tried`)
 
-        await reloadProject()
-        const again = (more: Partial<SearchOptions>) => project.search({ ...options, ...more }).found
-        const first = again({ seed: found.seed, schedules: 1 })
-        matches(first, found, `${scenario}\none schedule, with found.seed`)
-        if (schedules === 1) continue
+          await reloadProject()
+          const again = (more: Partial<SearchOptions>) => project.search({ ...options, ...more }).found
+          const first = again({ seed: found.seed, schedules: 1 })
+          assertMatches(first, found, `${scenario}\none schedule, with found.seed`)
+          if (schedules === 1) continue
 
-        same(again({ schedules: schedules - 1 }), null, `${scenario}\nthe first search, with one schedule fewer`)
-        matches(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
+          assertEqual(
+            again({ schedules: schedules - 1 }),
+            null,
+            `${scenario}\nthe first search, with one schedule fewer`,
+          )
+          assertMatches(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
+        }
       }
-    }
-  })
+    },
+  )
 
-  test("8c.3", [21], "a schedule can be written to a file, read back, and replayed", () => {
+  test("8c.3", "a schedule can be written to a file, read back, and replayed", { rules: [21] }, () => {
     for (const { what, raft, servers } of quickBugs) {
       const { found, scenario } = expectFinds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
       requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nsaved to a file and read back`)
     }
   })
 
-  test("8c.4", [22], "a search tries at most `schedules` schedules of at most `actions` actions", () => {
+  test("8c.4", "a search tries at most `schedules` schedules of at most `actions` actions", { rules: [22] }, () => {
     const limits = [
       { schedules: 1, actions: 1 },
       { schedules: 4, actions: 7 },
@@ -72,22 +85,30 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
         const options = { raft, servers: 3, seed: 1, ...limit, properties: [observer(() => transitions++)] }
         const { searched, lengths } = searchWithProgress(options)
         const scenario = `${what}\n${formatOptions(options)}`
-        same(searched.schedules, limit.schedules, `${scenario}\nschedules`)
+        assertEqual(searched.schedules, limit.schedules, `${scenario}\nschedules`)
 
         const isFine = lengths.every((length) => length > 0 && length <= limit.actions)
         const most = `1 to ${limit.actions} each`
-        holds(isFine, `${scenario}\nactions in each schedule, according to onProgress`, most, lengths.join(", "))
+        assertTrue(isFine, {
+          scenario: `${scenario}\nactions in each schedule, according to onProgress`,
+          expected: most,
+          got: lengths.join(", "),
+        })
 
         // Dropping a message counts as an action, but no properties are checked afterwards.
         const { actions } = searched
         const agree = raft === referenceRaft ? actions >= transitions : actions === transitions
         const expected = raft === referenceRaft ? `${transitions}, or more if messages were lost` : String(transitions)
-        holds(agree, `${scenario}\nactions, and how many times a property was checked`, expected, String(actions))
+        assertTrue(agree, {
+          scenario: `${scenario}\nactions, and how many times a property was checked`,
+          expected,
+          got: String(actions),
+        })
       }
     }
   })
 
-  test("8c.5", [22], "`onProgress` is called after every schedule, with the totals so far", () => {
+  test("8c.5", "`onProgress` is called after every schedule, with the totals so far", { rules: [22] }, () => {
     const options = { raft: referenceRaft, servers: 3, seed: 7, schedules: 12, actions: 30 }
     const searches = [{ what: "a correct Raft", ...options }, ...quickBugs.map(searchFor)]
 
@@ -96,9 +117,9 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
       const { schedules, actions, found } = searched
       const scenario = `${what}\n${formatOptions(search)}`
       const counts = Array.from({ length: schedules }, (_, i) => ({ schedules: i + 1 }))
-      matches(progress, counts, `${scenario}: \`schedules\` in the calls to onProgress`)
-      same(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
-      if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
+      assertMatches(progress, counts, `${scenario}: \`schedules\` in the calls to onProgress`)
+      assertEqual(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
+      if (found) assertEqual(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
 
     // Check that `actions` also counts dropped messages, which cause no transition. Run each schedule twice: to its
@@ -114,16 +135,15 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
         return transitions === 0 ? "the last transition" : null
       })
       const lowerBound = project.search({ ...one, properties: [last] }).actions
-      holds(
-        lowerBound <= whole,
-        `a correct Raft\n${formatOptions(one)}: actions`,
-        `${lowerBound} or more`,
-        String(whole),
-      )
+      assertTrue(lowerBound <= whole, {
+        scenario: `a correct Raft\n${formatOptions(one)}: actions`,
+        expected: `${lowerBound} or more`,
+        got: String(whole),
+      })
     }
   })
 
-  test("8c.6", [22], "the first violation ends the search, however late it occurs", () => {
+  test("8c.6", "the first violation ends the search, however late it occurs", { rules: [22] }, () => {
     const milestones = [1, 3, 6, 9, 12, 15].flatMap((n) => [
       { what: `term ${n}`, hasReached: ({ currentTerm }: RaftNode) => currentTerm >= n },
       { what: `entry ${n}`, hasReached: ({ log }: RaftNode) => log.entries.length >= n },
@@ -143,24 +163,37 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     }
   })
 
-  test("8c.7", [22], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
-    // `timeoutCounters` is the fastest protocol, which matters for 1,000 schedules.
-    const { searched, lengths } = searchWithProgress({ raft: timeoutCounters, servers: 1, seed: 1 })
-    const scenario = "a server that counts its timeouts; a search with default options"
-    same(searched.schedules, 1000, `${scenario}: schedules`)
+  test(
+    "8c.7",
+    "by default, a search checks `properties` in 1,000 schedules of up to 250 actions",
+    { rules: [22] },
+    () => {
+      // `timeoutCounters` is the fastest protocol, which matters for 1,000 schedules.
+      const { searched, lengths } = searchWithProgress({ raft: timeoutCounters, servers: 1, seed: 1 })
+      const scenario = "a server that counts its timeouts; a search with default options"
+      assertEqual(searched.schedules, 1000, `${scenario}: schedules`)
 
-    const longest = Math.max(...lengths)
-    holds(longest <= 250 && longest > 125, `${scenario}: actions in the longest schedule`, "250", String(longest))
+      const longest = Math.max(...lengths)
+      assertTrue(longest <= 250 && longest > 125, {
+        scenario: `${scenario}: actions in the longest schedule`,
+        expected: "250",
+        got: String(longest),
+      })
 
-    for (const { what, raft } of quickBugs) {
-      const { found } = project.search({ raft, servers: 3, seed: 12 })
-      holds(found !== null, `${what}; a search with default options`, "a violation", "none")
-      const explicit = project.search({ raft, servers: 3, seed: 12, properties: project.properties })
-      same(found, explicit.found, `${what}; a search with and without \`properties\``)
-    }
-  })
+      for (const { what, raft } of quickBugs) {
+        const { found } = project.search({ raft, servers: 3, seed: 12 })
+        assertTrue(found !== null, {
+          scenario: `${what}; a search with default options`,
+          expected: "a violation",
+          got: "none",
+        })
+        const explicit = project.search({ raft, servers: 3, seed: 12, properties: project.properties })
+        assertEqual(found, explicit.found, `${what}; a search with and without \`properties\``)
+      }
+    },
+  )
 
-  test("8c.8", [23], "`never` lists the `sometimes` properties that never held during the search", () => {
+  test("8c.8", "`never` lists the `sometimes` properties that never held during the search", { rules: [23] }, () => {
     const isCrash = ({ before, after, effects }: Transition) =>
       before.role === "leader" &&
       after.role === "follower" &&
@@ -191,15 +224,19 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
 
       const options = { raft: referenceRaft, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
       const { never } = project.search({ ...options, properties: [watch, ...rare] })
-      same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: \`never\``)
+      assertEqual(
+        never.toSorted(),
+        [...missing.keys()].toSorted(),
+        `a correct Raft\n${formatOptions(options)}: \`never\``,
+      )
     }
 
     const { never } = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 3 })
     const missing = sometimesNames.filter((name) => never.includes(name))
-    same(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
+    assertEqual(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
   })
 
-  test("8c.9", [24], "a step that throws is reported", () => {
+  test("8c.9", "a step that throws is reported", { rules: [24] }, () => {
     const throwConditions: readonly { what: string; shouldThrow: (node: RaftNode, type: string) => boolean }[] = [
       {
         what: "starts an election in term 3",
@@ -219,25 +256,24 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
 
       const options = { raft, servers: 3, seed: 1, schedules: 200, properties: figure3 }
       const { found, scenario } = expectFinds(`a Raft whose step throws when a server ${what}`, options)
-      same(found.violation.property, "step throws", `${scenario}\nthe violated property`)
+      assertEqual(found.violation.property, "step throws", `${scenario}\nthe violated property`)
 
       const description = found.violation.what
-      holds(
-        description.includes("unexpected event"),
-        `${scenario}\nwhat`,
-        'the error message, "unexpected event"',
-        description,
-      )
+      assertTrue(description.includes("unexpected event"), {
+        scenario: `${scenario}\nwhat`,
+        expected: 'the error message, "unexpected event"',
+        got: description,
+      })
     }
   })
 
-  test("8c.10", [24], "an error in `act` that does not come from `step` is rethrown", () => {
+  test("8c.10", "an error in `act` that does not come from `step` is rethrown", { rules: [24] }, () => {
     // The first schedule may have no crash. The error then comes when the second one begins.
     for (let seed = 1; seed <= 10; seed++) {
       const search = () =>
         project.search({ raft: failingRestart(referenceRaft), servers: 3, seed, schedules: 500, properties: [] })
       const scenario = `search with seed ${seed}; after the first step, \`initialNode\` throws a RangeError`
-      refuses(search, "RangeError", ["no restart"], scenario)
+      assertThrows(search, { name: "RangeError", mentions: ["no restart"] }, scenario)
     }
   })
 })

@@ -1,5 +1,5 @@
 /** Tests that the student's fuzzer makes schedules that are varied enough to find planted bugs. */
-import { test, group, matches, same, remark } from "#suite"
+import { test, group, assertMatches, assertEqual, remark } from "#suite"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { servers } from "../support/raft/build.ts"
 import { figure3, lastIndex, replay } from "../support/reference.ts"
@@ -43,11 +43,11 @@ function requireOnEveryServer(n: number, names: readonly string[], nameOf: (acti
   }
 
   const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, each ending when a server has made progress`
-  same([...missing], [], `${scenario}: what never happened`)
+  assertEqual([...missing], [], `${scenario}: what never happened`)
 }
 
 group("8d", "The mix of faults", { timeFactor: 6 }, () => {
-  test("8d.1", [20, 25], "different seeds give different schedules", () => {
+  test("8d.1", "different seeds give different schedules", { rules: [20, 25] }, () => {
     /**
      * What happens in the second half of each schedule, as text. Schedules must differ in more than their first
      * command.
@@ -61,52 +61,57 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
     }
 
     const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => secondHalves(seed, 1))
-    same(
+    assertEqual(
       new Set(single).size,
       6,
       "six searches of one schedule each, with seeds 1 to 6: the number of distinct schedules",
     )
-    same(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of distinct ones")
+    assertEqual(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of distinct ones")
   })
 
-  test("8d.2", [25], "every kind of action occurs on every server", () => {
+  test("8d.2", "every kind of action occurs on every server", { rules: [25] }, () => {
     const types = ["timeout", "heartbeat", "propose", "crash", "deliver", "duplicate", "drop"]
     for (const n of [3, 5]) requireOnEveryServer(n, types, ({ type }) => type)
   })
 
-  test("8d.3", [25], "messages of all four types arrive at every server", () => {
+  test("8d.3", "messages of all four types arrive at every server", { rules: [25] }, () => {
     const types = ["AppendEntries", "AppendEntriesResponse", "RequestVote", "RequestVoteResponse"]
     requireOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
   })
 
-  test("8d.4", [23, 25], "with a correct Raft, leaders are elected and entries are committed in two terms", () => {
-    for (const n of [3, 5]) {
-      expectFinds("a correct Raft", {
-        raft: referenceRaft,
-        servers: n,
-        seed: 1,
-        schedules: 300,
-        properties: [oneCommitTerm],
-      })
-
-      let missing: readonly string[] = sometimesNames
-      for (const most of [40, 300]) {
-        if (missing.length === 0) continue // for most projects, 40 schedules are enough
-        const { found, never, schedules } = project.search({
+  test(
+    "8d.4",
+    "with a correct Raft, leaders are elected and entries are committed in two terms",
+    { rules: [23, 25] },
+    () => {
+      for (const n of [3, 5]) {
+        expectFinds("a correct Raft", {
           raft: referenceRaft,
           servers: n,
           seed: 1,
-          schedules: most,
+          schedules: 300,
+          properties: [oneCommitTerm],
         })
-        const scenario = `a search of ${most} schedules on ${n} servers with a correct Raft`
-        matches({ found, schedules }, { found: null, schedules: most }, scenario)
-        missing = sometimesNames.filter((name) => never.includes(name))
-      }
-      same(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: \`never\``)
-    }
-  })
 
-  test("8d.5", [21, 26], "a failing schedule can be replayed and ends with the violation", () => {
+        let missing: readonly string[] = sometimesNames
+        for (const most of [40, 300]) {
+          if (missing.length === 0) continue // for most projects, 40 schedules are enough
+          const { found, never, schedules } = project.search({
+            raft: referenceRaft,
+            servers: n,
+            seed: 1,
+            schedules: most,
+          })
+          const scenario = `a search of ${most} schedules on ${n} servers with a correct Raft`
+          assertMatches({ found, schedules }, { found: null, schedules: most }, scenario)
+          missing = sometimesNames.filter((name) => never.includes(name))
+        }
+        assertEqual(missing, [], `a search of 300 schedules on ${n} servers with a correct Raft: \`never\``)
+      }
+    },
+  )
+
+  test("8d.5", "a failing schedule can be replayed and ends with the violation", { rules: [21, 26] }, () => {
     for (const { what, raft, servers } of frequentBugs) {
       const { found, scenario } = expectFinds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
       requireReplayable(raft, found, scenario)
@@ -115,25 +120,35 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
 
   // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
   // interrupted and restarted.
-  test("8d.6", [26], "Figure 8 is found within 20,000 schedules (3 servers)", { timeFactor: 40, points: 3 }, () => {
-    const description = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
-    const { searched } = expectFinds(description, {
-      ...watchedFigure8(),
-      servers: 3,
-      seed: 1,
-      schedules: 20_000,
-      properties: figure3,
-    })
+  test(
+    "8d.6",
+    "Figure 8 is found within 20,000 schedules (3 servers)",
+    { rules: [26], timeFactor: 40, points: 3 },
+    () => {
+      const description = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
+      const { searched } = expectFinds(description, {
+        ...watchedFigure8(),
+        servers: 3,
+        seed: 1,
+        schedules: 20_000,
+        properties: figure3,
+      })
 
-    remark(
-      `Your search needed ${count(searched.schedules, "schedule")} to find Figure 8. ` +
-        "That varies with the seed: an average of 400 is good, and more than 2,000 is poor.",
-    )
-  })
+      remark(
+        `Your search needed ${count(searched.schedules, "schedule")} to find Figure 8. ` +
+          "That varies with the seed: an average of 400 is good, and more than 2,000 is poor.",
+      )
+    },
+  )
 
-  test("8d.7", [26], "bugs are found within 10,000 schedules", { expensive: true, timeFactor: 40, points: 2 }, () => {
-    for (const { what, servers, raft } of planted) {
-      expectFinds(what, { raft, servers, seed: 12, schedules: 10_000, properties: figure3 })
-    }
-  })
+  test(
+    "8d.7",
+    "bugs are found within 10,000 schedules",
+    { rules: [26], expensive: true, timeFactor: 40, points: 2 },
+    () => {
+      for (const { what, servers, raft } of planted) {
+        expectFinds(what, { raft, servers, seed: 12, schedules: 10_000, properties: figure3 })
+      }
+    },
+  )
 })

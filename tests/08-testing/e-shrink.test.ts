@@ -1,5 +1,5 @@
 /** Tests of `shrink`, which removes actions from a failing schedule until every remaining action is needed. */
-import { test, forSeeds, group, holds, matches, refuses, same } from "#suite"
+import { test, forSeeds, group, assertTrue, assertMatches, assertThrows, assertEqual } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Action, Always, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { requestVote } from "../support/raft/build.ts"
@@ -46,16 +46,20 @@ function expectShrinks(raft: Raft, schedule: Schedule, properties: readonly Prop
   const small = project.shrink(raft, schedule, properties)
   const scenario = `${description}\n${formatSchedule(schedule, 12)}\nwhich breaks "${property}", shrunk to\n${formatSchedule(small)}`
   const again = replay(raft, small, properties)
-  same(small.servers, schedule.servers, `${scenario}\nthe number of servers`)
-  same(again.violation?.property ?? null, property, `${scenario}\nthe property that it breaks`)
+  assertEqual(small.servers, schedule.servers, `${scenario}\nthe number of servers`)
+  assertEqual(again.violation?.property ?? null, property, `${scenario}\nthe property that it breaks`)
 
   const { length } = again.schedule.actions
-  same(length, small.actions.length, `${scenario}\nhow many actions ran, up to the violation`)
+  assertEqual(length, small.actions.length, `${scenario}\nhow many actions ran, up to the violation`)
 
   for (const [i, action] of small.actions.entries()) {
     const without = { ...small, actions: small.actions.toSpliced(i, 1) }
     const isNeeded = replay(raft, without, properties).violation?.property !== property
-    holds(isNeeded, scenario, "every action to be needed", `action ${i + 1} is not: ${formatAction(action)}`)
+    assertTrue(isNeeded, {
+      scenario,
+      expected: "every action to be needed",
+      got: `action ${i + 1} is not: ${formatAction(action)}`,
+    })
   }
   return small
 }
@@ -69,7 +73,7 @@ function expectShrinksTo(
 ): void {
   const description = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
   const { actions } = expectShrinks(raft, schedule, properties, description)
-  matches(actions, left, `${description}\n${formatSchedule(schedule)}\nthe remaining actions`)
+  assertMatches(actions, left, `${description}\n${formatSchedule(schedule)}\nthe remaining actions`)
 }
 
 /**
@@ -109,7 +113,7 @@ function isSatisfied({ a, b, relation }: Clause, logged: ReadonlySet<Json>): boo
 }
 
 group("8e", "Shrinking", () => {
-  test("8e.2", [27, 28], "actions unrelated to the violation are removed", () => {
+  test("8e.2", "actions unrelated to the violation are removed", { rules: [27, 28] }, () => {
     const idle = [
       heartbeat("n2"),
       propose("n1", "x"),
@@ -125,7 +129,7 @@ group("8e", "Shrinking", () => {
     ])
   })
 
-  test("8e.3", [28], "impossible actions and actions after the violation are removed", () => {
+  test("8e.3", "impossible actions and actions after the violation are removed", { rules: [28] }, () => {
     const impossible = [drop(requestVote("n1", "n2", 5))]
     const twice = [heartbeat("n1"), heartbeat("n1")]
     const schedule = scheduleOf(2, [
@@ -140,7 +144,7 @@ group("8e", "Shrinking", () => {
     expectShrinksTo([...twice, heartbeat("n1")], heartbeatCounters(9), schedule, [atMostTwo])
   })
 
-  test("8e.4", [28], "a schedule in which every action is needed is left unchanged", () => {
+  test("8e.4", "a schedule in which every action is needed is left unchanged", { rules: [28] }, () => {
     const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
     expectShrinksTo(all, heartbeatCounters(9), scheduleOf(2, all), [atMostTwo])
 
@@ -148,22 +152,27 @@ group("8e", "Shrinking", () => {
     expectShrinksTo([heartbeat("n1")], heartbeatCounters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
 
-  test("8e.5", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
-    const n = 12
-    /** Command 1 can always be removed, command 2 only after command 1, and so on. */
-    const chain = brokenByCommands((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
-    const up = oneTo(n)
-    const scattered = [12, 1, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6]
+  test(
+    "8e.5",
+    "an action is removed even if it becomes unnecessary only after others are removed",
+    { rules: [28] },
+    () => {
+      const n = 12
+      /** Command 1 can always be removed, command 2 only after command 1, and so on. */
+      const chain = brokenByCommands((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
+      const up = oneTo(n)
+      const scattered = [12, 1, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6]
 
-    for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
-      const description = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
-      const small = expectShrinks(commandLoggers, proposals(commands), [chain], description)
-      same(small.actions.length, 1, `${description}\nthe number of remaining actions`)
-    }
-  })
+      for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
+        const description = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
+        const small = expectShrinks(commandLoggers, proposals(commands), [chain], description)
+        assertEqual(small.actions.length, 1, `${description}\nthe number of remaining actions`)
+      }
+    },
+  )
 
-  test("8e.6", [27, 28], "with random dependencies, every remaining action is needed", { timeFactor: 6 }, () => {
-    forSeeds(850, 60, (seed) => {
+  test("8e.6", "with random dependencies, every remaining action is needed", { rules: [27, 28], timeFactor: 6 }, () => {
+    forSeeds({ first: 850, count: 60 }, (seed) => {
       const random = new Random(seed)
       const n = 4 + random.below(12)
       const clauses = Array.from({ length: n }, () => randomClause(random, n))
@@ -180,7 +189,7 @@ group("8e", "Shrinking", () => {
     })
   })
 
-  test("8e.1", [27], "the shrunk schedule breaks the same property as the original", () => {
+  test("8e.1", "the shrunk schedule breaks the same property as the original", { rules: [27] }, () => {
     const leadsBeforeHeartbeat = toyProtocol(({ commitIndex }, { type }) => {
       if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
@@ -210,7 +219,7 @@ group("8e", "Shrinking", () => {
     }
   })
 
-  test("8e.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
+  test("8e.7", "a schedule whose last step throws can be shrunk", { rules: [27, 28] }, () => {
     const actions = [
       timeout("n1"),
       heartbeat("n2"),
@@ -224,7 +233,7 @@ group("8e", "Shrinking", () => {
     expectShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], throwsOnTimeout, scheduleOf(2, actions), figure3)
   })
 
-  test("8e.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
+  test("8e.8", "a duplicate that is needed for the violation is kept", { rules: [27, 28] }, () => {
     const countsRequests = toyProtocol(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0) {
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
@@ -241,59 +250,85 @@ group("8e", "Shrinking", () => {
       [atMostTwo],
       "a message that arrives three times",
     )
-    same(small.actions.length, 4, "a message that arrives three times: the number of remaining actions")
+    assertEqual(small.actions.length, 4, "a message that arrives three times: the number of remaining actions")
   })
 
-  test("8e.12", [29], "a schedule that breaks no property is rejected", () => {
+  test("8e.12", "a schedule that breaks no property is rejected", { rules: [29] }, () => {
     const fine = scheduleOf(3, [heartbeat("n1"), timeout("n2")])
-    refuses(() => project.shrink(referenceRaft, fine), "Error", [], `a correct Raft\n${formatSchedule(fine)}\nshrink`)
-    refuses(() => project.shrink(referenceRaft, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
+    assertThrows(
+      () => project.shrink(referenceRaft, fine),
+      { name: "Error" },
+      `a correct Raft\n${formatSchedule(fine)}\nshrink`,
+    )
+    assertThrows(
+      () => project.shrink(referenceRaft, { servers: 3, actions: [] }),
+      { name: "Error" },
+      "an empty schedule: shrink",
+    )
     const two = scheduleOf(2, [heartbeat("n1"), heartbeat("n1")])
     const scenario = `servers that count heartbeats; two are allowed\n${formatSchedule(two)}\nshrink`
-    refuses(() => project.shrink(heartbeatCounters(9), two, [atMostTwo]), "Error", [], scenario)
+    assertThrows(() => project.shrink(heartbeatCounters(9), two, [atMostTwo]), { name: "Error" }, scenario)
   })
 
-  test("8e.9", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
+  test("8e.9", "long schedules are fully shrunk", { rules: [27, 28], expensive: true, timeFactor: 10 }, () => {
     for (const { id, raft } of planted) {
       expectShrinks(raft, findViolatingSchedule(raft), figure3, `planted bug: ${id}; a random schedule`)
     }
   })
 
-  test("8e.10", [27, 28], "a random schedule with the Figure 8 bug is shrunk", { timeFactor: 5, points: 2 }, () => {
-    const schedule = findViolatingSchedule(figure8)
-    const small = expectShrinks(
-      figure8,
-      schedule,
-      figure3,
-      "planted bug: commits an entry from an older term by counting replicas (Figure 8)",
-    )
+  test(
+    "8e.10",
+    "a random schedule with the Figure 8 bug is shrunk",
+    { rules: [27, 28], timeFactor: 5, points: 2 },
+    () => {
+      const schedule = findViolatingSchedule(figure8)
+      const small = expectShrinks(
+        figure8,
+        schedule,
+        figure3,
+        "planted bug: commits an entry from an older term by counting replicas (Figure 8)",
+      )
 
-    const read = JSON.parse(JSON.stringify(schedule)) as Schedule
-    expectShrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
+      const read = JSON.parse(JSON.stringify(schedule)) as Schedule
+      expectShrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
 
-    const again = expectShrinks(figure8, small, figure3, "Figure 8, shrunk again")
-    const most = small.actions.length
-    const got = again.actions.length
-    holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
-  })
+      const again = expectShrinks(figure8, small, figure3, "Figure 8, shrunk again")
+      const most = small.actions.length
+      const got = again.actions.length
+      assertTrue(got <= most, {
+        scenario: "Figure 8, shrunk twice",
+        expected: `at most ${most} actions`,
+        got: String(got),
+      })
+    },
+  )
 
-  test("8e.11", [27, 28], "`shrink` checks `properties` by default and leaves the given schedule unchanged", () => {
-    const [first] = planted
-    if (!first) return
+  test(
+    "8e.11",
+    "`shrink` checks `properties` by default and leaves the given schedule unchanged",
+    { rules: [27, 28] },
+    () => {
+      const [first] = planted
+      if (!first) return
 
-    const schedule = findViolatingSchedule(first.raft, 2)
-    const text = JSON.stringify(schedule)
-    const small = project.shrink(first.raft, schedule)
-    const label = `planted bug: ${first.id}\n${formatSchedule(schedule, 12)}\nshrunk to\n${formatSchedule(small)}`
-    same(
-      small,
-      project.shrink(first.raft, schedule, project.properties),
-      `${label}\nthe result when \`properties\` is passed explicitly`,
-    )
+      const schedule = findViolatingSchedule(first.raft, 2)
+      const text = JSON.stringify(schedule)
+      const small = project.shrink(first.raft, schedule)
+      const label = `planted bug: ${first.id}\n${formatSchedule(schedule, 12)}\nshrunk to\n${formatSchedule(small)}`
+      assertEqual(
+        small,
+        project.shrink(first.raft, schedule, project.properties),
+        `${label}\nthe result when \`properties\` is passed explicitly`,
+      )
 
-    const { violation } = replay(first.raft, small, project.properties)
-    holds(violation !== null, `${label}\nthe property that it breaks`, "one of `properties`", "none")
-    same(JSON.stringify(schedule), text, `${label}\nthe schedule passed to shrink`)
-    same(project.shrink(first.raft, schedule), small, `${label}\nthe same schedule, shrunk again`)
-  })
+      const { violation } = replay(first.raft, small, project.properties)
+      assertTrue(violation !== null, {
+        scenario: `${label}\nthe property that it breaks`,
+        expected: "one of `properties`",
+        got: "none",
+      })
+      assertEqual(JSON.stringify(schedule), text, `${label}\nthe schedule passed to shrink`)
+      assertEqual(project.shrink(first.raft, schedule), small, `${label}\nthe same schedule, shrunk again`)
+    },
+  )
 })

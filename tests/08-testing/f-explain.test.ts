@@ -2,7 +2,7 @@
  * Tests of `explain`, which describes a schedule as text: the violation, then one numbered line for each action, and
  * then a table of the servers. The spec leaves the wording open, so the tests look only for names and numbers.
  */
-import { test, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, assertTrue, assertEqual } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Schedule, Violation } from "../../projects/08-testing/contract.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./support/actions.ts"
@@ -41,7 +41,11 @@ function sectionsOf(text: string, count: number, scenario: string): Sections {
     const from = lineIndexes.at(-1) ?? -1
     const at = lines.findIndex((line, i) => i > from && isNumbered(line, number))
     const expected = `a line starting with "${number}."`
-    holds(at !== -1, `${scenario}\nexplain:\n${text}`, expected, "no such line in the right place")
+    assertTrue(at !== -1, {
+      scenario: `${scenario}\nexplain:\n${text}`,
+      expected,
+      got: "no such line in the right place",
+    })
     lineIndexes.push(at)
   }
 
@@ -74,23 +78,35 @@ function expectExplains(raft: Raft, schedule: Schedule, properties: readonly Pro
   requireActionLines(actions, taken, label)
 
   const extraLine = after.find((line) => isNumbered(line, taken.actions.length + 1))
-  same(extraLine ?? null, null, `${label}\nan extra numbered line after the last action`)
+  assertEqual(extraLine ?? null, null, `${label}\nan extra numbered line after the last action`)
   for (const node of world.nodes) requireRow(node, after, label)
   return head
 }
 
 /** The text before the actions must name the violation, or no property if there is none. */
 function requireHead(head: string, violation: Violation | null, properties: readonly Property[], label: string): void {
-  holds(head.trim() !== "", label, "lines before the first action that say what is broken, or that nothing is", "none")
+  assertTrue(head.trim() !== "", {
+    scenario: label,
+    expected: "lines before the first action that say what is broken, or that nothing is",
+    got: "none",
+  })
 
   if (violation) {
-    holds(head.includes(violation.property), label, `"${violation.property}" at the start`, head)
+    assertTrue(head.includes(violation.property), {
+      scenario: label,
+      expected: `"${violation.property}" at the start`,
+      got: head,
+    })
     if (violation.property !== "step throws") {
-      holds(head.includes(violation.what), label, `"${violation.what}" at the start`, head)
+      assertTrue(head.includes(violation.what), {
+        scenario: label,
+        expected: `"${violation.what}" at the start`,
+        got: head,
+      })
     }
   } else {
     const named = properties.filter(({ name }) => head.includes(name)).map(({ name }) => name)
-    same(named, [], `${label}\nnothing is broken; properties mentioned at the start`)
+    assertEqual(named, [], `${label}\nnothing is broken; properties mentioned at the start`)
   }
 }
 
@@ -98,18 +114,21 @@ function requireHead(head: string, violation: Violation | null, properties: read
 function requireActionLines(lines: readonly string[], taken: Schedule, label: string): void {
   for (const [i, action] of taken.actions.entries()) {
     const line = lines[i] ?? ""
-    holds(
-      occursAsWord(affectedServer(action), line),
-      label,
-      `${affectedServer(action)} on the line for action ${i + 1}`,
-      line,
-    )
+    assertTrue(occursAsWord(affectedServer(action), line), {
+      scenario: label,
+      expected: `${affectedServer(action)} on the line for action ${i + 1}`,
+      got: line,
+    })
   }
 
   const kinds = taken.actions.map(({ type }) => (type === "duplicate" ? "deliver" : type))
   const wordings = lines.map((line) => line.replace(serversAndNumbers, ""))
   const isUnambiguous = wordings.every((wording, i) => kinds[wordings.indexOf(wording)] === kinds[i])
-  holds(isUnambiguous, label, "each action's line to say what happens", "the same text for different kinds of actions")
+  assertTrue(isUnambiguous, {
+    scenario: label,
+    expected: "each action's line to say what happens",
+    got: "the same text for different kinds of actions",
+  })
 }
 
 const roles = ["follower", "candidate", "leader"] as const
@@ -127,7 +146,7 @@ function requireRow(node: RaftNode, lines: readonly string[], label: string): vo
   const terms = log.entries.map(({ term }) => term).join(" ") || "(none)"
   const expected = `a line after the last action that starts with ${id}, followed by the terms ${terms} and the role ${role}`
   const got = lines.filter((line) => line.includes(id)).join("\n") || "no line for this server"
-  holds(isRight, label, expected, got)
+  assertTrue(isRight, { scenario: label, expected, got })
 }
 
 /** Whether a row has the terms of a server's log in order, perhaps among other numbers, and then its role. */
@@ -158,12 +177,12 @@ const twoLeaders = scheduleOf(3, [
 ])
 
 group("8f", "Explaining", () => {
-  test("8f.4", [30, 31, 32], "`explain` also works for a schedule that breaks nothing", () => {
+  test("8f.4", "`explain` also works for a schedule that breaks nothing", { rules: [30, 31, 32] }, () => {
     const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
     expectExplains(referenceRaft, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
   })
 
-  test("8f.1", [30], "an explanation starts with the broken property's name and description", () => {
+  test("8f.1", "an explanation starts with the broken property's name and description", { rules: [30] }, () => {
     expectExplains(voteTwice, twoLeaders, figure3, "planted bug: vote-twice")
 
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
@@ -182,13 +201,13 @@ group("8f", "Explaining", () => {
     const thrown = scheduleOf(2, [...heartbeats, propose("n2", "x")])
     const head = expectExplains(failing, thrown, figure3, "a step that throws on a proposal")
     const scenario = `a step that throws "no proposals today"\n${formatSchedule(thrown)}\nexplain`
-    holds(head.includes("no proposals today"), scenario, "the error message at the start", head)
+    assertTrue(head.includes("no proposals today"), { scenario, expected: "the error message at the start", got: head })
   })
 
-  test("8f.2", [30, 31], "`explain` checks `properties` by default", () => {
+  test("8f.2", "`explain` checks `properties` by default", { rules: [30, 31] }, () => {
     const text = project.explain(voteTwice, twoLeaders)
     const scenario = `planted bug: vote-twice\n${formatSchedule(twoLeaders)}\nexplain`
-    same(
+    assertEqual(
       text,
       project.explain(voteTwice, twoLeaders, project.properties),
       `${scenario}, with and without \`properties\``,
@@ -196,7 +215,7 @@ group("8f", "Explaining", () => {
     expectExplains(voteTwice, twoLeaders, project.properties, "planted bug: vote-twice")
   })
 
-  test("8f.3", [31], "every kind of action gets a line that includes its number and its server", () => {
+  test("8f.3", "every kind of action gets a line that includes its number and its server", { rules: [31] }, () => {
     const first = [
       timeout("n1"),
       duplicate(requestVote("n1", "n2", 1)),
@@ -210,7 +229,7 @@ group("8f", "Explaining", () => {
     expectExplains(referenceRaft, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
   })
 
-  test("8f.5", [32], "the tables show the terms in the final logs", () => {
+  test("8f.5", "the tables show the terms in the final logs", { rules: [32] }, () => {
     const timeouts = (server: string, n: number) => [
       ...Array.from({ length: n }, () => timeout(server)),
       propose(server, "x"),
@@ -228,8 +247,8 @@ group("8f", "Explaining", () => {
     expectExplains(logging, schedule, [], "servers that log every command and count timeouts as terms")
   })
 
-  test("8f.6", [30, 31, 32], "`explain` works for random schedules", () => {
-    forSeeds(1, 1, (seed) => {
+  test("8f.6", "`explain` works for random schedules", { rules: [30, 31, 32] }, () => {
+    forSeeds({ first: 1, count: 1 }, (seed) => {
       for (const raft of [logGap, voteTwice]) {
         expectExplains(
           raft,

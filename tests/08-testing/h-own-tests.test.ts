@@ -1,7 +1,7 @@
 // In project 8, students write tests of their own. These tests run them on correct Rafts, and on Rafts with a planted
 // bug (mutation testing). The *catalogue*, `projects/08-testing/CATALOGUE.md`, lists the bugs that students are told
 // about. `perProject` computes a value once for each project.
-import { cpuTime, test, fail, group, holds, perProject } from "#suite"
+import { cpuTime, test, fail, group, assertTrue, perProject } from "#suite"
 import {
   runTestsOn,
   findFalsePositive,
@@ -17,7 +17,12 @@ import {
 /** Checks that none of the student's tests throws on a correct Raft. */
 function requireNoFailure(failure: FailedTest | null, description: string): void {
   if (failure?.hung) fail("cpu-timeout", `your test "${failure.test}" did not finish on ${description}`)
-  if (failure) holds(false, description, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
+  if (failure)
+    assertTrue(false, {
+      scenario: description,
+      expected: "all of your tests to pass",
+      got: `"${failure.test}" throws: ${failure.message}`,
+    })
 }
 
 /**
@@ -50,7 +55,7 @@ const budgetMs = 24_000
 const raftProjects = [4, 5, 6, 7] as const
 
 group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
-  test("8h.1", [41], "your tests pass on the reference Raft", async () => {
+  test("8h.1", "your tests pass on the reference Raft", { rules: [41] }, async () => {
     await requirePassOnReference()
     await firstFound().bug
   })
@@ -59,16 +64,15 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
     const variants = correctVariants.filter((variant) => variant.stage === stage)
     test(
       `8h.${2 + i}`,
-      [41],
       `your tests pass on ${variants.length} correct Rafts that differ from the reference in project ${stage}`,
-      { points: 2 },
+      { rules: [41], points: 2 },
       async () => {
         const end = cpuTime() + budgetMs
         for (const variant of variants) {
           const { what, why } = variant
           const scenario = `a correct Raft, which differs from the reference in project ${stage}: ${what}\n(this is allowed: ${why})`
           const expected = "your tests to take at most a second on each Raft"
-          holds(cpuTime() < end, scenario, expected, "time ran out before this Raft was tried")
+          assertTrue(cpuTime() < end, { scenario, expected, got: "time ran out before this Raft was tried" })
           requireNoFailure(await findFalsePositive(variant), scenario)
         }
         await firstFound().bug
@@ -80,9 +84,8 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
     const bugs = inCatalogue.filter((bug) => bug.stage === stage)
     test(
       `8h.${6 + i}`,
-      [42],
       `your tests find all ${bugs.length} bugs in the catalogue for project ${stage}`,
-      { points: 2 },
+      { rules: [42], points: 2 },
       async () => {
         const end = cpuTime() + budgetMs
         await requirePassOnReference()
@@ -95,12 +98,11 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
         }
 
         const descriptions = missed.map(({ id, what }) => `${id} (${what})`)
-        holds(
-          missed.length === 0,
-          `the reference Raft with each project ${stage} bug in the catalogue, one at a time`,
-          "for each bug, a test that throws",
-          `none for ${descriptions.join("; ")}`,
-        )
+        assertTrue(missed.length === 0, {
+          scenario: `the reference Raft with each project ${stage} bug in the catalogue, one at a time`,
+          expected: "for each bug, a test that throws",
+          got: `none for ${descriptions.join("; ")}`,
+        })
       },
     )
   }
@@ -108,9 +110,8 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
   for (const [i, enough] of [50, 70, 85].entries()) {
     test(
       `8h.${10 + i}`,
-      [43],
       `your tests find ${enough} of 100 bugs that are not in the catalogue`,
-      { points: 4, afterPrevious: i > 0 }, // each test reuses the previous test's results
+      { rules: [43], points: 4, afterPrevious: i > 0 }, // each test reuses the previous test's results
       async () => {
         await requirePassOnReference()
 
@@ -119,26 +120,24 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
           tried < all
             ? `${caught} of the ${tried} that could be tried in ${budgetMs / 1000} s (${projects}): your tests take too long`
             : `${caught} (${projects})`
-        holds(
-          caught >= enough,
-          `the reference Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
-          `at least ${enough} that make a test throw`,
+        assertTrue(caught >= enough, {
+          scenario: `the reference Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
+          expected: `at least ${enough} that make a test throw`,
           got,
-        )
+        })
       },
     )
   }
 
   for (const [i, { id, raft }] of instructorBugs.entries()) {
-    test(`8h.${13 + i}`, [43], `your tests find ${id}, a bug planted by your instructor`, async () => {
+    test(`8h.${13 + i}`, `your tests find ${id}, a bug planted by your instructor`, { rules: [43] }, async () => {
       await requirePassOnReference()
       const failure = await runTestsOn({ raft })
-      holds(
-        failure !== null,
-        "the reference Raft with a planted bug that is not in the catalogue",
-        "a test that throws",
-        "none",
-      )
+      assertTrue(failure !== null, {
+        scenario: "the reference Raft with a planted bug that is not in the catalogue",
+        expected: "a test that throws",
+        got: "none",
+      })
     })
   }
 })

@@ -1,7 +1,7 @@
 // Tests of the simulator's virtual clock.
 // The shorthand for callbacks and their times is explained in `recording-clock.ts`.
 import fc from "fast-check"
-import { test, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
+import { test, cpuTime, fail, forAll, group, assertTrue, assertEqual, settings, show } from "#suite"
 import { createClock } from "../support/reference.ts"
 import { project } from "./support/project.ts"
 import { RecordingClock } from "./support/recording-clock.ts"
@@ -54,13 +54,13 @@ function createPacer(total: number, scenario: string): () => void {
 }
 
 group("9a", "A clock that never waits", () => {
-  test("9a.1", [1, 2], "the clock starts at 0 and calls callbacks in time order", () => {
+  test("9a.1", "the clock starts at 0 and calls callbacks in time order", { rules: [1, 2] }, () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 5, b: 1, c: 3, d: 0, e: 4, f: 2 })
     clock.expectRun(10, { d: 0, b: 1, f: 2, c: 3, e: 4, a: 5 })
   })
 
-  test("9a.2", [1], "callbacks for the same time are called in the order they were scheduled", () => {
+  test("9a.2", "callbacks for the same time are called in the order they were scheduled", { rules: [1] }, () => {
     // These times defeat a clock that packs the time and a sequence number into one sort key: 0.3 and 0.1 + 0.2 differ
     // only in their last bit, and 1e15 leaves almost no bits to spare.
     const someTime = fc.constantFrom(0, 1, 2, 10, 0.3, 0.1 + 0.2, 2 ** 32, 1e15)
@@ -74,7 +74,7 @@ group("9a", "A clock that never waits", () => {
     })
   })
 
-  test("9a.3", [1], "a callback may schedule others, even for the current time", () => {
+  test("9a.3", "a callback may schedule others, even for the current time", { rules: [1] }, () => {
     const clock = new RecordingClock()
     clock.at(5, "a", () => {
       clock.at(5, "c", () => clock.at(5, "d"))
@@ -84,7 +84,7 @@ group("9a", "A clock that never waits", () => {
     clock.expectRun(10, { a: 5, b: 5, c: 5, d: 5, e: 6, g: 8, h: 8 })
   })
 
-  test("9a.11", [1, 4], "random callbacks that schedule and cancel others are called in order", () => {
+  test("9a.11", "random callbacks that schedule and cancel others are called in order", { rules: [1, 4] }, () => {
     const delays = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
     const callback = fc.record({ at: fc.nat({ max: 5 }), delays, cancels: fc.option(fc.nat({ max: 25 })) })
 
@@ -109,7 +109,7 @@ group("9a", "A clock that never waits", () => {
     })
   })
 
-  test("9a.4", [2], "within a callback, `now` is exactly the callback's scheduled time", () => {
+  test("9a.4", "within a callback, `now` is exactly the callback's scheduled time", { rules: [2] }, () => {
     const clock = new RecordingClock()
     const a = 0.1 + 0.2
     const b = 1 / 3
@@ -119,7 +119,7 @@ group("9a", "A clock that never waits", () => {
     clock.expectRun(2_000_000, { c, a, b, d })
   })
 
-  test("9a.5", [3], "`run` calls all callbacks up to and including `until`, and no others", () => {
+  test("9a.5", "`run` calls all callbacks up to and including `until`, and no others", { rules: [3] }, () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 1, b: 10, c: 10.5, d: 20 })
     clock.expectRun(10, { a: 1, b: 10 })
@@ -129,21 +129,26 @@ group("9a", "A clock that never waits", () => {
     clock.expectRun(30, { d: 20 })
   })
 
-  test("9a.6", [3, 4], "after `run`, `now` is `until`, even if nothing was due or a callback was cancelled", () => {
-    const idle = new RecordingClock()
-    idle.expectRun(0, {})
-    idle.expectRun(12.5, {})
-    idle.at(20, "a")
-    idle.cancel("a")
-    idle.expectRun(30, {})
+  test(
+    "9a.6",
+    "after `run`, `now` is `until`, even if nothing was due or a callback was cancelled",
+    { rules: [3, 4] },
+    () => {
+      const idle = new RecordingClock()
+      idle.expectRun(0, {})
+      idle.expectRun(12.5, {})
+      idle.at(20, "a")
+      idle.cancel("a")
+      idle.expectRun(30, {})
 
-    const busy = new RecordingClock()
-    busy.at(35, "a", () => busy.at(38, "b", () => busy.at(41, "c")))
-    busy.expectRun(40, { a: 35, b: 38 })
-    busy.expectRun(50, { c: 41 })
-  })
+      const busy = new RecordingClock()
+      busy.at(35, "a", () => busy.at(38, "b", () => busy.at(41, "c")))
+      busy.expectRun(40, { a: 35, b: 38 })
+      busy.expectRun(50, { c: 41 })
+    },
+  )
 
-  test("9a.7", [3], "`run` rethrows a callback's error, and the other callbacks stay scheduled", () => {
+  test("9a.7", "`run` rethrows a callback's error, and the other callbacks stay scheduled", { rules: [3] }, () => {
     const clock = project.createClock()
     const called: string[] = []
     const callbackNamed = (name: string) => () => called.push(`${name}@${clock.now}`)
@@ -165,16 +170,24 @@ group("9a", "A clock that never waits", () => {
     }
 
     const scenario = "callbacks a at 3, b at 5 (throws), c at 5 and d at 9, run(20)"
-    holds(thrown === error, `${scenario}: the error`, "the error that was thrown", show(thrown))
-    same([clock.now, ...called], [5, "a@3", "b@5"], `${scenario}: the time and the callbacks called`)
+    assertTrue(thrown === error, {
+      scenario: `${scenario}: the error`,
+      expected: "the error that was thrown",
+      got: show(thrown),
+    })
+    assertEqual([clock.now, ...called], [5, "a@3", "b@5"], `${scenario}: the time and the callbacks called`)
 
     clock.at(7, callbackNamed("e"))
     clock.run(20)
     const all = [20, "a@3", "b@5", "c@5", "e@7", "d@9"]
-    same([clock.now, ...called], all, `${scenario}, then e at 7 and run(20) again: the time and the callbacks called`)
+    assertEqual(
+      [clock.now, ...called],
+      all,
+      `${scenario}, then e at 7 and run(20) again: the time and the callbacks called`,
+    )
   })
 
-  test("9a.8", [1, 4], "a cancelled callback is not called", () => {
+  test("9a.8", "a cancelled callback is not called", { rules: [1, 4] }, () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 1, b: 2, c: 2, d: 3, e: 4 })
     clock.cancel("b")
@@ -195,11 +208,15 @@ group("9a", "A clock that never waits", () => {
 
       const left = calls.filter(({ isCancelled }) => !isCancelled).toSorted((a, b) => a.at - b.at)
       const expected = left.map(({ name, at }) => `${name} at ${at}`)
-      same(got, expected, "the same two functions are scheduled for these times, and then some calls are cancelled")
+      assertEqual(
+        got,
+        expected,
+        "the same two functions are scheduled for these times, and then some calls are cancelled",
+      )
     })
   })
 
-  test("9a.9", [4], "a callback may cancel others that are scheduled for the same time or later", () => {
+  test("9a.9", "a callback may cancel others that are scheduled for the same time or later", { rules: [4] }, () => {
     const clock = new RecordingClock()
     clock.at(5, "a", () => {
       clock.cancel("b")
@@ -209,7 +226,7 @@ group("9a", "A clock that never waits", () => {
     clock.expectRun(10, { a: 5, c: 5, e: 6 })
   })
 
-  test("9a.10", [4], "cancelling twice, or too late, does nothing", () => {
+  test("9a.10", "cancelling twice, or too late, does nothing", { rules: [4] }, () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 5, b: 5, c: 7 })
     clock.at(6, "d", () => {
@@ -231,7 +248,7 @@ group("9a", "A clock that never waits", () => {
     clock.expectRun(10, { c: 7, g: 8 })
   })
 
-  test("9a.12", [5], "past times and NaN are rejected, and nothing changes", () => {
+  test("9a.12", "past times and NaN are rejected, and nothing changes", { rules: [5] }, () => {
     const clock = new RecordingClock()
     clock.expectRefusal("at", -1)
     clock.schedule({ a: 15, b: 20 })
@@ -244,7 +261,7 @@ group("9a", "A clock that never waits", () => {
     clock.expectRun(30, { a: 15, c: 16, b: 20 })
   })
 
-  test("9a.13", [24], "100,000 callbacks run quickly", () => {
+  test("9a.13", "100,000 callbacks run quickly", { rules: [24] }, () => {
     const n = 100_000
     const orders = [
       { label: "in random order", order: shuffled(n) },
@@ -270,7 +287,7 @@ group("9a", "A clock that never waits", () => {
 
       keepPace = createPacer(n, `running 100,000 callbacks that were scheduled ${label}`)
       clock.run(n)
-      same(
+      assertEqual(
         { calls, wrong },
         { calls: n, wrong: 0 },
         `100,000 callbacks, scheduled ${label}: the number of calls, and how many were out of order`,
@@ -278,7 +295,7 @@ group("9a", "A clock that never waits", () => {
     }
   })
 
-  test("9a.14", [24], "the clock stays fast when 100,000 callbacks are cancelled or schedule others", () => {
+  test("9a.14", "the clock stays fast when 100,000 callbacks are cancelled or schedule others", { rules: [24] }, () => {
     const n = 100_000
     const clock = project.createClock()
     let calls = 0
@@ -302,7 +319,7 @@ group("9a", "A clock that never waits", () => {
 
     keepPace = createPacer(n / 2, "running 100,000 callbacks, every other one cancelled")
     clock.run(n)
-    same(
+    assertEqual(
       { calls, wrong },
       { calls: n / 2, wrong: 0 },
       "100,000 callbacks, every other one cancelled: the number of calls, and how many were at the wrong time",
@@ -315,6 +332,6 @@ group("9a", "A clock that never waits", () => {
     }
     clock.at(clock.now, next)
     clock.run(n)
-    same(left, 0, "a callback schedules the next one for the same time, 100,000 times: how many are left")
+    assertEqual(left, 0, "a callback schedules the next one for the same time, 100,000 times: how many are left")
   })
 })

@@ -1,6 +1,6 @@
 // Tests of how `simulate` runs servers: their timers and their messages.
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { test, group, holds, matches, same, show } from "#suite"
+import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../support/raft/build.ts"
@@ -22,7 +22,7 @@ import {
 const heartbeatEvent = "heartbeatTimeout"
 
 group("9b", "A server that runs", () => {
-  test("9b.1", [6], "the servers are n1, n2, …, and start with the state from `initialNode`", () => {
+  test("9b.1", "the servers are n1, n2, …, and start with the state from `initialNode`", { rules: [6] }, () => {
     const votersById = new Map<string, readonly string[]>()
     const seen: RecordedStep[] = []
     const first = { leader: "n3", nextIndex: { marker: 13 } }
@@ -35,14 +35,14 @@ group("9b", "A server that runs", () => {
     const all = ["n1", "n2", "n3", "n4"]
     const calls = [...votersById].toSorted(([a], [b]) => a.localeCompare(b))
     const expected = all.map((id) => [id, all])
-    same(calls, expected, "four servers: the calls to `initialNode`, each with all four names")
+    assertEqual(calls, expected, "four servers: the calls to `initialNode`, each with all four names")
 
     const given = seen.map(({ before }) => before).toSorted((a, b) => a.id.localeCompare(b.id))
     const begun = all.map((id) => server(id, { voters: all, ...first }))
-    matches(given, begun, "four servers: the state passed to each server's first `step`")
+    assertMatches(given, begun, "four servers: the state passed to each server's first `step`")
   })
 
-  test("9b.2", [6], "`node` may choose a different Raft for each server", () => {
+  test("9b.2", "`node` may choose a different Raft for each server", { rules: [6] }, () => {
     const seen: (readonly [chosenFor: string, id: string, leader: string | null])[] = []
     const node = (id: string): Raft => {
       const initialNode: Raft["initialNode"] = (self, voters) => server(self, { voters, leader: `L-${id}` })
@@ -53,10 +53,10 @@ group("9b", "A server that runs", () => {
     const expected = ["n1", "n2", "n3"].map((id) => [id, id, `L-${id}`])
     const scenario =
       "`node` is a function: the server each Raft was chosen for, the server that actually runs it, and its initial `leader`"
-    same(seen.toSorted(), expected, scenario)
+    assertEqual(seen.toSorted(), expected, scenario)
   })
 
-  test("9b.3", [7, 8], "an idle server handles an event immediately", () => {
+  test("9b.3", "an idle server handles an event immediately", { rules: [7, 8] }, () => {
     expectRun(
       protocols.sender,
       { heartbeat: 100, latency: 100, duration: 950 },
@@ -146,11 +146,15 @@ group("9b", "A server that runs", () => {
       for (const ofServer of gaps) {
         requireVaried(ofServer, 100, 200, `${scenario}: time between timeouts`)
         const mean = ofServer.reduce((sum, gap) => sum + gap, 0) / ofServer.length
-        holds(mean > 140 && mean < 160, scenario, "150 ms on average", String(mean))
+        assertTrue(mean > 140 && mean < 160, { scenario, expected: "150 ms on average", got: String(mean) })
       }
 
       const firsts = gaps.map(([gap]) => gap)
-      holds(new Set(firsts).size === 3, scenario, "different first timeouts on the three servers", show(firsts))
+      assertTrue(new Set(firsts).size === 3, {
+        scenario,
+        expected: "different first timeouts on the three servers",
+        got: show(firsts),
+      })
     },
   )
 
@@ -178,7 +182,7 @@ group("9b", "A server that runs", () => {
     },
   )
 
-  test("9b.9", [10], "each `send` effect sends one message to its receiver, over the network", () => {
+  test("9b.9", "each `send` effect sends one message to its receiver, over the network", { rules: [10] }, () => {
     const got: Readonly<Record<string, RaftEvent[]>> = { n1: [], n2: [], n3: [] }
     const messages = [numberedMessage("n1", "n2", 1), numberedMessage("n1", "n3", 2), numberedMessage("n1", "n2", 1)]
     const sending = toyProtocol(({ id }, { type }) =>
@@ -194,13 +198,13 @@ group("9b", "A server that runs", () => {
     const scenario =
       "n1 sends message 1 to n2, message 2 to n3 and message 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
     const [one, two] = messages
-    matches(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
+    assertMatches(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
 
     const arrived = ["n2", "n3"].map((id) => stepTimes(result, id, "RequestVoteResponse"))
-    same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
+    assertEqual(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
   })
 
-  test("9b.10", [11], "a step that throws, or whose effects make `serve` throw, ends the run", () => {
+  test("9b.10", "a step that throws, or whose effects make `serve` throw, ends the run", { rules: [11] }, () => {
     const throwing = toyProtocol((self, { type }) => {
       if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2) {
         throw new TypeError("unexpected heartbeat")
@@ -210,26 +214,29 @@ group("9b", "A server that runs", () => {
 
     const { violation, events } = run({ node: throwing, timers: { heartbeat: 100 } })
     const scenario = "n2's step throws a TypeError `unexpected heartbeat` at its third heartbeat (one every 100 ms)"
-    same([violation?.property, violation?.at], ["step throws", 300], `${scenario}: violation`)
+    assertEqual([violation?.property, violation?.at], ["step throws", 300], `${scenario}: violation`)
 
     const what = violation?.what ?? ""
-    holds(what.includes("unexpected heartbeat"), `${scenario}: what`, "the error's message", what)
-    same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
+    assertTrue(what.includes("unexpected heartbeat"), {
+      scenario: `${scenario}: what`,
+      expected: "the error's message",
+      got: what,
+    })
+    assertEqual(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
 
     const accepting = toyProtocol((_, { type }) =>
       type === "heartbeatTimeout" ? { effects: [{ type: "accepted", index: 1, term: 1 }] } : undefined,
     )
     const accepted = run({ node: accepting, timers: { heartbeat: 100 } })
     const label = "a heartbeat (at 100) produces `accepted` even though nothing was proposed: violation"
-    same([accepted.violation?.property, accepted.violation?.at], ["step throws", 100], label)
+    assertEqual([accepted.violation?.property, accepted.violation?.at], ["step throws", 100], label)
 
     const description = accepted.violation?.what ?? ""
-    holds(
-      description.includes("proposal"),
-      label,
-      "the error message from `serve`, which mentions a proposal",
-      description,
-    )
+    assertTrue(description.includes("proposal"), {
+      scenario: label,
+      expected: "the error message from `serve`, which mentions a proposal",
+      got: description,
+    })
   })
 })
 

@@ -1,6 +1,6 @@
 // Tests of how `simulate` crashes servers and partitions the network.
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { test, group, matches, same } from "#suite"
+import { test, group, assertMatches, assertEqual } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../support/raft/build.ts"
 import { expectRun, oneClient } from "./support/expect-run.ts"
@@ -28,7 +28,7 @@ group("9c", "Crash a server", () => {
     },
   )
 
-  test("9c.2", [12], "after a crash, a server has the state that `restart` returns", () => {
+  test("9c.2", "after a crash, a server has the state that `restart` returns", { rules: [12] }, () => {
     const seen: RecordedStep[] = []
     const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { marker: 13 } })
     const changing = toyProtocol(({ log, currentTerm }) => ({
@@ -53,15 +53,15 @@ group("9c", "Crash a server", () => {
     const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { marker: 13 } }
     const scenario = "n1 changes all of its state at 100 and 200, and crashes at 250: the state passed to its next step"
     const got = seen[2]?.before ?? server("n1")
-    matches(got, server("n1", persistent), scenario)
-    same(
+    assertMatches(got, server("n1", persistent), scenario)
+    assertEqual(
       [stepsOf(got), Object.keys(got.matchIndex).length],
       [0, 0],
       `${scenario}: its step count, and the number of servers in matchIndex`,
     )
   })
 
-  test("9c.3", [10, 12], "a server that is down misses messages; those it sent earlier still arrive", () => {
+  test("9c.3", "a server that is down misses messages; those it sent earlier still arrive", { rules: [10, 12] }, () => {
     expectRun(
       protocols.sender,
       { heartbeat: 100, latency: 30, duration: 580, faults: [crash("n2", { at: 220, for: 120 })] },
@@ -87,7 +87,7 @@ group("9c", "Crash a server", () => {
     )
   })
 
-  test("9c.4", [12], "a server that crashes loses its state machine and forgets its waiting clients", () => {
+  test("9c.4", "a server that crashes loses its state machine and forgets its waiting clients", { rules: [12] }, () => {
     // The proposal at 105 is in the log. After the crash, the server does not know that a client is waiting for it.
     expectRun(
       protocols.applyingAtHeartbeat,
@@ -119,19 +119,24 @@ group("9c", "Crash a server", () => {
       previousReturn = returned
 
       if (operation.type === "write") value = operation.value
-      if (operation.type === "read") same(operation.result, value, `${label}: a read at ${operation.invoked}`)
+      if (operation.type === "read") assertEqual(operation.result, value, `${label}: a read at ${operation.invoked}`)
     }
   })
 
-  test("9c.5", [7, 12], "a client that waits for its entry gets its reply, unless the server crashes", () => {
-    for (const to of [80, 120]) {
-      expectReply(kinds.slowDisk(70, to), 105)
-      expectReply(kinds.drift(70, to), 105)
-      expectReply(kinds.crash(70, to), null)
-    }
-  })
+  test(
+    "9c.5",
+    "a client that waits for its entry gets its reply, unless the server crashes",
+    { rules: [7, 12] },
+    () => {
+      for (const to of [80, 120]) {
+        expectReply(kinds.slowDisk(70, to), 105)
+        expectReply(kinds.drift(70, to), 105)
+        expectReply(kinds.crash(70, to), null)
+      }
+    },
+  )
 
-  test("9c.6", [13], "a partition blocks only the messages that cross it, in either direction", () => {
+  test("9c.6", "a partition blocks only the messages that cross it, in either direction", { rules: [13] }, () => {
     expectRun(
       protocols.gossip,
       {
@@ -151,7 +156,7 @@ group("9c", "Crash a server", () => {
     )
   })
 
-  test("9c.7", [13], "a one-way partition leaves the other direction open, and partitions stack", () => {
+  test("9c.7", "a one-way partition leaves the other direction open, and partitions stack", { rules: [13] }, () => {
     expectRun(
       protocols.gossip,
       {
@@ -176,8 +181,8 @@ group("9c", "Crash a server", () => {
 
   test(
     "9c.8",
-    [10, 13],
     "a partition stops a message only if it is active when the message is sent or would arrive",
+    { rules: [10, 13] },
     () => {
       expectRun(
         protocols.senderToSaver,
@@ -214,7 +219,7 @@ group("9c", "Crash a server", () => {
     },
   )
 
-  test("9c.9", [13], "a partition never delays clients", () => {
+  test("9c.9", "a partition never delays clients", { rules: [13] }, () => {
     expectRun(
       protocols.applyingAtOnce,
       {

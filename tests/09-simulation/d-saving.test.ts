@@ -1,7 +1,7 @@
 // Tests of how a server waits for its disk. To *save* is to write the term, the vote or the log to the simulated disk,
 // which delays the end of the step.
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { test, group, same } from "#suite"
+import { test, group, assertEqual } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { observer } from "../support/protocols/toy-properties.ts"
 import { logOf } from "../support/raft/build.ts"
@@ -60,8 +60,8 @@ group("9d", "Wait for the disk", () => {
       for (const [i, { what, saveMs }] of changes.entries()) {
         const begin = 100 * (i + 1)
         const scenario = `a disk that takes 40 ms; n1's step at ${begin} changes ${what}`
-        same(leave[i], begin + saveMs, `${scenario}: when it ends`)
-        same(arrive[i], begin + saveMs + 5, `${scenario}, and sends a message (5 ms): when it arrives`)
+        assertEqual(leave[i], begin + saveMs, `${scenario}: when it ends`)
+        assertEqual(arrive[i], begin + saveMs + 5, `${scenario}, and sends a message (5 ms): when it arrives`)
       }
     },
   )
@@ -83,7 +83,7 @@ group("9d", "Wait for the disk", () => {
 
       const scenario =
         "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
-      same(
+      assertEqual(
         terms,
         ["n2: 0 0", "n1: 1 0", "n2: 1 0"],
         `${scenario}: the steps that a property sees, each with its server and both servers' terms`,
@@ -107,7 +107,7 @@ group("9d", "Wait for the disk", () => {
     },
   )
 
-  test("9d.3", [7, 14], "`step` receives the previous step's state, and events in arrival order", () => {
+  test("9d.3", "`step` receives the previous step's state, and events in arrival order", { rules: [7, 14] }, () => {
     const seen: RecordedStep[] = []
     const node = toyProtocol((self, event) => {
       if (event.type === heartbeatEvent && self.id !== "n2") {
@@ -120,7 +120,7 @@ group("9d", "Wait for the disk", () => {
     const result = run({ node: withStepsRecorded(node, seen), duration: 195, timers, network, disk: constant(10) })
 
     const scenario = "three messages from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
-    same(
+    assertEqual(
       stepTimes(result, "n2", "RequestVoteResponse"),
       every(10, { from: 115, to: 165 }),
       `${scenario}: when each is saved`,
@@ -128,34 +128,39 @@ group("9d", "Wait for the disk", () => {
 
     const stepsOfN2 = seen.filter(({ before }) => before.id === "n2")
     const order = messagesIn(stepsOfN2).map(({ from, term }) => `${from} ${term}`)
-    same(order, ["n1 1", "n1 2", "n1 3", "n3 1", "n3 2", "n3 3"], `${scenario}: their order`)
+    assertEqual(order, ["n1 1", "n1 2", "n1 3", "n3 1", "n3 2", "n3 3"], `${scenario}: their order`)
 
     const [, ...given] = stepsOfN2.map(({ before }) => before)
     const left = stepsOfN2.slice(0, -1).map(({ after }) => after)
-    same(given, left, `${scenario}: \`step\` receives the previous step's state`)
+    assertEqual(given, left, `${scenario}: \`step\` receives the previous step's state`)
   })
 
-  test("9d.4", [14, 15], "a timer restarts when its event is handled, so at most one of its events is queued", () => {
-    expectRun(
-      protocols.saving,
-      { heartbeat: 100, disk: 30, duration: 950 },
-      { heartbeatTimeout: { n2: every(100, { from: 130, to: 930 }) } },
-    )
+  test(
+    "9d.4",
+    "a timer restarts when its event is handled, so at most one of its events is queued",
+    { rules: [14, 15] },
+    () => {
+      expectRun(
+        protocols.saving,
+        { heartbeat: 100, disk: 30, duration: 950 },
+        { heartbeatTimeout: { n2: every(100, { from: 130, to: 930 }) } },
+      )
 
-    expectRun(
-      protocols.saving,
-      { heartbeat: 500, election: 80, disk: 250, duration: 950 },
-      { electionTimeout: { n1: [...every(80, { from: 80, to: 480 }), 750, 830, 910] } },
-    )
+      expectRun(
+        protocols.saving,
+        { heartbeat: 500, election: 80, disk: 250, duration: 950 },
+        { electionTimeout: { n1: [...every(80, { from: 80, to: 480 }), 750, 830, 910] } },
+      )
 
-    expectRun(
-      protocols.saving,
-      { heartbeat: 100, disk: 250, duration: 1300 },
-      { heartbeatTimeout: { n1: [350, 600, 850, 1100] } },
-    )
-  })
+      expectRun(
+        protocols.saving,
+        { heartbeat: 100, disk: 250, duration: 1300 },
+        { heartbeatTimeout: { n1: [350, 600, 850, 1100] } },
+      )
+    },
+  )
 
-  test("9d.5", [14, 15], "a reset removes an `electionTimeout` that is waiting in the queue", () => {
+  test("9d.5", "a reset removes an `electionTimeout` that is waiting in the queue", { rules: [14, 15] }, () => {
     expectRun(
       protocols.savingAndResetting,
       { heartbeat: 1000, election: 1100, disk: 250, duration: 4000 },
@@ -169,7 +174,7 @@ group("9d", "Wait for the disk", () => {
     )
   })
 
-  test("9d.6", [14, 16], "a crash loses the step being saved, its messages, and the queue", () => {
+  test("9d.6", "a crash loses the step being saved, its messages, and the queue", { rules: [14, 16] }, () => {
     const seen: RecordedStep[] = []
     const node = toyProtocol((self, { type }) => {
       if (self.id === "n1") return { send: type === heartbeatEvent ? [numberedMessage("n1", "n2", stepsOf(self))] : [] }
@@ -184,19 +189,19 @@ group("9d", "Wait for the disk", () => {
     const result = run({ node: withStepsRecorded(node, seen), timers, disk: constant(250), faults, duration: 900 })
 
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
-    same(stepTimes(result, "n2", messageEvent), [655], `${scenario}: when n2 finishes saving a message`)
-    same(stepTimes(result, "n3", messageEvent), [660], `${scenario}: when n3 hears from n2`)
+    assertEqual(stepTimes(result, "n2", messageEvent), [655], `${scenario}: when n2 finishes saving a message`)
+    assertEqual(stepTimes(result, "n3", messageEvent), [660], `${scenario}: when n3 hears from n2`)
 
     const messageSteps = seen.filter(({ before, event }) => before.id === "n2" && event.type === messageEvent)
     const numbers = messagesIn(messageSteps).map(({ term }) => term)
-    same(numbers, [0, 3, 4], `${scenario}: which messages n2 handles, counting from 0`)
-    same(messageSteps[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
-    same(
+    assertEqual(numbers, [0, 3, 4], `${scenario}: which messages n2 handles, counting from 0`)
+    assertEqual(messageSteps[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
+    assertEqual(
       messageSteps[1]?.before.currentTerm,
       0,
       `${scenario}: n2's term after the crash, which interrupted the save of term 1`,
     )
-    same(
+    assertEqual(
       messageSteps.length,
       3,
       `${scenario}: n2's steps for messages (at 105, at 405, and at 655 for the message from 505)`,
@@ -205,7 +210,7 @@ group("9d", "Wait for the disk", () => {
 
   const rules = [7, 8, 9, 10, 12, 13, 14, 15, 16]
 
-  test("9d.7", rules, "a crash or a partition may begin and end before, during or after a save", () => {
+  test("9d.7", "a crash or a partition may begin and end before, during or after a save", { rules }, () => {
     compareWithModel([])
     compareAlone(kinds.crash)
     compareAlone(kinds.partition)

@@ -1,5 +1,5 @@
 /** Tests of `simulate` on real Rafts: runs are deterministic, correct Rafts pass, and planted bugs are found. */
-import { test, fail, forSeeds, group, holds, same, show } from "#suite"
+import { test, fail, forSeeds, group, assertTrue, assertEqual, show } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import type { FaultPlan, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"
 import { checkLinearizable } from "../../workshop/raft/linearizability/index.ts"
@@ -45,7 +45,7 @@ function describeOptions({ seed, servers }: SimulateOptions): string {
 
 function expectPasses(description: string, options: SimulateOptions): Simulated {
   const simulated = project.simulate(options)
-  same(simulated.violation, null, `${description}; ${describeOptions(options)}: violation`)
+  assertEqual(simulated.violation, null, `${description}; ${describeOptions(options)}: violation`)
 
   const verdict = checkLinearizable(simulated.history)
   if (!verdict.linearizable) {
@@ -60,26 +60,34 @@ function expectPasses(description: string, options: SimulateOptions): Simulated 
 }
 
 group("9e", "A whole simulation", () => {
-  test("9e.1", [17], "the same options give the same result and hash; a different seed gives a different run", () => {
-    const first = project.simulate(withFaults(1, raft, 4_000))
-    same(project.simulate(withFaults(1, raft, 4_000)), first, "the same simulation twice (seed 1)")
+  test(
+    "9e.1",
+    "the same options give the same result and hash; a different seed gives a different run",
+    { rules: [17] },
+    () => {
+      const first = project.simulate(withFaults(1, raft, 4_000))
+      assertEqual(project.simulate(withFaults(1, raft, 4_000)), first, "the same simulation twice (seed 1)")
 
-    const { hash } = project.simulate({ ...withFaults(1, raft, 4_000), seed: 3 })
-    holds(hash !== first.hash, "seeds 1 and 3: hash", "a different hash", "the same")
+      const { hash } = project.simulate({ ...withFaults(1, raft, 4_000), seed: 3 })
+      assertTrue(hash !== first.hash, {
+        scenario: "seeds 1 and 3: hash",
+        expected: "a different hash",
+        got: "the same",
+      })
 
-    const formatStepTimes = (seed: number): string => {
-      const { events } = run({ seed, node: raft, timers: { election: between(150, 300) } })
-      return show(linesOf(events, "step").map(({ at }) => at))
-    }
-    holds(
-      formatStepTimes(1) !== formatStepTimes(2),
-      "seeds 1 and 2, timers only: step times",
-      "different times",
-      "the same",
-    )
-  })
+      const formatStepTimes = (seed: number): string => {
+        const { events } = run({ seed, node: raft, timers: { election: between(150, 300) } })
+        return show(linesOf(events, "step").map(({ at }) => at))
+      }
+      assertTrue(formatStepTimes(1) !== formatStepTimes(2), {
+        scenario: "seeds 1 and 2, timers only: step times",
+        expected: "different times",
+        got: "the same",
+      })
+    },
+  )
 
-  test("9e.2", [17], "a simulation uses only its own clock and its seeded random numbers", ({ after }) => {
+  test("9e.2", "a simulation uses only its own clock and its seeded random numbers", { rules: [17] }, ({ after }) => {
     const options = withFaults(4, raft, 5_000)
     const { hash } = project.simulate(options)
 
@@ -102,11 +110,15 @@ group("9e", "A whole simulation", () => {
     performance.now = () => 42
 
     const spied = project.simulate(options).hash
-    same(forbiddenCall, null, "a call to Math.random during a simulation")
-    same(spied, hash, "a simulation while Date.now, performance.now and Math.random always return the same value: hash")
+    assertEqual(forbiddenCall, null, "a call to Math.random during a simulation")
+    assertEqual(
+      spied,
+      hash,
+      "a simulation while Date.now, performance.now and Math.random always return the same value: hash",
+    )
   })
 
-  test("9e.3", [17, 18], "a ten-minute run under light load has no violations", { timeFactor: 5 }, () => {
+  test("9e.3", "a ten-minute run under light load has no violations", { rules: [17, 18], timeFactor: 5 }, () => {
     const options = {
       seed: 1,
       servers: 3,
@@ -115,45 +127,61 @@ group("9e", "A whole simulation", () => {
       workload: { clients: 1, think: between(2_000, 4_000) },
     }
     const { violation, statistics } = project.simulate(options)
-    same(violation, null, "three servers for ten minutes, one client that thinks for 2 to 4 s (seed 1): violation")
-    holds(
-      statistics.operations.answered > 100,
-      "ten minutes, one client",
-      "about 200 replies",
-      String(statistics.operations.answered),
+    assertEqual(
+      violation,
+      null,
+      "three servers for ten minutes, one client that thinks for 2 to 4 s (seed 1): violation",
     )
+    assertTrue(statistics.operations.answered > 100, {
+      scenario: "ten minutes, one client",
+      expected: "about 200 replies",
+      got: String(statistics.operations.answered),
+    })
   })
 
   const correctRafts = [{ what: "the reference Raft", raft }, ...variants]
   for (const [i, { what, raft: right }] of correctRafts.entries()) {
     const name = i === 0 ? what : `variant ${i}`
-    test(`9e.${4 + i}`, [18], `a correct Raft passes despite all kinds of faults (${name})`, { timeFactor: 5 }, () => {
-      forSeeds(1, 3, (seed) => {
-        const { statistics } = expectPasses(what, withFaults(seed, right, 12_000))
-        holds(statistics.operations.answered > 10, `${what}, seed ${seed}`, "many replies", show(statistics.operations))
-      })
-    })
+    test(
+      `9e.${4 + i}`,
+      `a correct Raft passes despite all kinds of faults (${name})`,
+      { rules: [18], timeFactor: 5 },
+      () => {
+        forSeeds({ first: 1, count: 3 }, (seed) => {
+          const { statistics } = expectPasses(what, withFaults(seed, right, 12_000))
+          assertTrue(statistics.operations.answered > 10, {
+            scenario: `${what}, seed ${seed}`,
+            expected: "many replies",
+            got: show(statistics.operations),
+          })
+        })
+      },
+    )
   }
 
-  test("9e.7", [6, 18], "a cluster that mixes correct Raft implementations passes", { timeFactor: 5 }, () => {
+  test("9e.7", "a cluster that mixes correct Raft implementations passes", { rules: [6, 18], timeFactor: 5 }, () => {
     const mixed = (id: string): Raft => {
       if (id === "n1") return raft
       const variant = id === "n2" ? variants[0] : variants[1]
       return variant?.raft ?? raft
     }
 
-    forSeeds(1, 2, (seed) =>
+    forSeeds({ first: 1, count: 2 }, (seed) =>
       expectPasses("n1 runs the reference Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)),
     )
   })
 
   for (const [i, { id, what, raft: wrong }] of bugs.entries()) {
-    test(`9e.${8 + i}`, [19], `a planted bug is found: ${id}`, { timeFactor: 5 }, () => {
+    test(`9e.${8 + i}`, `a planted bug is found: ${id}`, { rules: [19], timeFactor: 5 }, () => {
       for (let seed = 1; seed <= 40; seed++) {
         const { violation, history } = project.simulate(withFaults(seed, wrong, 8_000))
         if (violation !== null || !checkLinearizable(history).linearizable) return
       }
-      holds(false, `the reference Raft with a bug: ${what}; 40 runs of 8 s, seeds 1 to 40`, "a violation", "none")
+      assertTrue(false, {
+        scenario: `the reference Raft with a bug: ${what}; 40 runs of 8 s, seeds 1 to 40`,
+        expected: "a violation",
+        got: "none",
+      })
     })
   }
 })

@@ -31,7 +31,7 @@ function judge(setup: HuntSetup): TicketResult {
 // These three tests are worth extra points, because the hunt is about a third of the work in this project.
 group("9f", "The hunt", { timeFactor: 5, points: 8 }, () => {
   for (const [i, { name, ...loaded }] of tickets.entries()) {
-    test(`9f.${i + 1}`, [20, 21 + i], `your nemesis reproduces ticket ${name}`, () => {
+    test(`9f.${i + 1}`, `your nemesis reproduces ticket ${name}`, { rules: [20, 21 + i] }, () => {
       const result = judge({ ...loaded, nemesis: project[`nemesis${name}`] })
       if (isWon(result)) return
       fail("wrong-result", `Raft ${name} broke in ${result.broken.length} of the first ${result.runs} runs`, {

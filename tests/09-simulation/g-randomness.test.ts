@@ -2,7 +2,7 @@
  * Tests of `createRandom`, which makes a seeded stream of random numbers, and of `sample`. A *fork* is an independent
  * stream that is derived from another stream's seed and a name.
  */
-import { test, group, holds, refuses, same, show } from "#suite"
+import { test, group, assertTrue, assertThrows, assertEqual, show } from "#suite"
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
 import {
   count,
@@ -36,7 +36,7 @@ function requireUnrelated(streams: Readonly<Record<string, Random>>, scenario: s
       const pair = `${numbers[i - 1]}, ${numbers[i]}`
       const other = seen.get(pair)
       const got = `${pair} in both ${other ?? ""} and ${name}`
-      holds(other === undefined, scenario, "unrelated streams", got)
+      assertTrue(other === undefined, { scenario, expected: "unrelated streams", got })
       seen.set(pair, name)
     }
   }
@@ -63,21 +63,25 @@ function expectSamples(
 }
 
 group("9g", "Randomness", () => {
-  test("9g.1", [25], "the same seed gives the same stream", () => {
+  test("9g.1", "the same seed gives the same stream", { rules: [25] }, () => {
     for (const seed of [0, 1, 42, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
       const one = project.createRandom(seed)
       const other = project.createRandom(seed)
-      same(drawFromEachMethod(one), drawFromEachMethod(other), `two streams with seed ${seed}, one after the other`)
+      assertEqual(
+        drawFromEachMethod(one),
+        drawFromEachMethod(other),
+        `two streams with seed ${seed}, one after the other`,
+      )
 
       const a = project.createRandom(seed)
       const b = project.createRandom(seed)
       for (let i = 0; i < 20; i++) {
-        same(a.next(), b.next(), `two streams with seed ${seed}, used alternately: number ${i + 1}`)
+        assertEqual(a.next(), b.next(), `two streams with seed ${seed}, used alternately: number ${i + 1}`)
       }
     }
   })
 
-  test("9g.2", [25], "different seeds, up to 2^53 - 1, give different streams", () => {
+  test("9g.2", "different seeds, up to 2^53 - 1, give different streams", { rules: [25] }, () => {
     const large = generate(53, (i) => 2 ** i).flatMap((power) => [2 ** 53 - power, power + 2, power + 3])
     const seeds = [...new Set([...generate(300, (i) => i), ...large, 2 ** 32 + 5, 2 ** 52 + 2 ** 32 + 5])]
 
@@ -86,22 +90,26 @@ group("9g", "Randomness", () => {
       const numbers = drawNumbers(project.createRandom(seed)).join(", ")
       const other = seen.get(numbers)
       const scenario = `the first four numbers of seeds ${other} and ${seed}`
-      holds(other === undefined, scenario, "different numbers", `the same: ${numbers}`)
+      assertTrue(other === undefined, { scenario, expected: "different numbers", got: `the same: ${numbers}` })
       seen.set(numbers, seed)
     }
   })
 
-  test("9g.3", [25], "a seed that is not a natural number is rejected", () => {
+  test("9g.3", "a seed that is not a natural number is rejected", { rules: [25] }, () => {
     for (const seed of [-1, 0.5, 1e-9, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
       refusesNaming(() => project.createRandom(seed), ["seed"], `createRandom(${seed})`)
     }
   })
 
-  test("9g.4", [26], "`next` returns uniformly distributed numbers that are at least 0 and below 1", () => {
+  test("9g.4", "`next` returns uniformly distributed numbers that are at least 0 and below 1", { rules: [26] }, () => {
     const random = project.createRandom(2026)
     const numbers = generate(20_000, () => random.next())
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
-    holds(outside === undefined, "20,000 numbers from seed 2026", "at least 0, below 1", String(outside))
+    assertTrue(outside === undefined, {
+      scenario: "20,000 numbers from seed 2026",
+      expected: "at least 0, below 1",
+      got: String(outside),
+    })
 
     const tenths = numbers.map((number) => Math.floor(number * 10))
     requireEvenCounts(tenths, 10, "`next`, 20,000 times", (i) => `numbers starting with 0.${i}`)
@@ -115,12 +123,12 @@ group("9g", "Randomness", () => {
     requireProportion(wanted, 10_000, 0.09, "`next` twice: both start with 0.0, 0.4 or 0.8")
   })
 
-  test("9g.5", [26], "the first numbers of many streams are evenly distributed", () => {
+  test("9g.5", "the first numbers of many streams are evenly distributed", { rules: [26] }, () => {
     const first = generate(2_000, (seed) => project.createRandom(seed).next())
     requireUniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
   })
 
-  test("9g.6", [26], "`below(n)` returns each natural number below n with equal probability", () => {
+  test("9g.6", "`below(n)` returns each natural number below n with equal probability", { rules: [26] }, () => {
     for (const n of [1, 2, 3, 6, 10]) {
       const random = project.createRandom(n)
       const drawn = generate(6_000, () => random.below(n))
@@ -130,20 +138,24 @@ group("9g", "Randomness", () => {
     const random = project.createRandom(77)
     const large = generate(3_000, () => random.below(2 ** 40))
     const wrong = large.find((number) => !Number.isInteger(number) || number === 2 ** 40)
-    holds(wrong === undefined, "below(2^40)", "natural numbers below 2^40", String(wrong))
+    assertTrue(wrong === undefined, {
+      scenario: "below(2^40)",
+      expected: "natural numbers below 2^40",
+      got: String(wrong),
+    })
     requireUniform(large, 0, 2 ** 40, "below(2^40), 3,000 times")
   })
 
-  test("9g.7", [26], "`pick` returns each item in the list with equal probability", () => {
+  test("9g.7", "`pick` returns each item in the list with equal probability", { rules: [26] }, () => {
     const random = project.createRandom(8)
     const list = ["a", "b", "c", "d", "e"]
     const picked = generate(5_000, () => list.indexOf(random.pick(list)))
     requireEvenCounts(picked, list.length, `pick(${show(list)}), 5,000 times`, (i) => list[i] ?? "")
-    same(random.pick(["only"]), "only", 'pick(["only"])')
-    same(random.pick([null]), null, "pick([null])")
+    assertEqual(random.pick(["only"]), "only", 'pick(["only"])')
+    assertEqual(random.pick([null]), null, "pick([null])")
   })
 
-  test("9g.8", [26], "`chance(p)` is true with probability p: never for 0, always for 1", () => {
+  test("9g.8", "`chance(p)` is true with probability p: never for 0, always for 1", { rules: [26] }, () => {
     const random = project.createRandom(9)
     for (const probability of [0, 1, 0.01, 0.3, 0.9]) {
       const drawn = generate(6_000, () => random.chance(probability))
@@ -151,36 +163,36 @@ group("9g", "Randomness", () => {
     }
   })
 
-  test("9g.9", [27], "`below` accepts only 1, 2, 3, …; `pick` rejects an empty list", () => {
+  test("9g.9", "`below` accepts only 1, 2, 3, …; `pick` rejects an empty list", { rules: [27] }, () => {
     const random = project.createRandom(1)
     for (const n of [0, -1, 1.5, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
       refusesNaming(() => random.below(n), ["n"], `below(${n})`)
     }
-    refuses(() => random.pick([]), "RangeError", [], "pick([])")
+    assertThrows(() => random.pick([]), { name: "RangeError" }, "pick([])")
   })
 
-  test("9g.10", [28], "a fork does not depend on earlier draws or on other forks", () => {
+  test("9g.10", "a fork does not depend on earlier draws or on other forks", { rules: [28] }, () => {
     const expected = drawNumbers(project.createRandom(3).fork("network"))
 
     const drawn = project.createRandom(3)
     drawFromEachMethod(drawn)
-    same(drawNumbers(drawn.fork("network")), expected, 'seed 3, fork("network") after 40 draws')
+    assertEqual(drawNumbers(drawn.fork("network")), expected, 'seed 3, fork("network") after 40 draws')
 
     const others = project.createRandom(3)
     drawNumbers(others.fork("disk"))
     others.fork("clients")
-    same(drawNumbers(others.fork("network")), expected, 'seed 3, fork("network") after two other forks')
-    same(drawNumbers(others.fork("network")), expected, 'seed 3, fork("network") for the second time')
+    assertEqual(drawNumbers(others.fork("network")), expected, 'seed 3, fork("network") after two other forks')
+    assertEqual(drawNumbers(others.fork("network")), expected, 'seed 3, fork("network") for the second time')
 
     const parent = project.createRandom(3).fork("network")
     const drawnFrom = project.createRandom(3).fork("network")
     drawFromEachMethod(drawnFrom)
     const nested = drawNumbers(parent.fork("n1>n2"))
     const later = drawNumbers(drawnFrom.fork("n1>n2"))
-    same(later, nested, 'seed 3, fork("network").fork("n1>n2"), after 40 draws from fork("network")')
+    assertEqual(later, nested, 'seed 3, fork("network").fork("n1>n2"), after 40 draws from fork("network")')
   })
 
-  test("9g.11", [28], "drawing from a fork does not affect other streams", () => {
+  test("9g.11", "drawing from a fork does not affect other streams", { rules: [28] }, () => {
     const root = project.createRandom(4)
     const before = drawNumbers(root)
     const a = root.fork("a")
@@ -191,16 +203,24 @@ group("9g", "Randomness", () => {
       a.next()
       return b.next()
     })
-    same(ofB, drawNumbers(project.createRandom(4).fork("b"), 20), 'seed 4: fork("b"), while drawing from fork("a")')
+    assertEqual(
+      ofB,
+      drawNumbers(project.createRandom(4).fork("b"), 20),
+      'seed 4: fork("b"), while drawing from fork("a")',
+    )
 
     const unused = drawNumbers(project.createRandom(4).fork("a"))
-    same(drawNumbers(twin), unused, 'seed 4: a second fork("a"), created before drawing from the first')
+    assertEqual(drawNumbers(twin), unused, 'seed 4: a second fork("a"), created before drawing from the first')
 
     const alone = drawNumbers(project.createRandom(4), 8)
-    same([...before, ...drawNumbers(root)], alone, "seed 4: its own numbers, with forks created and used in between")
+    assertEqual(
+      [...before, ...drawNumbers(root)],
+      alone,
+      "seed 4: its own numbers, with forks created and used in between",
+    )
   })
 
-  test("9g.12", [28], "a fork depends on its parent's seed and name, and on its own name", () => {
+  test("9g.12", "a fork depends on its parent's seed and name, and on its own name", { rules: [28] }, () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { "seed 5": project.createRandom(5), "seed 6": project.createRandom(6) }
 
@@ -219,7 +239,7 @@ group("9g", "Randomness", () => {
     requireUnrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
-  test("9g.14", [28], "a fork of a fork differs from a single fork with the two names joined", () => {
+  test("9g.14", "a fork of a fork differs from a single fork with the two names joined", { rules: [28] }, () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { 'fork "a", fork "b"': root.fork("a").fork("b") }
     for (const separator of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"]) {
@@ -230,7 +250,7 @@ group("9g", "Randomness", () => {
     requireUnrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
   })
 
-  test("9g.13", [28], "different streams are independent", () => {
+  test("9g.13", "different streams are independent", { rules: [28] }, () => {
     const root = project.createRandom(6)
     requireIndependent(root, root.fork("a"), 'seed 6, and its fork("a")')
     requireIndependent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
@@ -239,14 +259,14 @@ group("9g", "Randomness", () => {
     requireUniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
 
-  test("9g.15", [29], "`constant` always gives the same time", () => {
+  test("9g.15", "`constant` always gives the same time", { rules: [29] }, () => {
     expectSamples(constant(0), [{ from: 0, to: 0, fraction: 1 }])
     expectSamples(constant(5), [{ from: 5, to: 5, fraction: 1 }])
     expectSamples(constant(0.25), [{ from: 0.25, to: 0.25, fraction: 1 }])
     expectSamples(constant(1e9), [{ from: 1e9, to: 1e9, fraction: 1 }])
   })
 
-  test("9g.16", [29], "`uniform` gives times that are evenly distributed between `from` and `to`", () => {
+  test("9g.16", "`uniform` gives times that are evenly distributed between `from` and `to`", { rules: [29] }, () => {
     const ranges = [
       { from: 0, to: 1 },
       { from: 150, to: 300 },
@@ -258,26 +278,30 @@ group("9g", "Randomness", () => {
       const samples = samplesOf({ kind: "uniform", from, to }, 5_000)
       requireUniform(samples, from, to, scenario)
       const hasFractions = samples.some((ms) => !Number.isInteger(ms))
-      holds(hasFractions, scenario, "some fractional values", "whole numbers only")
+      assertTrue(hasFractions, { scenario, expected: "some fractional values", got: "whole numbers only" })
     }
-    same(samplesOf({ kind: "uniform", from: 7, to: 7 }, 3), [7, 7, 7], "uniform, 7 to 7 ms, three samples")
+    assertEqual(samplesOf({ kind: "uniform", from: 7, to: 7 }, 3), [7, 7, 7], "uniform, 7 to 7 ms, three samples")
   })
 
-  test("9g.17", [29], "samples depend only on the given stream", () => {
+  test("9g.17", "samples depend only on the given stream", { rules: [29] }, () => {
     for (const distribution of [between(0, 9), quantiles([0, 0], [0.5, 10], [1, 100])]) {
       const scenario = `${distribution.kind}, 20 samples`
       const expected = samplesOf(distribution, 20)
-      same(samplesOf(distribution, 20), expected, `${scenario} from the same stream, again`)
+      assertEqual(samplesOf(distribution, 20), expected, `${scenario} from the same stream, again`)
       const other = samplesOf(distribution, 20, 6)
-      holds(show(other) !== show(expected), `${scenario} from another stream`, "different samples", "the same")
-      holds(new Set(expected).size > 10, scenario, "different samples", show(expected))
+      assertTrue(show(other) !== show(expected), {
+        scenario: `${scenario} from another stream`,
+        expected: "different samples",
+        got: "the same",
+      })
+      assertTrue(new Set(expected).size > 10, { scenario, expected: "different samples", got: show(expected) })
     }
   })
 
   test(
     "9g.18",
-    [30],
     "quantiles: each point gives the fraction of samples at or below its time, with linear interpolation",
+    { rules: [30] },
     () => {
       expectSamples(quantiles([0, 1], [0.5, 3], [0.9, 10], [1, 110]), [
         { from: 1, to: 110, fraction: 1 },
@@ -303,8 +327,8 @@ group("9g", "Randomness", () => {
 
   test(
     "9g.19",
-    [30],
     "two points with the same fraction leave a gap; two with the same time make that exact time occur often",
+    { rules: [30] },
     () => {
       expectSamples(quantiles([0, 0], [0.5, 10], [0.5, 20], [1, 30]), [
         { from: 0, to: 30, fraction: 1 },
@@ -322,7 +346,7 @@ group("9g", "Randomness", () => {
     },
   )
 
-  test("9g.20", [31], "an invalid distribution is rejected", () => {
+  test("9g.20", "an invalid distribution is rejected", { rules: [31] }, () => {
     const random = project.createRandom(1)
     const nan = Number.NaN
     const infinite = Number.POSITIVE_INFINITY

@@ -1,5 +1,5 @@
 /** Tests of `scheduleFaults`, which turns a plan (how many faults of each kind per minute) into a list of faults. */
-import { test, group, holds, same, show } from "#suite"
+import { test, group, assertTrue, assertEqual, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./support/statistical-assertions.ts"
 import { project } from "./support/project.ts"
@@ -39,55 +39,77 @@ function requireServerLists(
   const isValid = (list: readonly string[]) =>
     list.length > 0 && list.every((server) => servers.includes(server)) && new Set(list).size <= max
   const invalid = lists.find((list) => !isValid(list))
-  holds(invalid === undefined, scenario, `1 to ${max} of them`, show(invalid))
+  assertTrue(invalid === undefined, { scenario, expected: `1 to ${max} of them`, got: show(invalid) })
 
   const unused = servers.filter((server) => !lists.flat().includes(server))
-  holds(unused.length === 0, scenario, "each of them at least once", `never ${unused.join(", ")}`)
+  assertTrue(unused.length === 0, {
+    scenario,
+    expected: "each of them at least once",
+    got: `never ${unused.join(", ")}`,
+  })
 }
 
 group("9i", "Random faults", () => {
-  test("9i.1", [39], "every fault falls within the plan's time span, and faults are sorted by start time", () => {
-    for (const lasting of [constant(3_000), between(0, 20_000), constant(1e6)]) {
-      for (let seed = 0; seed < 8; seed++) {
-        const faults = project.scheduleFaults({ ...busy, lasting }, five, project.createRandom(seed))
-        const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${seed}`
-        const isWithinPlan = (fault: Fault) =>
-          fault.at >= 10_000 && fault.for >= 0 && fault.at + fault.for <= 70_000 + 1e-6
-        const wrong = faults.find((fault) => !isWithinPlan(fault))
-        holds(wrong === undefined, scenario, "every fault entirely between `from` and `until`", show(wrong))
+  test(
+    "9i.1",
+    "every fault falls within the plan's time span, and faults are sorted by start time",
+    { rules: [39] },
+    () => {
+      for (const lasting of [constant(3_000), between(0, 20_000), constant(1e6)]) {
+        for (let seed = 0; seed < 8; seed++) {
+          const faults = project.scheduleFaults({ ...busy, lasting }, five, project.createRandom(seed))
+          const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${seed}`
+          const isWithinPlan = (fault: Fault) =>
+            fault.at >= 10_000 && fault.for >= 0 && fault.at + fault.for <= 70_000 + 1e-6
+          const wrong = faults.find((fault) => !isWithinPlan(fault))
+          assertTrue(wrong === undefined, {
+            scenario,
+            expected: "every fault entirely between `from` and `until`",
+            got: show(wrong),
+          })
 
-        const times = faults.map(({ at }) => at)
-        const inOrder = times.toSorted((a, b) => a - b)
-        same(times, inOrder, `${scenario}: their start times, in order`)
-        holds(faults.length > 10, scenario, "about 60 faults", String(faults.length))
+          const times = faults.map(({ at }) => at)
+          const inOrder = times.toSorted((a, b) => a - b)
+          assertEqual(times, inOrder, `${scenario}: their start times, in order`)
+          assertTrue(faults.length > 10, { scenario, expected: "about 60 faults", got: String(faults.length) })
+        }
       }
-    }
-  })
+    },
+  )
 
-  test("9i.2", [39], "each fault lasts for a time drawn from `lasting`, or until the end of the plan", () => {
-    const until = 70_000
-    const fixedLengthFaults = faultsOf(busy, 10)
-    for (const fault of fixedLengthFaults) {
-      const expected = Math.min(3_000, until - fault.at)
-      const isRight = Math.abs(fault.for - expected) < 1e-6
-      const scenario = `lasting 3000 ms, until 70000: ${show(fault)}`
-      holds(isRight, scenario, `to last for ${expected} ms`, `${fault.for} ms`)
-    }
+  test(
+    "9i.2",
+    "each fault lasts for a time drawn from `lasting`, or until the end of the plan",
+    { rules: [39] },
+    () => {
+      const until = 70_000
+      const fixedLengthFaults = faultsOf(busy, 10)
+      for (const fault of fixedLengthFaults) {
+        const expected = Math.min(3_000, until - fault.at)
+        const isRight = Math.abs(fault.for - expected) < 1e-6
+        const scenario = `lasting 3000 ms, until 70000: ${show(fault)}`
+        assertTrue(isRight, { scenario, expected: `to last for ${expected} ms`, got: `${fault.for} ms` })
+      }
 
-    const fullLengthFaults = fixedLengthFaults.filter((fault) => fault.for === 3_000)
-    const fullLengthKinds = new Set(fullLengthFaults.map(({ kind }) => kind))
-    same(fullLengthKinds.size, kinds.length, "lasting 3000 ms: how many fault kinds last that long")
+      const fullLengthFaults = fixedLengthFaults.filter((fault) => fault.for === 3_000)
+      const fullLengthKinds = new Set(fullLengthFaults.map(({ kind }) => kind))
+      assertEqual(fullLengthKinds.size, kinds.length, "lasting 3000 ms: how many fault kinds last that long")
 
-    const variedFaults = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40)
-    const lengths = variedFaults.filter(({ at }) => at < until - 4_000).map(({ for: time }) => time)
-    requireUniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
+      const variedFaults = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40)
+      const lengths = variedFaults.filter(({ at }) => at < until - 4_000).map(({ for: time }) => time)
+      requireUniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
 
-    const long = faultsOf({ ...busy, lasting: constant(1e6) }, 3)
-    const early = long.find(({ at, for: time }) => Math.abs(at + time - until) > 1e-6)
-    holds(early === undefined, "faults that outlast `until` (70000)", "all to end at 70000", show(early))
-  })
+      const long = faultsOf({ ...busy, lasting: constant(1e6) }, 3)
+      const early = long.find(({ at, for: time }) => Math.abs(at + time - until) > 1e-6)
+      assertTrue(early === undefined, {
+        scenario: "faults that outlast `until` (70000)",
+        expected: "all to end at 70000",
+        got: show(early),
+      })
+    },
+  )
 
-  test("9i.3", [40], "on average, there are as many faults of each kind as planned", () => {
+  test("9i.3", "on average, there are as many faults of each kind as planned", { rules: [40] }, () => {
     const perMinute: Readonly<Record<Kind, number>> = {
       partition: 3,
       oneWay: 1.5,
@@ -107,7 +129,7 @@ group("9i", "Random faults", () => {
     }
   })
 
-  test("9i.4", [40], "faults can start at any time within the plan's time span", () => {
+  test("9i.4", "faults can start at any time within the plan's time span", { rules: [40] }, () => {
     const faults = faultsOf({ ...busy, lasting: constant(30_000) }, 60) // even faults that last 30 s
     for (const kind of kinds) {
       const begins = ofKind(faults, kind).map(({ at }) => at)
@@ -115,17 +137,17 @@ group("9i", "Random faults", () => {
     }
   })
 
-  test("9i.5", [40], "a kind of fault that is not in the plan does not occur", () => {
+  test("9i.5", "a kind of fault that is not in the plan does not occur", { rules: [40] }, () => {
     for (const kind of kinds) {
       const faults = faultsOf({ ...busy, perMinute: { [kind]: 20 } }, 3)
-      same([...new Set(faults.map((fault) => fault.kind))], [kind], `perMinute { ${kind}: 20 }: fault kinds`)
+      assertEqual([...new Set(faults.map((fault) => fault.kind))], [kind], `perMinute { ${kind}: 20 }: fault kinds`)
     }
-    same(faultsOf({ ...busy, perMinute: {} }, 5), [], "perMinute {}: faults")
-    same(faultsOf({ ...busy, perMinute: allKindsAt(0) }, 5), [], "perMinute 0 for every kind: faults")
-    same(faultsOf({ ...busy, until: 10_000 }, 5), [], "from 10000 until 10000: faults")
+    assertEqual(faultsOf({ ...busy, perMinute: {} }, 5), [], "perMinute {}: faults")
+    assertEqual(faultsOf({ ...busy, perMinute: allKindsAt(0) }, 5), [], "perMinute 0 for every kind: faults")
+    assertEqual(faultsOf({ ...busy, until: 10_000 }, 5), [], "from 10000 until 10000: faults")
   })
 
-  test("9i.6", [41], "faults affect only the given servers, and can affect any of them", () => {
+  test("9i.6", "faults affect only the given servers, and can affect any of them", { rules: [41] }, () => {
     const servers = ["alpha", "beta", "gamma"]
     const faults = faultsOf(busy, 20, servers)
     for (const kind of ["pause", "crash", "slowDisk", "drift"] as const) {
@@ -134,59 +156,93 @@ group("9i", "Random faults", () => {
     }
   })
 
-  test("9i.7", [41], "a partition has servers on both sides, and the groups vary in membership and size", () => {
-    for (const servers of [["n1", "n2"], five]) {
-      const insides = ofKind(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
-      const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))
-      requireServerLists(insides, servers, servers.length - 1, "servers inside a partition")
-      requireServerLists(outsides, servers, servers.length - 1, "servers outside a partition")
-      if (servers.length === 2) continue
+  test(
+    "9i.7",
+    "a partition has servers on both sides, and the groups vary in membership and size",
+    { rules: [41] },
+    () => {
+      for (const servers of [["n1", "n2"], five]) {
+        const insides = ofKind(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
+        const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))
+        requireServerLists(insides, servers, servers.length - 1, "servers inside a partition")
+        requireServerLists(outsides, servers, servers.length - 1, "servers outside a partition")
+        if (servers.length === 2) continue
 
-      const sizes = new Set(insides.map((inside) => new Set(inside).size))
-      const scenario = "many partitions of five servers"
-      holds(sizes.size > 1, `${scenario}: the number inside`, "more than one size", show([...sizes]))
+        const sizes = new Set(insides.map((inside) => new Set(inside).size))
+        const scenario = "many partitions of five servers"
+        assertTrue(sizes.size > 1, {
+          scenario: `${scenario}: the number inside`,
+          expected: "more than one size",
+          got: show([...sizes]),
+        })
 
-      const groups = new Set(insides.map((inside) => inside.toSorted().join(" ")))
-      holds(groups.size > servers.length, scenario, "many different groups", show([...groups]))
-    }
-  })
-
-  test("9i.8", [41], "a one-way partition's `from` and `to` are non-empty and have no servers in common", () => {
-    for (const servers of [["n1", "n2"], five]) {
-      const partitions = ofKind(faultsOf(busy, 20, servers), "oneWay")
-      for (const side of ["from", "to"] as const) {
-        const lists = partitions.map((fault) => fault[side])
-        requireServerLists(lists, servers, servers.length - 1, `\`${side}\` of a one-way partition`)
+        const groups = new Set(insides.map((inside) => inside.toSorted().join(" ")))
+        assertTrue(groups.size > servers.length, {
+          scenario,
+          expected: "many different groups",
+          got: show([...groups]),
+        })
       }
+    },
+  )
 
-      const both = partitions.find(({ from, to }) => from.some((server) => to.includes(server)))
-      holds(both === undefined, "`from` and `to` of a one-way partition", "no server in common", show(both))
-    }
-  })
+  test(
+    "9i.8",
+    "a one-way partition's `from` and `to` are non-empty and have no servers in common",
+    { rules: [41] },
+    () => {
+      for (const servers of [["n1", "n2"], five]) {
+        const partitions = ofKind(faultsOf(busy, 20, servers), "oneWay")
+        for (const side of ["from", "to"] as const) {
+          const lists = partitions.map((fault) => fault[side])
+          requireServerLists(lists, servers, servers.length - 1, `\`${side}\` of a one-way partition`)
+        }
 
-  test("9i.9", [41], "`extra` is a distribution; `rate` is above 0 and not 1", () => {
+        const both = partitions.find(({ from, to }) => from.some((server) => to.includes(server)))
+        assertTrue(both === undefined, {
+          scenario: "`from` and `to` of a one-way partition",
+          expected: "no server in common",
+          got: show(both),
+        })
+      }
+    },
+  )
+
+  test("9i.9", "`extra` is a distribution; `rate` is above 0 and not 1", { rules: [41] }, () => {
     const faults = faultsOf(busy, 20)
     const random = project.createRandom(1)
     for (const { extra } of ofKind(faults, "slowDisk")) {
       const ms = project.sample(extra, random)
-      holds(Number.isFinite(ms) && ms >= 0, `a sample of extra, ${show(extra)}`, "a time", String(ms))
+      assertTrue(Number.isFinite(ms) && ms >= 0, {
+        scenario: `a sample of extra, ${show(extra)}`,
+        expected: "a time",
+        got: String(ms),
+      })
     }
 
     const wrong = ofKind(faults, "drift").find(({ rate }) => !(Number.isFinite(rate) && rate > 0 && rate !== 1))
-    holds(wrong === undefined, "`rate` of a drift fault", "above 0 and not 1", show(wrong))
+    assertTrue(wrong === undefined, {
+      scenario: "`rate` of a drift fault",
+      expected: "above 0 and not 1",
+      got: show(wrong),
+    })
   })
 
   test(
     "9i.10",
-    [42],
     "a single server has no partitions, not even one-way ones, but has all other kinds of faults",
+    { rules: [42] },
     () => {
       const faults = faultsOf(busy, 6, ["n1"])
       const found = [...new Set(faults.map(({ kind }) => kind))].sort()
-      same(found, ["crash", "drift", "pause", "slowDisk"], "faults on a single server, 10 a minute of each kind: kinds")
+      assertEqual(
+        found,
+        ["crash", "drift", "pause", "slowDisk"],
+        "faults on a single server, 10 a minute of each kind: kinds",
+      )
 
       const two = faultsOf(busy, 6, ["n1", "n2"])
-      same(
+      assertEqual(
         new Set(two.map(({ kind }) => kind)).size,
         kinds.length,
         "faults on two servers, 10 a minute of each kind: number of kinds",
@@ -194,28 +250,28 @@ group("9i", "Random faults", () => {
     },
   )
 
-  test("9i.11", [43], "the same stream gives the same faults", () => {
+  test("9i.11", "the same stream gives the same faults", { rules: [43] }, () => {
     const plan = { ...busy, lasting: between(100, 5_000) }
     const faultsForSeed = (seed: number) => project.scheduleFaults(plan, five, project.createRandom(seed))
     for (const seed of [1, 2, 3]) {
-      same(faultsForSeed(seed), faultsForSeed(seed), `faults from a stream with seed ${seed}, twice`)
+      assertEqual(faultsForSeed(seed), faultsForSeed(seed), `faults from a stream with seed ${seed}, twice`)
     }
 
     const all = new Set(generate(10, (seed) => show(faultsForSeed(seed))))
-    same(all.size, 10, "faults from ten different seeds: the number of distinct lists")
+    assertEqual(all.size, 10, "faults from ten different seeds: the number of distinct lists")
 
     const fork = () => project.createRandom(1).fork("faults")
-    same(
+    assertEqual(
       project.scheduleFaults(plan, five, fork()),
       project.scheduleFaults(plan, five, fork()),
       'faults from a stream with seed 1, fork("faults"), twice',
     )
 
     const crashes = count(faultsForSeed(1), ({ kind }) => kind === "crash")
-    holds(crashes > 0, "10 crashes a minute, for a minute", "crashes", "none")
+    assertTrue(crashes > 0, { scenario: "10 crashes a minute, for a minute", expected: "crashes", got: "none" })
   })
 
-  test("9i.12", [43], "an invalid plan is rejected", () => {
+  test("9i.12", "an invalid plan is rejected", { rules: [43] }, () => {
     const random = project.createRandom(1)
     const expectRefused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
       refusesNaming(

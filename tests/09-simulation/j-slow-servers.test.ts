@@ -1,6 +1,6 @@
 // Tests of how `simulate` injects clock drift, slow disks and pauses, and faults that overlap.
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { test, group, same } from "#suite"
+import { test, group, assertEqual } from "#suite"
 import { expectRun } from "./support/expect-run.ts"
 import { compareAlone, compareOverlapping, expectReply, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
@@ -17,7 +17,7 @@ const heartbeatEvent = "heartbeatTimeout"
 const messageEvent = "RequestVoteResponse"
 
 group("9j", "Slow servers", () => {
-  test("9j.7", [45], "timers that start while the clock is drifting take 1 / rate times as long", () => {
+  test("9j.7", "timers that start while the clock is drifting take 1 / rate times as long", { rules: [45] }, () => {
     expectRun(
       protocols.counter,
       {
@@ -68,7 +68,7 @@ group("9j", "Slow servers", () => {
     )
   })
 
-  test("9j.11", [47], "each save that starts while the disk is slow takes `extra` longer", () => {
+  test("9j.11", "each save that starts while the disk is slow takes `extra` longer", { rules: [47] }, () => {
     expectRun(
       protocols.saving,
       {
@@ -124,15 +124,20 @@ group("9j", "Slow servers", () => {
   ]
 
   for (const { id, rule, description, kind } of timingFaults) {
-    test(id, [rule], `${description} may begin and end during a save, a crash or another of its kind`, () => {
-      compareAlone(kind)
-      compareOverlapping(kind, kind)
-      compareOverlapping(kind, kinds.crash)
-      compareOverlapping(kinds.crash, kind)
-    })
+    test(
+      id,
+      `${description} may begin and end during a save, a crash or another of its kind`,
+      { rules: [rule] },
+      () => {
+        compareAlone(kind)
+        compareOverlapping(kind, kind)
+        compareOverlapping(kind, kinds.crash)
+        compareOverlapping(kinds.crash, kind)
+      },
+    )
   }
 
-  test("9j.13", [48], "events that arrive during a pause are queued and handled in order afterwards", () => {
+  test("9j.13", "events that arrive during a pause are queued and handled in order afterwards", { rules: [48] }, () => {
     const seen: RecordedStep[] = []
     const node = toyProtocol(({ id }, { type }) =>
       id === "n2" || type !== heartbeatEvent ? undefined : { send: [1, 2].map((n) => numberedMessage(id, "n2", n)) },
@@ -144,7 +149,7 @@ group("9j", "Slow servers", () => {
 
     const scenario =
       "messages reach n2 from n1 at 105, 205 and 305, from n3 at 112, 212 and 312; n2 pauses from 102 to 402"
-    same(
+    assertEqual(
       stepTimes(result, "n2", messageEvent).slice(0, 12),
       Array.from({ length: 12 }, () => 402),
       `${scenario}: when they are handled`,
@@ -153,12 +158,12 @@ group("9j", "Slow servers", () => {
     const stepsOfN2 = seen.filter(({ before }) => before.id === "n2")
     const order = messagesIn(stepsOfN2).map(({ from, term }) => `${from}: ${term}`)
     const round = ["n1: 1", "n1: 2", "n3: 1", "n3: 2"]
-    same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: their order`)
-    same(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
-    same(stepTimes(result, "n1", heartbeatEvent), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
+    assertEqual(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: their order`)
+    assertEqual(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
+    assertEqual(stepTimes(result, "n1", heartbeatEvent), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
   })
 
-  test("9j.16", [15, 48], "a pause leaves at most one event from each timer in the queue", () => {
+  test("9j.16", "a pause leaves at most one event from each timer in the queue", { rules: [15, 48] }, () => {
     expectRun(
       protocols.counter,
       { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", { at: 150, for: 500 })] },
@@ -166,7 +171,7 @@ group("9j", "Slow servers", () => {
     )
   })
 
-  test("9j.14", [48], "a save that would finish during a pause finishes when the pause ends", () => {
+  test("9j.14", "a save that would finish during a pause finishes when the pause ends", { rules: [48] }, () => {
     expectRun(
       protocols.savingSender,
       { servers: 2, heartbeat: 100, disk: 50, duration: 310, faults: [pause("n1", { at: 120, for: 180 })] },
@@ -180,7 +185,7 @@ group("9j", "Slow servers", () => {
     )
   })
 
-  test("9j.15", [48], "after a pause, each queued event is handled once the previous one is saved", () => {
+  test("9j.15", "after a pause, each queued event is handled once the previous one is saved", { rules: [48] }, () => {
     expectRun(
       protocols.senderToSaver,
       { heartbeat: 50, disk: 30, duration: 460, faults: [pause("n2", { at: 150, for: 200 })] },
@@ -188,13 +193,13 @@ group("9j", "Slow servers", () => {
     )
   })
 
-  test("9j.17", [48], "a pause may begin and end before, during or after a save or a request", () => {
+  test("9j.17", "a pause may begin and end before, during or after a save or a request", { rules: [48] }, () => {
     compareAlone(kinds.pause)
     expectReply(kinds.pause(70, 80), 105)
     expectReply(kinds.pause(70, 120), 125)
   })
 
-  test("9j.18", [48], "a pause delays clients", () => {
+  test("9j.18", "a pause delays clients", { rules: [48] }, () => {
     expectRun(
       protocols.applyingAtOnce,
       { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", { at: 100, for: 200 })] },
@@ -202,59 +207,64 @@ group("9j", "Slow servers", () => {
     )
   })
 
-  test("9j.19", [49], "a server is down or paused until the last of its overlapping faults has ended", () => {
-    expectRun(
-      protocols.counter,
-      {
-        heartbeat: 100,
-        duration: 990,
-        faults: [crash("n1", { at: 250, for: 300 }), crash("n1", { at: 400, for: 350 })],
-      },
-      { steps: { n1: [100, 200, 850, 950] } },
-    )
+  test(
+    "9j.19",
+    "a server is down or paused until the last of its overlapping faults has ended",
+    { rules: [49] },
+    () => {
+      expectRun(
+        protocols.counter,
+        {
+          heartbeat: 100,
+          duration: 990,
+          faults: [crash("n1", { at: 250, for: 300 }), crash("n1", { at: 400, for: 350 })],
+        },
+        { steps: { n1: [100, 200, 850, 950] } },
+      )
 
-    expectRun(
-      protocols.counter,
-      {
-        heartbeat: 100,
-        duration: 990,
-        faults: [crash("n1", { at: 250, for: 500 }), crash("n1", { at: 400, for: 50 })],
-      },
-      { steps: { n1: [100, 200, 850, 950] } },
-    )
+      expectRun(
+        protocols.counter,
+        {
+          heartbeat: 100,
+          duration: 990,
+          faults: [crash("n1", { at: 250, for: 500 }), crash("n1", { at: 400, for: 50 })],
+        },
+        { steps: { n1: [100, 200, 850, 950] } },
+      )
 
-    expectRun(
-      protocols.counter,
-      {
-        heartbeat: 100,
-        duration: 990,
-        faults: [pause("n1", { at: 250, for: 300 }), pause("n1", { at: 400, for: 350 })],
-      },
-      { steps: { n1: [100, 200, 750, 850, 950] } },
-    )
+      expectRun(
+        protocols.counter,
+        {
+          heartbeat: 100,
+          duration: 990,
+          faults: [pause("n1", { at: 250, for: 300 }), pause("n1", { at: 400, for: 350 })],
+        },
+        { steps: { n1: [100, 200, 750, 850, 950] } },
+      )
 
-    expectRun(
-      protocols.counter,
-      {
-        heartbeat: 100,
-        duration: 990,
-        faults: [crash("n1", { at: 250, for: 100 }), pause("n1", { at: 220, for: 400 })],
-      },
-      { steps: { n1: [100, 200, 620, 720, 820, 920] } },
-    )
+      expectRun(
+        protocols.counter,
+        {
+          heartbeat: 100,
+          duration: 990,
+          faults: [crash("n1", { at: 250, for: 100 }), pause("n1", { at: 220, for: 400 })],
+        },
+        { steps: { n1: [100, 200, 620, 720, 820, 920] } },
+      )
 
-    expectRun(
-      protocols.counter,
-      {
-        heartbeat: 100,
-        duration: 990,
-        faults: [crash("n1", { at: 250, for: 400 }), pause("n1", { at: 220, for: 100 })],
-      },
-      { steps: { n1: [100, 200, 750, 850, 950] } },
-    )
-  })
+      expectRun(
+        protocols.counter,
+        {
+          heartbeat: 100,
+          duration: 990,
+          faults: [crash("n1", { at: 250, for: 400 }), pause("n1", { at: 220, for: 100 })],
+        },
+        { steps: { n1: [100, 200, 750, 850, 950] } },
+      )
+    },
+  )
 
-  test("9j.20", [48, 49], "a save waits until the last of several pauses has ended", () => {
+  test("9j.20", "a save waits until the last of several pauses has ended", { rules: [48, 49] }, () => {
     expectRun(
       protocols.savingSender,
       {
@@ -282,8 +292,8 @@ group("9j", "Slow servers", () => {
 
   test(
     "9j.21",
-    [48, 49],
     "a save that was due during a pause is lost if the server crashes before the pause ends",
+    { rules: [48, 49] },
     () => {
       expectRun(
         protocols.savingSender,
@@ -299,7 +309,7 @@ group("9j", "Slow servers", () => {
     },
   )
 
-  test("9j.22", [48, 49], "each fault may begin or end during any other", () => {
+  test("9j.22", "each fault may begin or end during any other", { rules: [48, 49] }, () => {
     for (const first of Object.values(kinds)) {
       for (const second of Object.values(kinds)) compareOverlapping(first, second)
     }

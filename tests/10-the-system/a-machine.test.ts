@@ -14,7 +14,7 @@ group("10a", "The machine", () => {
       SET k v = OK | GET k = "v" | get k = "v" | INCR n = 1 | INCR n = 2 | DEL k n = 2 | NOPE = ERR
   `)
 
-  test("10a.2", [2], "`applied` counts every entry", () => {
+  test("10a.2", "`applied` counts every entry", { rules: [2] }, () => {
     requireEachCounted([plain("SET k v"), plain("GET k"), plain("GET k"), plain("NOPE")])
   })
 })

@@ -1,5 +1,5 @@
 /** Runs the student's servers as three processes, and kills, pauses and partitions them while clients send commands. */
-import { test, group, holds, same, show, type After } from "#suite"
+import { test, group, assertTrue, assertEqual, show, type After } from "#suite"
 import type { LocalCluster } from "../../workshop/raft/cluster/local-cluster.ts"
 import { pollFor } from "../support/real-cluster/cluster.ts"
 import { TestLoad } from "../support/real-cluster/load.ts"
@@ -14,54 +14,73 @@ import {
 import { request, Wire } from "./support/client/resp.ts"
 
 group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
-  test("10g.1", [26, 31, 32], "three processes start, respond, exit on `quit`, and restart", async ({ after }) => {
-    const cluster = await startProcesses(after)
-    const write = await askLeader(after, cluster, ["SET", "k", "v"])
-    same(write.reply, "+OK\r\n", "three processes; SET k v at the leader")
+  test(
+    "10g.1",
+    "three processes start, respond, exit on `quit`, and restart",
+    { rules: [26, 31, 32] },
+    async ({ after }) => {
+      const cluster = await startProcesses(after)
+      const write = await askLeader(after, cluster, ["SET", "k", "v"])
+      assertEqual(write.reply, "+OK\r\n", "three processes; SET k v at the leader")
 
-    for (const id of cluster.ids) cluster.stop(id)
-    const codes = await awaitOrFail("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
-    same(codes, [0, 0, 0], "the exit codes after `quit` is typed into all three servers")
+      for (const id of cluster.ids) cluster.stop(id)
+      const codes = await awaitOrFail("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
+      assertEqual(codes, [0, 0, 0], "the exit codes after `quit` is typed into all three servers")
 
-    await start(cluster, cluster.ids)
-    const read = await askLeader(after, cluster, ["GET", "k"])
-    same(read.reply, "$1\r\nv\r\n", "all three restart; GET k")
-  })
+      await start(cluster, cluster.ids)
+      const read = await askLeader(after, cluster, ["GET", "k"])
+      assertEqual(read.reply, "$1\r\nv\r\n", "all three restart; GET k")
+    },
+  )
 
-  test("10g.6", [49], "a server that is not in the cluster exits with code 2 and says why", async ({ after }) => {
-    const cluster = await prepare(after)
-    await start(cluster, ["n2"], "--new") // a program that never starts must not pass
+  test(
+    "10g.6",
+    "a server that is not in the cluster exits with code 2 and says why",
+    { rules: [49] },
+    async ({ after }) => {
+      const cluster = await prepare(after)
+      await start(cluster, ["n2"], "--new") // a program that never starts must not pass
 
-    cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
-    const code = await awaitOrFail("the server to exit", cluster.exited("n1"))
-    requireWritten(cluster.linesOf("n1"))
+      cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
+      const code = await awaitOrFail("the server to exit", cluster.exited("n1"))
+      requireWritten(cluster.linesOf("n1"))
 
-    const output = cluster.linesOf("n1").join("\n")
-    same(code, 2, "--id n9, which is not in the cluster: the exit code")
-    holds(output.includes("n9"), "the output for --id n9, which is not in the cluster", "a mention of n9", show(output))
-  })
+      const output = cluster.linesOf("n1").join("\n")
+      assertEqual(code, 2, "--id n9, which is not in the cluster: the exit code")
+      assertTrue(output.includes("n9"), {
+        scenario: "the output for --id n9, which is not in the cluster",
+        expected: "a mention of n9",
+        got: show(output),
+      })
+    },
+  )
 
-  test("10g.2", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
-    const cluster = await startProcesses(after)
-    const load = new TestLoad(after, cluster.addresses)
-    await load.waitForReplies(50)
+  test(
+    "10g.2",
+    "nothing is lost or run twice after kill -9 on a leader and a follower",
+    { rules: [40] },
+    async ({ after }) => {
+      const cluster = await startProcesses(after)
+      const load = new TestLoad(after, cluster.addresses)
+      await load.waitForReplies(50)
 
-    const first = await leaderOf(cluster)
-    cluster.kill(first)
-    await load.waitForReplies(50)
-    await start(cluster, [first])
+      const first = await leaderOf(cluster)
+      cluster.kill(first)
+      await load.waitForReplies(50)
+      await start(cluster, [first])
 
-    const second = await leaderOf(cluster)
-    const follower = cluster.ids.find((id) => id !== first && id !== second) ?? first
-    cluster.kill(follower)
-    await load.waitForReplies(50)
-    await start(cluster, [follower])
+      const second = await leaderOf(cluster)
+      const follower = cluster.ids.find((id) => id !== first && id !== second) ?? first
+      cluster.kill(follower)
+      await load.waitForReplies(50)
+      await start(cluster, [follower])
 
-    await load.waitForReplies(20)
-    await load.stopAndCheck(`the leader and then a follower are killed under load and restarted`)
-  })
+      await load.waitForReplies(20)
+      await load.stopAndCheck(`the leader and then a follower are killed under load and restarted`)
+    },
+  )
 
-  test("10g.3", [32, 40], "all servers are killed at once, under load, and recover", async ({ after }) => {
+  test("10g.3", "all servers are killed at once, under load, and recover", { rules: [32, 40] }, async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new TestLoad(after, cluster.addresses)
     await load.waitForReplies(60)
@@ -72,7 +91,7 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
     await load.stopAndCheck("all three servers are killed at once under load and then restarted")
   })
 
-  test("10g.4", [40], "the leader is paused for a while and then resumed", async ({ after }) => {
+  test("10g.4", "the leader is paused for a while and then resumed", { rules: [40] }, async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new TestLoad(after, cluster.addresses)
     await load.waitForReplies(30)
@@ -86,28 +105,32 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
     await load.stopAndCheck("the leader is paused until another is elected, then resumed")
   })
 
-  test("10g.5", [5, 40], "a leader that is cut off by a network partition serves no stale reads", async ({ after }) => {
-    const cluster = await startProcesses(after, { canBePartitioned: true })
-    const load = new TestLoad(after, cluster.addresses)
-    await load.waitForReplies(30)
+  test(
+    "10g.5",
+    "a leader that is cut off by a network partition serves no stale reads",
+    { rules: [5, 40] },
+    async ({ after }) => {
+      const cluster = await startProcesses(after, { canBePartitioned: true })
+      const load = new TestLoad(after, cluster.addresses)
+      await load.waitForReplies(30)
 
-    const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])
-    cluster.isolate([first])
-    await askLeader(after, cluster, ["SET", "own", "new"], serversExcept(cluster, first))
+      const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])
+      cluster.isolate([first])
+      await askLeader(after, cluster, ["SET", "own", "new"], serversExcept(cluster, first))
 
-    wire.send(request("GET", "own"))
-    cluster.isolate([])
-    const late = await wire.reply()
-    holds(
-      late.startsWith("-") || late === "$3\r\nnew\r\n",
-      "GET own, sent to the leader that was cut off",
-      "an error, or the new value",
-      show(late),
-    )
+      wire.send(request("GET", "own"))
+      cluster.isolate([])
+      const late = await wire.reply()
+      assertTrue(late.startsWith("-") || late === "$3\r\nnew\r\n", {
+        scenario: "GET own, sent to the leader that was cut off",
+        expected: "an error, or the new value",
+        got: show(late),
+      })
 
-    await load.waitForReplies(30)
-    await load.stopAndCheck("the leader is cut off from the others for a while")
-  })
+      await load.waitForReplies(30)
+      await load.stopAndCheck("the leader is cut off from the others for a while")
+    },
+  )
 })
 
 const serversExcept = (cluster: LocalCluster, id: string): readonly string[] =>

@@ -1,7 +1,7 @@
 /** More tests of the key-value server: half-closed connections, QUIT, protocol versions, and the listening address. */
 import { once } from "node:events"
 import { createConnection } from "node:net"
-import { awaiting, test, group, same } from "#suite"
+import { awaiting, test, group, assertEqual } from "#suite"
 import { project } from "../support/project.ts"
 import { waitForEnd, openHalfClosable, secondHost } from "../../support/sockets/sockets.ts"
 import { request, startServer, Wire } from "../support/wire.ts"
@@ -9,8 +9,8 @@ import { request, startServer, Wire } from "../support/wire.ts"
 group("1b", "The server", () => {
   test(
     "1b.24",
-    [6, 34],
     "a client that stops sending receives all replies, even if it reads late",
+    { rules: [6, 34] },
     async ({ after }) => {
       const { port } = await startServer(after)
       const other = await Wire.open(port, after)
@@ -27,14 +27,14 @@ group("1b", "The server", () => {
       const scenario =
         "a client requests a 32 KiB value 200 times, closes its half of the connection, and only then reads"
       const replyBytes = `$32768\r\n${value}\r\n`.length
-      same(received / replyBytes, 200, `${scenario}: the number of replies`)
+      assertEqual(received / replyBytes, 200, `${scenario}: the number of replies`)
     },
   )
 
   test(
     "1b.18",
-    [39, 41],
     "after QUIT, POST or garbage, nothing is executed, even if it arrives later",
+    { rules: [39, 41] },
     async ({ after }) => {
       const { port } = await startServer(after)
       const other = await Wire.open(port, after)
@@ -46,7 +46,7 @@ group("1b", "The server", () => {
 
         socket.write("INCR n\r\n")
         await other.roundTrips(3)
-        same(
+        assertEqual(
           await other.command("GET", "n"),
           "$-1\r\n",
           `one client sends ${last}, INCR n, and later INCR n again; another sends GET n`,
@@ -54,11 +54,11 @@ group("1b", "The server", () => {
       }
 
       other.send("INCR n\r\nQUIT\r\n")
-      same(await other.untilEnd(), ":1\r\n+OK\r\n", "INCR n and QUIT, sent at once: the replies")
+      assertEqual(await other.untilEnd(), ":1\r\n+OK\r\n", "INCR n and QUIT, sent at once: the replies")
     },
   )
 
-  test("1b.19", [7, 40], "each connection has its own protocol version", async ({ after }) => {
+  test("1b.19", "each connection has its own protocol version", { rules: [7, 40] }, async ({ after }) => {
     const { port } = await startServer(after)
     const newer = openHalfClosable(after, port)
     let received = ""
@@ -66,36 +66,45 @@ group("1b", "The server", () => {
 
     newer.write("HELLO 3\r\nGET none\r\nPING\r\n")
     while (!received.endsWith("+PONG\r\n")) await awaiting("the replies to HELLO 3, GET and PING", once(newer, "data"))
-    same(received.slice(-10), "_\r\n+PONG\r\n", "HELLO 3, GET none, PING: the last two replies")
+    assertEqual(received.slice(-10), "_\r\n+PONG\r\n", "HELLO 3, GET none, PING: the last two replies")
 
     const older = await Wire.open(port, after)
-    same(await older.command("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
+    assertEqual(await older.command("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
   })
 
-  test("1b.16", [9], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {
-    const { port } = await startServer(after)
+  test(
+    "1b.16",
+    "the server listens only on 127.0.0.1, so other machines cannot connect",
+    { rules: [9] },
+    async ({ after }) => {
+      const { port } = await startServer(after)
 
-    // The test does not wait for these connections to be refused: macOS has no 127.0.0.2, and lets a connection to it
-    // hang. Instead, 20 round trips on another connection give them time to be accepted.
-    const accepted: string[] = []
-    for (const host of ["127.0.0.2", "::1"]) {
-      const socket = createConnection({ port, host }, () => accepted.push(host)).on("error", () => undefined)
-      after(() => socket.destroy())
-    }
+      // The test does not wait for these connections to be refused: macOS has no 127.0.0.2, and lets a connection to it
+      // hang. Instead, 20 round trips on another connection give them time to be accepted.
+      const accepted: string[] = []
+      for (const host of ["127.0.0.2", "::1"]) {
+        const socket = createConnection({ port, host }, () => accepted.push(host)).on("error", () => undefined)
+        after(() => socket.destroy())
+      }
 
-    const wire = await Wire.open(port, after)
-    await wire.roundTrips(20)
-    same(accepted.toSorted(), [], "which of this machine's other addresses, 127.0.0.2 and ::1, accept a connection")
-  })
+      const wire = await Wire.open(port, after)
+      await wire.roundTrips(20)
+      assertEqual(
+        accepted.toSorted(),
+        [],
+        "which of this machine's other addresses, 127.0.0.2 and ::1, accept a connection",
+      )
+    },
+  )
 
-  test("1b.20", [9], "the server listens on the given host", async ({ after }) => {
+  test("1b.20", "the server listens on the given host", { rules: [9] }, async ({ after }) => {
     const host = await secondHost()
     const server = await project.startServer({ port: 0, host })
     after(() => server.close())
 
     const socket = openHalfClosable(after, server.port, host)
     const connected = once(socket, "connect").then(() => "connected", String)
-    same(
+    assertEqual(
       await awaiting("a connection", connected),
       "connected",
       `the server is started with the host ${host}; a client connects there`,

@@ -1,7 +1,17 @@
 /** Tests of the grace period, about one second, between the server's last reply and the end of the connection. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel"
 import { Socket } from "node:net"
-import { awaiting, test, group, holds, speedUpTimers, isNothingPending, same, show, type After } from "#suite"
+import {
+  awaiting,
+  test,
+  group,
+  assertTrue,
+  speedUpTimers,
+  isNothingPending,
+  assertEqual,
+  show,
+  type After,
+} from "#suite"
 import { waitForEnd, openHalfClosable } from "../../support/sockets/sockets.ts"
 import { startServer, Wire } from "../support/wire.ts"
 
@@ -59,57 +69,71 @@ function holdWrites(after: After): () => void {
 }
 
 group("1b", "The server", () => {
-  test("1b.23", [35], "after its last reply, the server keeps reading for a short time", async ({ after }) => {
-    const { port } = await startServer(after)
-    const other = await Wire.open(port, after)
-    // From now on, every timer shorter than 250 ms fires after 1 ms. `wait` still waits in real time.
-    const wait = speedUpTimers(after, 250)
+  test(
+    "1b.23",
+    "after its last reply, the server keeps reading for a short time",
+    { rules: [35] },
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const other = await Wire.open(port, after)
+      // From now on, every timer shorter than 250 ms fires after 1 ms. `wait` still waits in real time.
+      const wait = speedUpTimers(after, 250)
 
-    const requireStillReading = async (last: string): Promise<void> => {
-      // On a busy machine, the grace period may end before the suite has sent everything, so it tries three times.
-      for (let attempt = 1; ; attempt++) {
-        const socket = await provokeHangUp(after, port, last)
-        await wait(2)
-        const wasReset = await isReset(socket, other)
-        if (!wasReset) return
+      const requireStillReading = async (last: string): Promise<void> => {
+        // On a busy machine, the grace period may end before the suite has sent everything, so it tries three times.
+        for (let attempt = 1; ; attempt++) {
+          const socket = await provokeHangUp(after, port, last)
+          await wait(2)
+          const wasReset = await isReset(socket, other)
+          if (!wasReset) return
 
-        const scenario = `a client sends ${last}, and more bytes a quarter of a second after the reply (the test speeds up your timers)`
-        holds(attempt < 3, scenario, "the server to discard them", "a connection reset")
+          const scenario = `a client sends ${last}, and more bytes a quarter of a second after the reply (the test speeds up your timers)`
+          assertTrue(attempt < 3, { scenario, expected: "the server to discard them", got: "a connection reset" })
+        }
       }
-    }
 
-    for (const last of lastLines) await requireStillReading(last)
-  })
+      for (const last of lastLines) await requireStillReading(last)
+    },
+  )
 
-  test("1b.25", [35], "about a second after its last reply, the server destroys the socket", async ({ after }) => {
-    const { port } = await startServer(after)
-    const other = await Wire.open(port, after)
-    const wait = speedUpTimers(after, 3_000)
-    const open = new Map<string, Socket>()
-    for (const last of lastLines) open.set(last, await provokeHangUp(after, port, last))
+  test(
+    "1b.25",
+    "about a second after its last reply, the server destroys the socket",
+    { rules: [35] },
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const other = await Wire.open(port, after)
+      const wait = speedUpTimers(after, 3_000)
+      const open = new Map<string, Socket>()
+      for (const last of lastLines) open.set(last, await provokeHangUp(after, port, last))
 
-    // Wait longer and longer. The short pauses are enough if the server's timers were sped up. Otherwise, a single
-    // pause must outlast the grace period, because each write by `isReset` may restart that period.
-    for (const pauseMs of [2, 20, 1_200, 2_500]) {
-      // The grace period is optional. A server that has none must not make every run of the suite wait this long.
-      if (pauseMs > 20 && isNothingPending()) break
-      if (open.size > 0) await awaiting("the server to destroy its socket", wait(pauseMs))
+      // Wait longer and longer. The short pauses are enough if the server's timers were sped up. Otherwise, a single
+      // pause must outlast the grace period, because each write by `isReset` may restart that period.
+      for (const pauseMs of [2, 20, 1_200, 2_500]) {
+        // The grace period is optional. A server that has none must not make every run of the suite wait this long.
+        if (pauseMs > 20 && isNothingPending()) break
+        if (open.size > 0) await awaiting("the server to destroy its socket", wait(pauseMs))
 
-      for (const [last, socket] of open) {
-        if (await isReset(socket, other)) open.delete(last)
+        for (const [last, socket] of open) {
+          if (await isReset(socket, other)) open.delete(last)
+        }
       }
-    }
 
-    for (const last of open.keys()) {
-      const scenario = `a client sends ${last}, reads the reply, and never closes its half of the connection`
-      holds(false, scenario, "the server to destroy its socket after about a second", "it stays open")
-    }
-  })
+      for (const last of open.keys()) {
+        const scenario = `a client sends ${last}, reads the reply, and never closes its half of the connection`
+        assertTrue(false, {
+          scenario,
+          expected: "the server to destroy its socket after about a second",
+          got: "it stays open",
+        })
+      }
+    },
+  )
 
   test(
     "1b.26",
-    [35],
     "the one-second grace period begins only when the last reply has been sent",
+    { rules: [35] },
     async ({ after }) => {
       const { port } = await startServer(after)
       const other = await Wire.open(port, after)
@@ -129,8 +153,12 @@ group("1b", "The server", () => {
       const slow =
         "over a network that takes three seconds to accept the server's writes (the test speeds up your timers)"
       const error = await garbage.untilEnd()
-      holds(error.startsWith("-ERR Protocol error"), `garbage, ${slow}`, "the error reply", show(error))
-      same(await quit.untilEnd(), "$3\r\nbye\r\n+OK\r\n", `ECHO bye and QUIT, ${slow}: the replies`)
+      assertTrue(error.startsWith("-ERR Protocol error"), {
+        scenario: `garbage, ${slow}`,
+        expected: "the error reply",
+        got: show(error),
+      })
+      assertEqual(await quit.untilEnd(), "$3\r\nbye\r\n+OK\r\n", `ECHO bye and QUIT, ${slow}: the replies`)
     },
   )
 })

@@ -3,7 +3,7 @@
  * This file also has helpers for events and lights.
  */
 import * as z from "zod"
-import { anything, holds, objectWith, promiseOf, returns, same, show, subject } from "#suite"
+import { anything, assertTrue, objectWith, promiseOf, returns, assertEqual, show, subject } from "#suite"
 import type {
   Colour,
   CrossingEvent,
@@ -86,12 +86,16 @@ export function formatLights({ NS, EW }: Lights): string {
 /** Checks that the hardware shows what `lights` returns for `state`. */
 export function requireShownMatches(shown: Lights, state: unknown, events: readonly CrossingEvent[]): void {
   const scenario = `${formatEvents(events)}: lights after the effects, compared with \`lights\``
-  same(formatLights(shown), formatLights(project.lights(state)), scenario)
+  assertEqual(formatLights(shown), formatLights(project.lights(state)), scenario)
 }
 
 /** Checks that at least one direction is red. */
 export function requireSafe(shown: Lights, scenario: string): void {
-  holds(shown.NS === "red" || shown.EW === "red", scenario, "at least one direction red", formatLights(shown))
+  assertTrue(shown.NS === "red" || shown.EW === "red", {
+    scenario,
+    expected: "at least one direction red",
+    got: formatLights(shown),
+  })
 }
 
 export const ewGreen: Lights = { NS: "red", EW: "green" }
@@ -99,7 +103,7 @@ export const ewYellow: Lights = { NS: "red", EW: "yellow" }
 export const nsGreen: Lights = { NS: "green", EW: "red" }
 export const nsYellow: Lights = { NS: "yellow", EW: "red" }
 
-/** Like `same`, but exact: extra properties are not allowed. */
+/** Like `assertEqual`, but exact: extra properties are not allowed. */
 export function sameData(got: unknown, expected: unknown, scenario: string): void {
-  same(show(got), show(expected), scenario)
+  assertEqual(show(got), show(expected), scenario)
 }

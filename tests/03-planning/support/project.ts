@@ -3,7 +3,7 @@
  * This file also has sample packets.
  */
 import * as z from "zod"
-import { anything, objectWith, promiseOf, refuses as refusesWith, returns, subject } from "#suite"
+import { anything, objectWith, promiseOf, returns, subject } from "#suite"
 import type { AppendEntries, Packet, Project, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { servers } from "../../support/raft/build.ts"
 import { byteArray, close, node } from "../../support/shapes.ts"
@@ -28,9 +28,6 @@ export const project = subject<Project>({
   netCommands: returns(z.object({ commands: z.record(z.string(), command), onPing: z.function() })),
   runLine: returns(promiseOf(z.string())),
 })
-
-/** The options for a test of provided code, which the skeleton already has. */
-export const noPoints = { points: 0 }
 
 /** A new server `n1` in a cluster of `n1`, `n2` and `n3`, created by the project under test. */
 export const newNode = (): RaftNode => project.initialNode("n1", servers(3))
@@ -78,11 +75,3 @@ export const packets: readonly Packet[] = [
   { type: "Ping", from: "n1", to: "n2", nonce: 17 },
   { type: "Pong", from: "n2", to: "n1", nonce: 17 },
 ]
-
-/**
- * Checks that `call` throws an error whose message contains all of `mentions`. The spec does not prescribe an error
- * class.
- */
-export function refuses(call: () => unknown, mentions: readonly string[], scenario: string): Error {
-  return refusesWith(call, "Error", mentions, scenario)
-}

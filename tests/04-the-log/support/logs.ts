@@ -13,7 +13,7 @@
  * the log 1 1 2 receives prevIndex 2, prevTerm 1 and one entry with term 3, and must become the log 1 1 3.
  */
 import * as z from "zod"
-import { citing, fail, holds, isEqual, muted, returns, same, subject } from "#suite"
+import { citing, fail, assertTrue, isEqual, muted, returns, assertEqual, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../../projects/04-the-log/contract.ts"
 import { loadedExports } from "../../../workshop/test-runner/suite/load-project.ts"
 import { entries } from "../../support/raft/build.ts"
@@ -46,7 +46,7 @@ export const project: Project = intercept(subject<Project>(shapes), (call, args,
   const copies = structuredClone(args)
   const unwrapped: unknown = Reflect.get(loadedExports(), name)
   if (typeof unwrapped === "function") muted(() => void unwrapped(...copies))
-  same(copies, args, `the arguments of ${name}, after the call`)
+  assertEqual(copies, args, `the arguments of ${name}, after the call`)
 
   return returnValue
 })
@@ -101,7 +101,7 @@ export function sameResult(call: AppendCall, got: AppendResult, expected: Append
   if (call.sent.length === 0) aboutSuccess.push(12)
   else if (aboutLog === 11) aboutSuccess.push(11)
 
-  citing(aboutSuccess, () => same(got.success, expected.success, `${scenario}: result.success`))
+  citing(aboutSuccess, () => assertEqual(got.success, expected.success, `${scenario}: result.success`))
   citing([aboutLog], () => sameLog(got.log, expected.log, scenario))
 }
 
@@ -135,7 +135,7 @@ export function sameLog(got: Log, expected: Log, scenario: string): void {
 
   if (isEqual(plain(got), plain(expected))) return
   if (formatLog(got) === formatLog(expected)) {
-    same(plain(got), plain(expected), scenario)
+    assertEqual(plain(got), plain(expected), scenario)
     return
   }
 
@@ -156,5 +156,9 @@ export function unchanged(before: Log, prevIndex: Index, prevTerm: Term, terms: 
 export function sameObject(got: Log, given: Log, scenario: string): void {
   if (got === given) return
   const isCopy = isEqual(got, given)
-  holds(false, scenario, "the object that was passed in", isCopy ? "a copy of it" : formatLog(got))
+  assertTrue(false, {
+    scenario,
+    expected: "the object that was passed in",
+    got: isCopy ? "a copy of it" : formatLog(got),
+  })
 }

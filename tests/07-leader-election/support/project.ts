@@ -2,7 +2,7 @@
  * The tests call project 7 through `project`, which checks the type of every result. This file also has two helpers for
  * those tests.
  */
-import { TestFailure, holds, returns, subject } from "#suite"
+import { TestFailure, assertTrue, returns, subject } from "#suite"
 import type { Effect, Envelope, Feature, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { compose } from "../../../projects/03-planning/given/kernel.ts"
 import type { ElectionEvent, Project } from "../../../projects/07-leader-election/contract.ts"
@@ -33,12 +33,11 @@ export function elect(cluster: Cluster, id: string, tries = 1): void {
     cluster.settleOrFail()
   }
 
-  holds(
-    cluster.node(id).role === "leader",
-    `${id} times out, and all messages arrive\n${cluster.trace()}`,
-    `${id} to be the leader`,
-    cluster.format(),
-  )
+  assertTrue(cluster.node(id).role === "leader", {
+    scenario: `${id} times out, and all messages arrive\n${cluster.trace()}`,
+    expected: `${id} to be the leader`,
+    got: cluster.format(),
+  })
 }
 
 /**

@@ -8,7 +8,18 @@ import { createSocket } from "node:dgram"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { anything, fail, objectWith, rethrow, returns, same, show, subject, wrapAsExport, type After } from "#suite"
+import {
+  anything,
+  fail,
+  objectWith,
+  rethrow,
+  returns,
+  assertEqual,
+  show,
+  subject,
+  wrapAsExport,
+  type After,
+} from "#suite"
 import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Exercise, Server } from "../../../projects/07-leader-election/given/own-server.ts"
 import { filesIn, readFiles, writeFiles, type Files } from "../../../workshop/lib/files.ts"
@@ -148,7 +159,7 @@ export class TestServer {
   #recordSend(data: unknown, rest: readonly unknown[]): void {
     const message = parseDatagram(data)
     const port = rest.findLast((argument) => typeof argument === "number")
-    same(port, this.#ports[message.to], `socket.send, with a message to ${message.to}: the port`)
+    assertEqual(port, this.#ports[message.to], `socket.send, with a message to ${message.to}: the port`)
 
     this.#sent.push({ message, ...this.#observe() })
   }

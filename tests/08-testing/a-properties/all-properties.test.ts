@@ -1,6 +1,6 @@
 // Tests of all properties together: their messages, the `sometimes` properties, `inspect`, and random schedules.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
-import { test, forSeeds, group, holds, matches, same, settings } from "#suite"
+import { test, forSeeds, group, assertTrue, assertMatches, assertEqual, settings } from "#suite"
 import type { Property } from "../../../projects/08-testing/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { candidate, entries, leader, logOf, server } from "../../support/raft/build.ts"
@@ -39,66 +39,71 @@ const buggyRafts = await mutantsWithBugs([
 ])
 
 group("8a", "Properties", () => {
-  test("8a.16", [8], "the sentence describing a broken property mentions the servers, terms and indexes", () => {
-    // An instructor's seeds shift all terms, so that code cannot pass with a fixed sentence that lists the numbers
-    // below.
-    const shift = settings().seedShift
-    const shifted = (...terms: readonly number[]) => terms.map((term) => term + shift)
-    const shiftedLog = (...terms: readonly number[]) => logOf(...shifted(...terms))
-    const currentTerm = 47 + shift
-    const n1 = server("n1", { currentTerm, log: shiftedLog(41, 41, 41, 45) })
+  test(
+    "8a.16",
+    "the sentence describing a broken property mentions the servers, terms and indexes",
+    { rules: [8] },
+    () => {
+      // An instructor's seeds shift all terms, so that code cannot pass with a fixed sentence that lists the numbers
+      // below.
+      const shift = settings().seedShift
+      const shifted = (...terms: readonly number[]) => terms.map((term) => term + shift)
+      const shiftedLog = (...terms: readonly number[]) => logOf(...shifted(...terms))
+      const currentTerm = 47 + shift
+      const n1 = server("n1", { currentTerm, log: shiftedLog(41, 41, 41, 45) })
 
-    verdictsOf("Election Safety").expectMentions(
-      ["n1", "n2", currentTerm],
-      transitionOf({
-        before: [leader("n1", { currentTerm }), candidate("n2", { currentTerm })],
-        after: { id: "n2", role: "leader" },
-        history: { leaders: { [currentTerm]: "n1" } },
-      }),
-    )
+      verdictsOf("Election Safety").expectMentions(
+        ["n1", "n2", currentTerm],
+        transitionOf({
+          before: [leader("n1", { currentTerm }), candidate("n2", { currentTerm })],
+          after: { id: "n2", role: "leader" },
+          history: { leaders: { [currentTerm]: "n1" } },
+        }),
+      )
 
-    verdictsOf("Leader Append-Only").expectMentions(
-      ["n2", currentTerm, 5],
-      transitionOf({
-        before: [leader("n2", { currentTerm, log: shiftedLog(41, 41, 41, 41, 41) })],
-        after: { id: "n2", log: shiftedLog(41, 41, 41, 41) },
-      }),
-    )
+      verdictsOf("Leader Append-Only").expectMentions(
+        ["n2", currentTerm, 5],
+        transitionOf({
+          before: [leader("n2", { currentTerm, log: shiftedLog(41, 41, 41, 41, 41) })],
+          after: { id: "n2", log: shiftedLog(41, 41, 41, 41) },
+        }),
+      )
 
-    verdictsOf("Log Matching").expectMentions(
-      ["n1", "n3", 4],
-      transitionOf({
-        before: [n1],
-        after: { id: "n3", currentTerm, log: otherCommandAt(4, shiftedLog(41, 41, 41, 45)) },
-      }),
-    )
+      verdictsOf("Log Matching").expectMentions(
+        ["n1", "n3", 4],
+        transitionOf({
+          before: [n1],
+          after: { id: "n3", currentTerm, log: otherCommandAt(4, shiftedLog(41, 41, 41, 45)) },
+        }),
+      )
 
-    verdictsOf("Log Matching").expectMentions(
-      ["n1", "n3"],
-      transitionOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
-    )
+      verdictsOf("Log Matching").expectMentions(
+        ["n1", "n3"],
+        transitionOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
+      )
 
-    const entry = { term: 41 + shift, by: 45 + shift }
-    verdictsOf("Leader Completeness").expectMentions(
-      ["n3", currentTerm, 4],
-      transitionOf({
-        before: [n1, candidate("n3", { currentTerm, log: shiftedLog(41, 41, 41) })],
-        after: { id: "n3", role: "leader" },
-        history: { committed: committed(entry, entry, entry, entry) },
-      }),
-    )
+      const entry = { term: 41 + shift, by: 45 + shift }
+      verdictsOf("Leader Completeness").expectMentions(
+        ["n3", currentTerm, 4],
+        transitionOf({
+          before: [n1, candidate("n3", { currentTerm, log: shiftedLog(41, 41, 41) })],
+          after: { id: "n3", role: "leader" },
+          history: { committed: committed(entry, entry, entry, entry) },
+        }),
+      )
 
-    verdictsOf("State Machine Safety").expectMentions(
-      ["n3", 4],
-      transitionOf({
-        before: [server("n3", { currentTerm, log: shiftedLog(41, 41, 41, 46), commitIndex: 4, lastApplied: 3 })],
-        after: { id: "n3", lastApplied: 4 },
-        history: { applied: entries(1, shifted(41, 41, 41, 45)) },
-      }),
-    )
-  })
+      verdictsOf("State Machine Safety").expectMentions(
+        ["n3", 4],
+        transitionOf({
+          before: [server("n3", { currentTerm, log: shiftedLog(41, 41, 41, 46), commitIndex: 4, lastApplied: 3 })],
+          after: { id: "n3", lastApplied: 4 },
+          history: { applied: entries(1, shifted(41, 41, 41, 45)) },
+        }),
+      )
+    },
+  )
 
-  test("8a.25", [10], "each of the three `sometimes` properties is true exactly when it should be", () => {
+  test("8a.25", "each of the three `sometimes` properties is true exactly when it should be", { rules: [10] }, () => {
     const before = [leader("n2", { currentTerm: 7, log: logOf(7, 7) })]
     verdictsOf("a leader is elected").expectHappens(
       true,
@@ -160,23 +165,28 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.26", [10], "the `sometimes` properties are true after the right transitions of random schedules", () => {
-    const required = properties
-      .filter((property) => property.kind === "sometimes")
-      .filter(({ name }) => sometimesNames.includes(name))
+  test(
+    "8a.26",
+    "the `sometimes` properties are true after the right transitions of random schedules",
+    { rules: [10] },
+    () => {
+      const required = properties
+        .filter((property) => property.kind === "sometimes")
+        .filter(({ name }) => sometimesNames.includes(name))
 
-    forSeeds(827, 6, (seed) => {
-      for (const { transition } of randomSteps(referenceRaft, 3, seed, 250)) {
-        if (!transition) continue
-        const wrong = required.find(
-          ({ name, happens }) => sometimesProperty(name).happens(transition) !== happens(transition),
-        )
-        if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(transition), transition, "a correct Raft")
-      }
-    })
-  })
+      forSeeds({ first: 827, count: 6 }, (seed) => {
+        for (const { transition } of randomSteps(referenceRaft, 3, seed, 250)) {
+          if (!transition) continue
+          const wrong = required.find(
+            ({ name, happens }) => sometimesProperty(name).happens(transition) !== happens(transition),
+          )
+          if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(transition), transition, "a correct Raft")
+        }
+      })
+    },
+  )
 
-  test("8a.27", [11], "`inspect` returns the first broken property's name and description", () => {
+  test("8a.27", "`inspect` returns the first broken property's name and description", { rules: [11] }, () => {
     const fine = stateProperty("fine", () => null)
     const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
     const wrong = stateProperty("wrong", () => "all wrong")
@@ -185,7 +195,11 @@ group("8a", "Properties", () => {
 
     const expectInspect = (properties: readonly Property[], expected: unknown) => {
       const names = properties.map(({ name }) => name).join(", ")
-      matches(project.inspect(properties, transition), expected, `inspect: ${names}\n${formatTransition(transition)}`)
+      assertMatches(
+        project.inspect(properties, transition),
+        expected,
+        `inspect: ${names}\n${formatTransition(transition)}`,
+      )
     }
 
     expectInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
@@ -193,7 +207,7 @@ group("8a", "Properties", () => {
     expectInspect([fine, rare], null)
     expectInspect([], null)
 
-    forSeeds(822, 20, (seed) => {
+    forSeeds({ first: 822, count: 20 }, (seed) => {
       const random = new Random(seed)
       const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
       expectInspect(list, inspect(list, transition))
@@ -205,15 +219,15 @@ group("8a", "Properties", () => {
       history: { leaders: { 7: "n1" } },
     })
     const what = violationOf("Election Safety", twoLeaders)
-    matches(
+    assertMatches(
       project.inspect(project.properties, twoLeaders),
       { property: "Election Safety", what },
       `inspect, all of \`properties\`\n${formatTransition(twoLeaders)}`,
     )
   })
 
-  test("8a.22", [9], "correct Rafts violate no property under random schedules", { timeFactor: 6 }, () => {
-    forSeeds(800, 3, (seed) => {
+  test("8a.22", "correct Rafts violate no property under random schedules", { rules: [9], timeFactor: 6 }, () => {
+    forSeeds({ first: 800, count: 3 }, (seed) => {
       for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
         for (const { transition, action } of randomSteps(raft, servers, seed, 150)) {
@@ -223,36 +237,40 @@ group("8a", "Properties", () => {
             (property) => property.kind === "always" && property.broken(transition) !== null,
           )
           if (wrong?.kind !== "always") continue
-          holds(
-            false,
-            `a correct Raft (${id}), after ${formatAction(action)}\n${formatTransition(transition)}`,
-            "no property broken",
-            `${wrong.name}: ${wrong.broken(transition) ?? ""}`,
-          )
+          assertTrue(false, {
+            scenario: `a correct Raft (${id}), after ${formatAction(action)}\n${formatTransition(transition)}`,
+            expected: "no property broken",
+            got: `${wrong.name}: ${wrong.broken(transition) ?? ""}`,
+          })
         }
       }
     })
   })
 
-  test("8a.23", [3, 4, 5, 6, 7, 9], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
-    const underTest = figure3.map(({ name }) => alwaysProperty(name))
-    forSeeds(8003, 3, (seed) => {
-      for (const { id, raft } of buggyRafts) {
-        for (const { transition, action } of randomSteps(raft, 3, seed, 250)) {
-          if (!transition) continue
+  test(
+    "8a.23",
+    "violations in random schedules are found immediately",
+    { rules: [3, 4, 5, 6, 7, 9], timeFactor: 6 },
+    () => {
+      const underTest = figure3.map(({ name }) => alwaysProperty(name))
+      forSeeds({ first: 8003, count: 3 }, (seed) => {
+        for (const { id, raft } of buggyRafts) {
+          for (const { transition, action } of randomSteps(raft, 3, seed, 250)) {
+            if (!transition) continue
 
-          const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
-          const got = underTest.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
-          // Format the transition only on a mismatch, because formatting is the slowest part of this loop.
-          if (got.join() !== expected.join()) {
-            same(
-              got,
-              expected,
-              `planted bug: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
-            )
+            const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+            const got = underTest.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+            // Format the transition only on a mismatch, because formatting is the slowest part of this loop.
+            if (got.join() !== expected.join()) {
+              assertEqual(
+                got,
+                expected,
+                `planted bug: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
+              )
+            }
           }
         }
-      }
-    })
-  })
+      })
+    },
+  )
 })

@@ -8,8 +8,8 @@ import { verdictsOf } from "../support/verdicts.ts"
 group("8a", "Properties", () => {
   test(
     "8a.12",
-    [6],
     "Leader Completeness: broken when a leader lacks an entry that was committed in an earlier term",
+    { rules: [6] },
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
       const history = {
@@ -107,8 +107,8 @@ group("8a", "Properties", () => {
 
   test(
     "8a.13",
-    [6],
     "Leader Completeness: broken when a leader loses a committed entry, or a slow server commits one that the leader lacks",
+    { rules: [6] },
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
       const history = { leaders: { 7: "n1", 9: "n3" }, committed: committed({ term: 1, by: 1 }) }
@@ -162,8 +162,8 @@ group("8a", "Properties", () => {
 
   test(
     "8a.14",
-    [6],
     "Leader Completeness: broken when a leader that lacks a committed entry keeps leading in a later term",
+    { rules: [6] },
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
       const history = { leaders: { 3: "n3" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) }
@@ -188,117 +188,122 @@ group("8a", "Properties", () => {
     },
   )
 
-  test("8a.20", [6, 9], "Leader Completeness holds for followers, and for leaders of the same or earlier terms", () => {
-    const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
-    const history = {
-      leaders: { 5: "n3", 7: "n1" },
-      committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
-    }
+  test(
+    "8a.20",
+    "Leader Completeness holds for followers, and for leaders of the same or earlier terms",
+    { rules: [6, 9] },
+    () => {
+      const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
+      const history = {
+        leaders: { 5: "n3", 7: "n1" },
+        committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
+      }
 
-    expectHolds(
-      "it has all committed entries",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7) })],
-        after: { id: "n3", role: "leader" },
-        history,
-      }),
-    )
+      expectHolds(
+        "it has all committed entries",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7) })],
+          after: { id: "n3", role: "leader" },
+          history,
+        }),
+      )
 
-    expectHolds(
-      "it has all committed entries and more",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7, 7, 8) })],
-        after: { id: "n3", role: "leader" },
-        history,
-      }),
-    )
+      expectHolds(
+        "it has all committed entries and more",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7, 7, 8) })],
+          after: { id: "n3", role: "leader" },
+          history,
+        }),
+      )
 
-    expectHolds(
-      "its entries are equal but are different objects",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 9, log: reread(logOf(1, 2, 7)) })],
-        after: { id: "n3", role: "leader" },
-        history,
-      }),
-    )
+      expectHolds(
+        "its entries are equal but are different objects",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 9, log: reread(logOf(1, 2, 7)) })],
+          after: { id: "n3", role: "leader" },
+          history,
+        }),
+      )
 
-    expectHolds(
-      "its log is compacted",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 9, log: compacted(2, 2, 7) })],
-        after: { id: "n3", role: "leader" },
-        history,
-      }),
-    )
+      expectHolds(
+        "its log is compacted",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 9, log: compacted(2, 2, 7) })],
+          after: { id: "n3", role: "leader" },
+          history,
+        }),
+      )
 
-    expectHolds(
-      "its log is fully compacted",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 9, log: compacted(3, 7) })],
-        after: { id: "n3", role: "leader" },
-        history,
-      }),
-    )
+      expectHolds(
+        "its log is fully compacted",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 9, log: compacted(3, 7) })],
+          after: { id: "n3", role: "leader" },
+          history,
+        }),
+      )
 
-    expectHolds(
-      "it leads term 7 itself, so the entry was not committed in an earlier term",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 7, log: logOf(1) })],
-        after: { id: "n3", role: "leader" },
-        history,
-      }),
-    )
+      expectHolds(
+        "it leads term 7 itself, so the entry was not committed in an earlier term",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 7, log: logOf(1) })],
+          after: { id: "n3", role: "leader" },
+          history,
+        }),
+      )
 
-    expectHolds(
-      "the term 5 leader lacks the entry, but its term precedes the commit",
-      transitionOf({
-        before: [
-          server("n1", { currentTerm: 7, log: logOf(1, 2, 7), commitIndex: 2 }),
-          leader("n3", { currentTerm: 5, log: logOf(1, 2) }),
-        ],
-        after: { id: "n1", commitIndex: 3 },
-        history: { leaders: { 5: "n3", 7: "n1" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) },
-      }),
-    )
+      expectHolds(
+        "the term 5 leader lacks the entry, but its term precedes the commit",
+        transitionOf({
+          before: [
+            server("n1", { currentTerm: 7, log: logOf(1, 2, 7), commitIndex: 2 }),
+            leader("n3", { currentTerm: 5, log: logOf(1, 2) }),
+          ],
+          after: { id: "n1", commitIndex: 3 },
+          history: { leaders: { 5: "n3", 7: "n1" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) },
+        }),
+      )
 
-    expectHolds(
-      "entry 2, from term 2, was committed in term 7; the term 5 leader need not have it",
-      transitionOf({
-        before: [leader("n3", { currentTerm: 5, log: logOf(1, 2) })],
-        after: { id: "n3", log: logOf(1, 2, 5) },
-        history,
-      }),
-    )
+      expectHolds(
+        "entry 2, from term 2, was committed in term 7; the term 5 leader need not have it",
+        transitionOf({
+          before: [leader("n3", { currentTerm: 5, log: logOf(1, 2) })],
+          after: { id: "n3", log: logOf(1, 2, 5) },
+          history,
+        }),
+      )
 
-    expectHolds(
-      "a candidate lacks committed entries",
-      transitionOf({ after: { id: "n3", role: "candidate", currentTerm: 9, log: logOf(1) }, history }),
-    )
+      expectHolds(
+        "a candidate lacks committed entries",
+        transitionOf({ after: { id: "n3", role: "candidate", currentTerm: 9, log: logOf(1) }, history }),
+      )
 
-    expectHolds("a follower lacks committed entries", transitionOf({ after: { id: "n3", currentTerm: 9 }, history }))
+      expectHolds("a follower lacks committed entries", transitionOf({ after: { id: "n3", currentTerm: 9 }, history }))
 
-    expectHolds(
-      "it has equal commands with their properties in a different order",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 9, log: reread(logOfObjects(1, 2)) })],
-        after: { id: "n3", role: "leader" },
-        history: {
-          committed: logOfObjects(1, 2).entries.map((entry) => ({ ...entry, by: 2 })),
-          applied: logOfObjects(1, 2).entries,
-        },
-      }),
-    )
+      expectHolds(
+        "it has equal commands with their properties in a different order",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 9, log: reread(logOfObjects(1, 2)) })],
+          after: { id: "n3", role: "leader" },
+          history: {
+            committed: logOfObjects(1, 2).entries.map((entry) => ({ ...entry, by: 2 })),
+            applied: logOfObjects(1, 2).entries,
+          },
+        }),
+      )
 
-    expectBroken(
-      "it lacks the last committed entry",
-      transitionOf({
-        before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
-        after: { id: "n3", role: "leader" },
-        history: {
-          leaders: { 7: "n1" },
-          committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
-        },
-      }),
-    )
-  })
+      expectBroken(
+        "it lacks the last committed entry",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
+          after: { id: "n3", role: "leader" },
+          history: {
+            leaders: { 7: "n1" },
+            committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
+          },
+        }),
+      )
+    },
+  )
 })

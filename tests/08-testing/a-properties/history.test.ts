@@ -1,6 +1,6 @@
 // Tests of `remember`, which updates the history variables after a server's step.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
-import { test, group, holds, matches, show } from "#suite"
+import { test, group, assertTrue, assertMatches, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { HistoryVariables } from "../../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, logOf, server } from "../../support/raft/build.ts"
@@ -19,18 +19,18 @@ function callRemember(before: Partial<HistoryVariables>, node: RaftNode) {
 function expectRemembers(before: Partial<HistoryVariables>, node: RaftNode, changes: Partial<HistoryVariables>): void {
   const { history, got, scenario } = callRemember(before, node)
   const expected = { ...history, ...changes }
-  matches(got, expected, scenario)
+  assertMatches(got, expected, scenario)
 }
 
 function expectSameHistory(before: Partial<HistoryVariables>, node: RaftNode): void {
   const { history, got, scenario } = callRemember(before, node)
   const description = show(got) === show(history) ? "a copy of it" : show(got)
-  holds(got === history, scenario, "the history object that was passed in", description)
+  assertTrue(got === history, { scenario, expected: "the history object that was passed in", got: description })
 }
 
 group("8a", "Properties", () => {
-  test("8a.1", [1], "`remember` records which server leads a term", () => {
-    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
+  test("8a.1", "`remember` records which server leads a term", { rules: [1] }, () => {
+    assertMatches(project.emptyHistory, emptyHistory, "`emptyHistory`")
     const history = { leaders: { 3: "n1", 7: "n2" } }
     expectRemembers({}, leader("n2", { currentTerm: 7 }), { leaders: { 7: "n2" } })
     expectRemembers(history, leader("n1", { currentTerm: 9 }), { leaders: { 3: "n1", 7: "n2", 9: "n1" } })
@@ -38,23 +38,28 @@ group("8a", "Properties", () => {
     expectSameHistory(history, server("n1", { currentTerm: 9 }))
   })
 
-  test("8a.2", [1], "`remember` records committed entries, in order, with `by` set to the server's term", () => {
-    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
-    expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
-      committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
-    })
+  test(
+    "8a.2",
+    "`remember` records committed entries, in order, with `by` set to the server's term",
+    { rules: [1] },
+    () => {
+      assertMatches(project.emptyHistory, emptyHistory, "`emptyHistory`")
+      expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
+        committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
+      })
 
-    expectRemembers(
-      { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }) },
-      leader("n3", { currentTerm: 9, log: logOf(1, 1, 4, 4), commitIndex: 4 }),
-      {
-        leaders: { 9: "n3" },
-        committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 9 }),
-      },
-    )
-  })
+      expectRemembers(
+        { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }) },
+        leader("n3", { currentTerm: 9, log: logOf(1, 1, 4, 4), commitIndex: 4 }),
+        {
+          leaders: { 9: "n3" },
+          committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 9 }),
+        },
+      )
+    },
+  )
 
-  test("8a.3", [1], "`remember` records applied entries", () => {
+  test("8a.3", "`remember` records applied entries", { rules: [1] }, () => {
     expectRemembers(
       { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }) },
       server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 2 }),
@@ -71,7 +76,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.4", [1], "`remember` never removes what it has recorded", () => {
+  test("8a.4", "`remember` never removes what it has recorded", { rules: [1] }, () => {
     const history = {
       leaders: { 7: "n2" },
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
@@ -87,8 +92,8 @@ group("8a", "Properties", () => {
     expectSameHistory(history, server("n3", { currentTerm: 9, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
   })
 
-  test("8a.5", [1], "`remember` records only entries that are in the log", () => {
-    matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
+  test("8a.5", "`remember` records only entries that are in the log", { rules: [1] }, () => {
+    assertMatches(project.emptyHistory, emptyHistory, "`emptyHistory`")
 
     expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
@@ -119,7 +124,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.6", [2], "when nothing is new, `remember` returns the same history object", () => {
+  test("8a.6", "when nothing is new, `remember` returns the same history object", { rules: [2] }, () => {
     const history = { leaders: { 7: "n2" }, committed: committed({ term: 1, by: 7 }), applied: entries(1, [1]) }
     expectSameHistory(history, server("n1", { currentTerm: 7 }))
     expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))

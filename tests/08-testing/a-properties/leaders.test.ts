@@ -1,6 +1,6 @@
 // Tests of the list `properties`, and of Election Safety and Leader Append-Only.
 // The shorthand for transitions and history variables is explained in `transitions.ts`.
-import { test, group, same } from "#suite"
+import { test, group, assertEqual } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../../support/raft/build.ts"
 import { figure3 } from "../../support/reference.ts"
 import { transitionOf, otherCommandAt, reread, logOfObjects } from "../support/transitions.ts"
@@ -11,7 +11,7 @@ const logAfter = (base: { index: number; term: number }, terms: readonly number[
   compacted(base.index, base.term, ...terms)
 
 group("8a", "Properties", () => {
-  test("8a.24", [10], "the first eight `properties` have the right names, kinds and scopes", () => {
+  test("8a.24", "the first eight `properties` have the right names, kinds and scopes", { rules: [10] }, () => {
     const safety = project.properties.slice(0, figure3.length)
     const others = project.properties.slice(figure3.length)
     const descriptions = [
@@ -28,21 +28,21 @@ group("8a", "Properties", () => {
       "an entry is committed: sometimes",
       "entries are committed in two terms: sometimes",
     ]
-    same(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
-    same(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
+    assertEqual(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
+    assertEqual(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
 
     const quiet = transitionOf({ after: { id: "n2", currentTerm: 1 } })
     for (const { name, kind } of project.properties) {
       if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
     }
-    same(
+    assertEqual(
       sometimesProperty("a leader is elected").happens(quiet),
       false,
       'a new cluster: whether "a leader is elected" is true',
     )
   })
 
-  test("8a.7", [3], "Election Safety: broken by a second leader in the same term (split brain)", () => {
+  test("8a.7", "Election Safety: broken by a second leader in the same term (split brain)", { rules: [3] }, () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const history = { leaders: { 3: "n3", 7: "n1" } }
 
@@ -101,7 +101,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.17", [3, 9], "Election Safety holds with leaders in different terms", () => {
+  test("8a.17", "Election Safety holds with leaders in different terms", { rules: [3, 9] }, () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const before = [leader("n1", { currentTerm: 7 })]
 
@@ -157,7 +157,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.8", [4], "Leader Append-Only: broken when a leader's entry is removed or changed", () => {
+  test("8a.8", "Leader Append-Only: broken when a leader's entry is removed or changed", { rules: [4] }, () => {
     const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
     const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
     expectBroken("its last entry was removed", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
@@ -203,8 +203,8 @@ group("8a", "Properties", () => {
 
   test(
     "8a.18",
-    [4, 9],
     "Leader Append-Only holds when a leader appends or compacts, and for servers that are not leaders",
+    { rules: [4, 9] },
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
       const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]

@@ -26,7 +26,7 @@ function expectLogs(verdict: "holds" | "broken", label: string, first: Log, seco
 }
 
 group("8a", "Properties", () => {
-  test("8a.9", [5], "Log Matching: broken when entries with the same index and term differ", () => {
+  test("8a.9", "Log Matching: broken when entries with the same index and term differ", { rules: [5] }, () => {
     expectLogs("broken", "the first entry's command differs", otherCommandAt(1, logOf(7)), logOf(7))
     expectLogs("broken", "the last entry's command differs", otherCommandAt(2, logOf(2, 7)), logOf(2, 7))
 
@@ -54,62 +54,77 @@ group("8a", "Properties", () => {
     expectLogs("holds", "the last entries have different terms", otherCommandAt(2, logOf(2, 7)), logOf(2, 8))
   })
 
-  test("8a.10", [5], "Log Matching: broken when two logs match at one index but differ at an earlier one", () => {
-    expectLogs("broken", "entry 2 matches, entry 1 differs", logOf(2, 7), logOf(3, 7))
-    expectLogs("broken", "entries 3 and 4 match, entry 2 differs", logOf(1, 2, 6, 7), logOf(1, 3, 6, 7))
-    expectLogs("broken", "entry 3 matches, entries 2 and 4 differ", logOf(1, 2, 6, 7, 8), logOf(1, 3, 6, 9))
+  test(
+    "8a.10",
+    "Log Matching: broken when two logs match at one index but differ at an earlier one",
+    { rules: [5] },
+    () => {
+      expectLogs("broken", "entry 2 matches, entry 1 differs", logOf(2, 7), logOf(3, 7))
+      expectLogs("broken", "entries 3 and 4 match, entry 2 differs", logOf(1, 2, 6, 7), logOf(1, 3, 6, 7))
+      expectLogs("broken", "entry 3 matches, entries 2 and 4 differ", logOf(1, 2, 6, 7, 8), logOf(1, 3, 6, 9))
 
-    expectLogs(
-      "broken",
-      "entry 3 matches, entry 1 has a different command",
-      otherCommandAt(1, logOf(1, 2, 7)),
-      logOf(1, 2, 7),
-    )
+      expectLogs(
+        "broken",
+        "entry 3 matches, entry 1 has a different command",
+        otherCommandAt(1, logOf(1, 2, 7)),
+        logOf(1, 2, 7),
+      )
 
-    expectLogs(
-      "broken",
-      "entry 4 matches, entry 3 differs; one log is compacted",
-      compacted(2, 1, 2, 7),
-      logOf(1, 1, 3, 7),
-    )
+      expectLogs(
+        "broken",
+        "entry 4 matches, entry 3 differs; one log is compacted",
+        compacted(2, 1, 2, 7),
+        logOf(1, 1, 3, 7),
+      )
 
-    expectLogs(
-      "broken",
-      "both logs are compacted; entry 3 has the same term, but a different command",
-      compacted(1, 1, 1, 7),
-      otherCommandAt(3, compacted(2, 1, 7, 7)),
-    )
+      expectLogs(
+        "broken",
+        "both logs are compacted; entry 3 has the same term, but a different command",
+        compacted(1, 1, 1, 7),
+        otherCommandAt(3, compacted(2, 1, 7, 7)),
+      )
 
-    expectLogs("holds", "the logs do not match again after they diverge", logOf(1, 2, 6), logOf(1, 3, 7))
-  })
+      expectLogs("holds", "the logs do not match again after they diverge", logOf(1, 2, 6), logOf(1, 3, 7))
+    },
+  )
 
-  test("8a.19", [5, 9], "Log Matching holds when terms differ, and compares only entries that both logs have", () => {
-    expectLogs("holds", "the logs are the same", logOf(1, 2, 7), logOf(1, 2, 7))
-    expectLogs("holds", "the logs are equal but are different objects", logOf(1, 2, 7), reread(logOf(1, 2, 7)))
-    expectLogs("holds", "one log is longer", logOf(1, 2), logOf(1, 2, 7, 7))
-    expectLogs("holds", "uncommitted entries from two leaders", logOf(1, 2, 2), logOf(1, 3, 3))
-    expectLogs("holds", "uncommitted entries from two leaders, and one log is shorter", logOf(1, 2, 2, 2), logOf(1, 3))
-    expectLogs("holds", "one log is empty", logOf(), logOf(4, 4))
-    expectLogs("holds", "the logs have nothing in common", logOf(2), logOf(3))
+  test(
+    "8a.19",
+    "Log Matching holds when terms differ, and compares only entries that both logs have",
+    { rules: [5, 9] },
+    () => {
+      expectLogs("holds", "the logs are the same", logOf(1, 2, 7), logOf(1, 2, 7))
+      expectLogs("holds", "the logs are equal but are different objects", logOf(1, 2, 7), reread(logOf(1, 2, 7)))
+      expectLogs("holds", "one log is longer", logOf(1, 2), logOf(1, 2, 7, 7))
+      expectLogs("holds", "uncommitted entries from two leaders", logOf(1, 2, 2), logOf(1, 3, 3))
+      expectLogs(
+        "holds",
+        "uncommitted entries from two leaders, and one log is shorter",
+        logOf(1, 2, 2, 2),
+        logOf(1, 3),
+      )
+      expectLogs("holds", "one log is empty", logOf(), logOf(4, 4))
+      expectLogs("holds", "the logs have nothing in common", logOf(2), logOf(3))
 
-    expectLogs(
-      "holds",
-      "equal commands with their properties in a different order",
-      logOfObjects(2, 7),
-      reread(logOfObjects(2, 7)),
-    )
+      expectLogs(
+        "holds",
+        "equal commands with their properties in a different order",
+        logOfObjects(2, 7),
+        reread(logOfObjects(2, 7)),
+      )
 
-    expectLogs("holds", "one log is compacted", compacted(2, 2, 7), logOf(1, 2, 7))
-    expectLogs("holds", "one log is fully compacted", compacted(3, 7), logOf(1, 2, 7, 7))
-    expectLogs("holds", "one log starts after the other ends", compacted(4, 7, 7), logOf(1, 2))
-    expectLogs("holds", "both logs are compacted", compacted(1, 1, 2, 7), compacted(2, 2, 7))
-    expectLogs("broken", "entry 3 matches, entry 2 differs", logOf(1, 2, 7), logOf(1, 3, 7))
-  })
+      expectLogs("holds", "one log is compacted", compacted(2, 2, 7), logOf(1, 2, 7))
+      expectLogs("holds", "one log is fully compacted", compacted(3, 7), logOf(1, 2, 7, 7))
+      expectLogs("holds", "one log starts after the other ends", compacted(4, 7, 7), logOf(1, 2))
+      expectLogs("holds", "both logs are compacted", compacted(1, 1, 2, 7), compacted(2, 2, 7))
+      expectLogs("broken", "entry 3 matches, entry 2 differs", logOf(1, 2, 7), logOf(1, 3, 7))
+    },
+  )
 
   test(
     "8a.11",
-    [5],
     "Log Matching: broken when a server appends matching entries after an old entry that does not match",
+    { rules: [5] },
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Log Matching")
       const before = [

@@ -6,7 +6,7 @@ import { transitionOf, otherCommandAt, reread, logOfObjects } from "../support/t
 import { verdictsOf } from "../support/verdicts.ts"
 
 group("8a", "Properties", () => {
-  test("8a.15", [7], "State Machine Safety: broken when a different entry is applied at an index", () => {
+  test("8a.15", "State Machine Safety: broken when a different entry is applied at an index", { rules: [7] }, () => {
     const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
     const history = { applied: entries(1, [1, 2, 7]) }
 
@@ -85,7 +85,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.21", [7, 9], "State Machine Safety ignores entries that have not been applied", () => {
+  test("8a.21", "State Machine Safety ignores entries that have not been applied", { rules: [7, 9] }, () => {
     const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
     const before = [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })]
     const history = { applied: entries(1, [1, 2, 7]) }

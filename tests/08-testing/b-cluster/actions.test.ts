@@ -2,7 +2,7 @@
  * Tests of the student's simulated cluster: `begin`, `restart`, `act` and `replay`. A `World` is a state of the whole
  * cluster. `expect-act.ts` explains `expectAct`.
  */
-import { test, deepFreeze, forSeeds, group, holds, matches, refuses, same, show } from "#suite"
+import { test, deepFreeze, forSeeds, group, assertTrue, assertMatches, assertThrows, assertEqual, show } from "#suite"
 import type { Action, Raft, World } from "../../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../../support/raft/build.ts"
 import { formatNode } from "../../support/raft/format.ts"
@@ -53,22 +53,22 @@ function compareWithReference(seed: number): void {
 
     const { world, transition } = actOrFail(raft, before, action)
     const scenario = `${formatWorld(before)}\n${formatAction(action)}`
-    matches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
-    same(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
-    matches(world.history, expected.world.history, `${scenario}: the history`)
-    matches(transition, expected.transition, `${scenario}: the transition`)
+    assertMatches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
+    assertEqual(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
+    assertMatches(world.history, expected.world.history, `${scenario}: the history`)
+    assertMatches(transition, expected.transition, `${scenario}: the transition`)
   }
 
   const { schedule, world } = project.replay(raft, { servers, actions: withImpossibleActions(actions) })
   const scenario = "a random schedule with impossible actions added, replayed"
-  matches(schedule.actions, actions, scenario)
-  matches(partsOf(world), partsOf(end), `${scenario}: the cluster state at the end`)
+  assertMatches(schedule.actions, actions, scenario)
+  assertMatches(partsOf(world), partsOf(end), `${scenario}: the cluster state at the end`)
 
   const maxTerm = seed % 4
   const limit = noServer("a low term", ({ currentTerm }) => currentTerm > maxTerm)
   const got = project.replay(raft, { servers, actions }, [limit])
   const expected = replay(raft, { servers, actions }, [limit])
-  matches(
+  assertMatches(
     [got.violation, got.schedule],
     [expected.violation, expected.schedule],
     `a random schedule, replayed until a term exceeds ${maxTerm}`,
@@ -76,53 +76,67 @@ function compareWithReference(seed: number): void {
 }
 
 group("8b", "The cluster", () => {
-  test("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
-    for (const n of [1, 2, 3, 5]) {
-      const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
-      matches(project.begin(referenceRaft, n), worldOf([], nodes), `begin, ${n} servers`)
-    }
+  test(
+    "8b.1",
+    "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history",
+    { rules: [12] },
+    () => {
+      for (const n of [1, 2, 3, 5]) {
+        const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
+        assertMatches(project.begin(referenceRaft, n), worldOf([], nodes), `begin, ${n} servers`)
+      }
 
-    const late = toyProtocol(() => undefined, { currentTerm: 17 })
-    const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
-    same(terms, [17, 17], "a protocol whose servers start in term 17: their terms")
-  })
+      const late = toyProtocol(() => undefined, { currentTerm: 17 })
+      const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
+      assertEqual(terms, [17, 17], "a protocol whose servers start in term 17: their terms")
+    },
+  )
 
-  test("8b.2", [12], "`begin` rejects an invalid number of servers", () => {
+  test("8b.2", "`begin` rejects an invalid number of servers", { rules: [12] }, () => {
     for (const n of [0, -3, 1.5, Number.NaN]) {
-      refuses(() => project.begin(referenceRaft, n), "RangeError", [String(n)], `begin, ${n} servers`)
-    }
-  })
-
-  test("8b.3", [13], "`restart` keeps the persistent state; everything else comes from `initialNode`", () => {
-    const voters = ["n1", "n2", "n4"]
-    const persistent = { voters, oldVoters: ["n1", "n3"], currentTerm: 7, votedFor: "n1", log: logOf(2, 7) }
-    const before = leader("n1", { ...persistent, commitIndex: 2, lastApplied: 1, matchIndex: { n2: 2 } })
-
-    for (const node of [before, candidate("n1", persistent), server("n1", { ...persistent, leader: "n2" })]) {
-      const scenario = `${formatNode(node)}\nrestart`
-      const after = project.restart(referenceRaft, node)
-      matches(after, server("n1", persistent), scenario)
-      same(
-        canonicalJson(after.nextIndex) + canonicalJson(after.matchIndex),
-        "{}{}",
-        `${scenario}: nextIndex and matchIndex`,
+      assertThrows(
+        () => project.begin(referenceRaft, n),
+        { name: "RangeError", mentions: [String(n)] },
+        `begin, ${n} servers`,
       )
     }
-
-    const voted = server("n1", { ...persistent, votedFor: "n4", leader: "n4" })
-    same(project.restart(referenceRaft, voted).votedFor, "n4", `${formatNode(voted)}\nrestart: votedFor`)
-
-    const fresh = { commitIndex: 5, leader: "n9", votesGranted: ["n1"] }
-    const other = toyProtocol(() => undefined, { ...fresh, currentTerm: 3 })
-    const label = "another protocol, whose initialNode returns commitIndex 5, leader n9, term 3 and n1's vote"
-    matches(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
   })
 
-  test("8b.4", [13, 14], "`restart` also resets any extra fields that an implementation adds", () => {
+  test(
+    "8b.3",
+    "`restart` keeps the persistent state; everything else comes from `initialNode`",
+    { rules: [13] },
+    () => {
+      const voters = ["n1", "n2", "n4"]
+      const persistent = { voters, oldVoters: ["n1", "n3"], currentTerm: 7, votedFor: "n1", log: logOf(2, 7) }
+      const before = leader("n1", { ...persistent, commitIndex: 2, lastApplied: 1, matchIndex: { n2: 2 } })
+
+      for (const node of [before, candidate("n1", persistent), server("n1", { ...persistent, leader: "n2" })]) {
+        const scenario = `${formatNode(node)}\nrestart`
+        const after = project.restart(referenceRaft, node)
+        assertMatches(after, server("n1", persistent), scenario)
+        assertEqual(
+          canonicalJson(after.nextIndex) + canonicalJson(after.matchIndex),
+          "{}{}",
+          `${scenario}: nextIndex and matchIndex`,
+        )
+      }
+
+      const voted = server("n1", { ...persistent, votedFor: "n4", leader: "n4" })
+      assertEqual(project.restart(referenceRaft, voted).votedFor, "n4", `${formatNode(voted)}\nrestart: votedFor`)
+
+      const fresh = { commitIndex: 5, leader: "n9", votesGranted: ["n1"] }
+      const other = toyProtocol(() => undefined, { ...fresh, currentTerm: 3 })
+      const label = "another protocol, whose initialNode returns commitIndex 5, leader n9, term 3 and n1's vote"
+      assertMatches(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
+    },
+  )
+
+  test("8b.4", "`restart` also resets any extra fields that an implementation adds", { rules: [13, 14] }, () => {
     const withMore = { ...ownStructure.initialNode("n2", servers(3)), steps: 12, currentTerm: 4 }
     const after = project.restart(ownStructure, withMore)
     const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"
-    holds(!("steps" in after), label, "no such field", show(after))
+    assertTrue(!("steps" in after), { scenario: label, expected: "no such field", got: show(after) })
 
     const counting: Raft = {
       ...toyProtocol(() => undefined),
@@ -130,10 +144,10 @@ group("8b", "The cluster", () => {
     }
     const node = { ...counting.initialNode("n1", servers(3)), mine: 8 }
     const scenario = "a Raft with an extra field that is 0 in `initialNode` and is now 8; restart"
-    matches(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
+    assertMatches(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
   })
 
-  test("8b.5", [14], "`timeout`, `heartbeat` and `propose` pass an event to the server", () => {
+  test("8b.5", "`timeout`, `heartbeat` and `propose` pass an event to the server", { rules: [14] }, () => {
     expectAct({ inFlight: [], action: timeout("n2"), receives: ["n2", { type: "electionTimeout" }], after: [] })
     expectAct({ inFlight: [], action: heartbeat("n3"), receives: ["n3", { type: "heartbeatTimeout" }], after: [] })
 
@@ -145,7 +159,7 @@ group("8b", "The cluster", () => {
     })
   })
 
-  test("8b.6", [14], "messages that a server sends are appended to those in flight, in order", () => {
+  test("8b.6", "messages that a server sends are appended to those in flight, in order", { rules: [14] }, () => {
     const sends = [m2, m1, m2]
     expectAct({
       inFlight: [],
@@ -174,25 +188,25 @@ group("8b", "The cluster", () => {
     expectAct({ inFlight: [m3, m1], action: deliver(m1), sends, receives: ["n2", m1], after: [m3, m2, m1, m2] })
   })
 
-  test("8b.12", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
+  test("8b.12", "`crash` restarts the server; messages stay in flight", { rules: [13, 14, 16] }, () => {
     const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
     const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
     const { world: after, transition } = actOrFail(referenceRaft, world, { type: "crash", server: "n2" })
 
     const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
     const scenario = `${formatWorld(world)}\ncrash n2`
-    matches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
-    same(after.inFlight, world.inFlight, `${scenario}: what is in flight`)
-    matches(transition, { before, after: restarted, effects: [] }, `${scenario}: the transition`)
+    assertMatches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
+    assertEqual(after.inFlight, world.inFlight, `${scenario}: what is in flight`)
+    assertMatches(transition, { before, after: restarted, effects: [] }, `${scenario}: the transition`)
   })
 
-  test("8b.7", [15], "`deliver` removes the message and passes it to its recipient", () => {
+  test("8b.7", "`deliver` removes the message and passes it to its recipient", { rules: [15] }, () => {
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m1), receives: ["n2", m1], after: [m2, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m2), receives: ["n3", m2], after: [m1, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m3), receives: ["n1", m3], after: [m1, m2] })
   })
 
-  test("8b.8", [15], "`duplicate` passes the message to its recipient and keeps it in flight", () => {
+  test("8b.8", "`duplicate` passes the message to its recipient and keeps it in flight", { rules: [15] }, () => {
     expectAct({
       inFlight: [m1, m2, m3],
       action: duplicate(m1),
@@ -218,13 +232,13 @@ group("8b", "The cluster", () => {
     })
   })
 
-  test("8b.9", [15], "`drop` removes the message, and no server receives it", () => {
+  test("8b.9", "`drop` removes the message, and no server receives it", { rules: [15] }, () => {
     expectAct({ inFlight: [m1, m2, m3], action: drop(m1), receives: null, after: [m2, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: drop(m2), receives: null, after: [m1, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: drop(m3), receives: null, after: [m1, m2] })
   })
 
-  test("8b.10", [15], "if several messages are equal, only one is affected", () => {
+  test("8b.10", "if several messages are equal, only one is affected", { rules: [15] }, () => {
     expectAct({ inFlight: [m1, m1], action: deliver(m1), receives: ["n2", m1], after: [m1] })
 
     expectAct({
@@ -248,7 +262,7 @@ group("8b", "The cluster", () => {
     })
   })
 
-  test("8b.11", [15], "a message read from a file matches the identical one in flight", () => {
+  test("8b.11", "a message read from a file matches the identical one in flight", { rules: [15] }, () => {
     const messageSetting = (key: string) => {
       const entries = [{ term: 3, command: { op: "set", args: [key, null] } }]
       const header = { from: "n1", to: "n2", term: 3, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
@@ -263,38 +277,55 @@ group("8b", "The cluster", () => {
       const { world: after } = actOrFail(heartbeatCounters(9), world, action)
       const expected = world.inFlight.filter((message) => type === "duplicate" || message !== x)
       const label = `${formatWorld(world)}\n${formatAction(action)}, read from a file: what is in flight`
-      same(after.inFlight.map(canonicalJson).toSorted(), expected.map(canonicalJson).toSorted(), label)
+      assertEqual(after.inFlight.map(canonicalJson).toSorted(), expected.map(canonicalJson).toSorted(), label)
 
       const none = project.act(heartbeatCounters(9), { ...world, inFlight: [y] }, action)
-      same(none, null, `${formatAction(action)}, when only a similar message with a different command is in flight`)
+      assertEqual(
+        none,
+        null,
+        `${formatAction(action)}, when only a similar message with a different command is in flight`,
+      )
     }
   })
 
-  test("8b.13", [16], "the transition has `before`, `after`, `effects`, all servers, and the new history", () => {
-    const campaigning = candidate("n1", { currentTerm: 7, log: logOf(2) })
-    const last = vote("n2", "n1", 7)
-    const world: World = {
-      nodes: [campaigning, server("n2", { currentTerm: 6 }), server("n3")],
-      inFlight: [m3, last],
-      history: { leaders: { 2: "n3" }, committed: [], applied: [] },
-    }
+  test(
+    "8b.13",
+    "the transition has `before`, `after`, `effects`, all servers, and the new history",
+    { rules: [16] },
+    () => {
+      const campaigning = candidate("n1", { currentTerm: 7, log: logOf(2) })
+      const last = vote("n2", "n1", 7)
+      const world: World = {
+        nodes: [campaigning, server("n2", { currentTerm: 6 }), server("n3")],
+        inFlight: [m3, last],
+        history: { leaders: { 2: "n3" }, committed: [], applied: [] },
+      }
 
-    const action = { type: "deliver", message: last } as const
-    const { world: after, transition } = actOrFail(referenceRaft, world, action)
+      const action = { type: "deliver", message: last } as const
+      const { world: after, transition } = actOrFail(referenceRaft, world, action)
 
-    const scenario = `${formatWorld(world)}\n${formatAction(action)}`
-    const expected = act(referenceRaft, world, action)
-    matches(transition, expected?.transition, `${scenario}: the transition`)
-    matches(transition?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the transition's history`)
-    matches(after, expected?.world, `${scenario}: the cluster state`)
+      const scenario = `${formatWorld(world)}\n${formatAction(action)}`
+      const expected = act(referenceRaft, world, action)
+      assertMatches(transition, expected?.transition, `${scenario}: the transition`)
+      assertMatches(
+        transition?.history.leaders,
+        { 2: "n3", 7: "n1" },
+        `${scenario}: the leaders in the transition's history`,
+      )
+      assertMatches(after, expected?.world, `${scenario}: the cluster state`)
 
-    const effects = actOrFail(referenceRaft, worldOf([]), { type: "timeout", server: "n2" }).transition?.effects ?? []
-    const label = "n2 times out in a new cluster: the transition's effects"
-    const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
-    holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
-  })
+      const effects = actOrFail(referenceRaft, worldOf([]), { type: "timeout", server: "n2" }).transition?.effects ?? []
+      const label = "n2 times out in a new cluster: the transition's effects"
+      const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
+      assertTrue(hasReset, {
+        scenario: label,
+        expected: "all of them, including resetElectionTimer",
+        got: show(effects),
+      })
+    },
+  )
 
-  test("8b.14", [17], "`act` returns null for an impossible action", () => {
+  test("8b.14", "`act` returns null for an impossible action", { rules: [17] }, () => {
     const misaddressed = requestVote("n1", "n9", 1) // n9 is not in the cluster
     const world = worldOf([m1, misaddressed])
     const impossible = [
@@ -310,28 +341,32 @@ group("8b", "The cluster", () => {
       duplicate(misaddressed),
     ]
     for (const action of impossible) {
-      same(project.act(heartbeatCounters(9), world, action), null, `${formatWorld(world)}\n${formatAction(action)}`)
+      assertEqual(
+        project.act(heartbeatCounters(9), world, action),
+        null,
+        `${formatWorld(world)}\n${formatAction(action)}`,
+      )
     }
     expectAct({ inFlight: [m1, misaddressed], action: drop(misaddressed), receives: null, after: [m1] })
   })
 
   test(
     "8b.15",
-    [18],
     "`act` is pure: the old cluster state does not change, and the same action has the same result",
+    { rules: [18] },
     () => {
       const world = deepFreeze(worldOf([m1, m2, m1, m3]))
       const text = canonicalJson(world)
       for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
         const one = project.act(referenceRaft, world, action)
         const two = project.act(referenceRaft, world, action)
-        same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same cluster state`)
-        same(canonicalJson(world), text, `${formatAction(action)}: the cluster state before the action`)
+        assertEqual(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same cluster state`)
+        assertEqual(canonicalJson(world), text, `${formatAction(action)}: the cluster state before the action`)
       }
     },
   )
 
-  test("8b.16", [18], "`act` propagates errors thrown by `step`", () => {
+  test("8b.16", "`act` propagates errors thrown by `step`", { rules: [18] }, () => {
     const failing = toyProtocol((_, { type }) => {
       throw new RangeError(`no ${type} today`)
     })
@@ -345,11 +380,15 @@ group("8b", "The cluster", () => {
     for (const { action, event } of cases) {
       const message = `no ${event} today`
       const scenario = `a step that throws "${message}": ${formatAction(action)}`
-      refuses(() => project.act(failing, worldOf([m1]), action), "RangeError", [message], scenario)
+      assertThrows(
+        () => project.act(failing, worldOf([m1]), action),
+        { name: "RangeError", mentions: [message] },
+        scenario,
+      )
     }
   })
 
-  test("8b.17", [19], "`replay` performs the actions in order and skips impossible ones", () => {
+  test("8b.17", "`replay` performs the actions in order and skips impossible ones", { rules: [19] }, () => {
     const schedule = scheduleOf(2, [
       propose("n1", "a"),
       propose("n7", "b"),
@@ -362,17 +401,17 @@ group("8b", "The cluster", () => {
     const { world, violation, schedule: taken } = project.replay(commandLoggers, schedule, [])
     const scenario = `servers that log every command\n${formatSchedule(schedule)}\nreplay`
     const commands = world.nodes.map(({ log }) => log.entries.map(({ command }) => command))
-    same(commands, [["a", "d"], ["c"]], `${scenario}: the commands in the logs`)
-    same(violation, null, `${scenario}: violation`)
+    assertEqual(commands, [["a", "d"], ["c"]], `${scenario}: the commands in the logs`)
+    assertEqual(violation, null, `${scenario}: violation`)
 
     const possible = scheduleOf(2, [propose("n1", "a"), propose("n2", "c"), propose("n1", "d"), crash("n2")])
-    matches(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
+    assertMatches(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
 
     const nothing = project.replay(commandLoggers, { servers: 3, actions: [] }, [])
-    same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the cluster state")
+    assertEqual(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the cluster state")
   })
 
-  test("8b.18", [19], "`replay` stops after the first action that breaks a property", () => {
+  test("8b.18", "`replay` stops after the first action that breaks a property", { rules: [19] }, () => {
     const schedule = scheduleOf(2, [
       heartbeat("n1"),
       heartbeat("n2"),
@@ -386,18 +425,18 @@ group("8b", "The cluster", () => {
 
     const stopped = project.replay(heartbeatCounters(9), schedule, [more, many])
     const violation = { property: "not too many", what: "n1 is in a forbidden state" }
-    matches(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
-    same(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
+    assertMatches(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
+    assertEqual(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
 
     const counts = stopped.world.nodes.map(({ commitIndex }) => commitIndex)
-    same(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)
+    assertEqual(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)
 
     const whole = project.replay(heartbeatCounters(9), schedule, [])
     const label = `${scenario}, no properties: violation, actions taken`
-    same([whole.violation, whole.schedule.actions.length], [null, 5], label)
+    assertEqual([whole.violation, whole.schedule.actions.length], [null, 5], label)
   })
 
-  test("8b.19", [19], "a step that throws counts as a violation", () => {
+  test("8b.19", "a step that throws counts as a violation", { rules: [19] }, () => {
     const schedule = scheduleOf(1, [
       timeout("n1"),
       heartbeat("n1"),
@@ -409,14 +448,18 @@ group("8b", "The cluster", () => {
 
     const { violation, schedule: taken } = project.replay(throwsOnTimeout, schedule, [])
     const scenario = `a step that throws "the clock is broken" on a timeout after two heartbeats\n${formatSchedule(schedule)}`
-    same(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
+    assertEqual(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
 
     const what = violation?.what ?? ""
-    holds(what.includes("the clock is broken"), `${scenario}\nreplay: \`what\``, "the clock is broken", what)
-    same(taken.actions.length, 5, `${scenario}\nreplay: the actions taken, including the one that throws`)
+    assertTrue(what.includes("the clock is broken"), {
+      scenario: `${scenario}\nreplay: \`what\``,
+      expected: "the clock is broken",
+      got: what,
+    })
+    assertEqual(taken.actions.length, 5, `${scenario}\nreplay: the actions taken, including the one that throws`)
   })
 
-  test("8b.20", [19], "`replay` checks `properties` by default", () => {
+  test("8b.20", "`replay` checks `properties` by default", { rules: [19] }, () => {
     const requests = [
       timeout("n1"),
       timeout("n2"),
@@ -428,19 +471,29 @@ group("8b", "The cluster", () => {
 
     const { violation, schedule: taken } = project.replay(voteTwice, schedule)
     const scenario = `a Raft in which servers vote for every candidate\n${formatSchedule(schedule)}\nreplay`
-    holds(violation !== null, `${scenario}: the violation`, "a violation, because a term has two leaders", "null")
+    assertTrue(violation !== null, {
+      scenario: `${scenario}: the violation`,
+      expected: "a violation, because a term has two leaders",
+      got: "null",
+    })
 
     const explicit = project.replay(voteTwice, schedule, project.properties)
-    same([violation, taken], [explicit.violation, explicit.schedule], `${scenario}, with and without \`properties\``)
+    assertEqual(
+      [violation, taken],
+      [explicit.violation, explicit.schedule],
+      `${scenario}, with and without \`properties\``,
+    )
 
     const second = project.replay(voteTwice, schedule, project.properties.slice(0, 1))
     const label = `${scenario}, Election Safety only: the violated property, the number of actions taken`
-    same([second.violation?.property, second.schedule.actions.length], ["Election Safety", 6], label)
+    assertEqual([second.violation?.property, second.schedule.actions.length], ["Election Safety", 6], label)
 
     const right = project.replay(referenceRaft, scheduleOf(3, first))
-    same(right.violation, null, `a correct Raft\n${formatSchedule(schedule)}, up to the first leader: violation`)
+    assertEqual(right.violation, null, `a correct Raft\n${formatSchedule(schedule)}, up to the first leader: violation`)
   })
 
   const title = "in random schedules, every action produces the right cluster state and transition"
-  test("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, compareWithReference))
+  test("8b.21", title, { rules: [14, 15, 16, 19], timeFactor: 6 }, () =>
+    forSeeds({ first: 820, count: 6 }, compareWithReference),
+  )
 })

@@ -1,6 +1,6 @@
 // Tests of what else `exhaust` reports: `never`, `complete`, and its progress.
 // The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
-import { test, forSeeds, group, matches, same } from "#suite"
+import { test, forSeeds, group, assertMatches, assertEqual } from "#suite"
 import type { Exhausted, ExhaustProgress } from "../../../projects/08-testing/contract.ts"
 import { exhaust } from "../../support/reference.ts"
 import { expectNoViolation, expectViolation, formatSearch } from "../support/expect-exhaust.ts"
@@ -9,56 +9,65 @@ import { project } from "../support/project.ts"
 import { protocols } from "../support/protocols.ts"
 
 group("8g", "Model checking", { timeFactor: 8 }, () => {
-  test("8g.25", [39], "`never` lists the `sometimes` properties that do not hold in any state or step", () => {
-    for (const servers of [1, 2, 3]) {
-      expectNoViolation(
-        protocols.heartbeatCounters(3),
-        {
-          servers,
-          messages: 2,
-          properties: [toyProperties.stepsTo(1), toyProperties.stepsTo(3), toyProperties.stepsTo(4)],
-        },
-        { never: ["steps-to-4"] },
-      )
-    }
-
-    for (const servers of [1, 2, 3]) {
-      expectNoViolation(
-        protocols.heartbeatCounters(3),
-        {
-          servers,
-          mode: "rounds",
-          properties: [toyProperties.stepsTo(1), toyProperties.stepsTo(3), toyProperties.stepsTo(4)],
-        },
-        { never: ["steps-to-4"] },
-      )
-    }
-
-    for (const servers of [1, 2, 3]) {
-      for (const mode of ["messages", "rounds"] as const) {
+  test(
+    "8g.25",
+    "`never` lists the `sometimes` properties that do not hold in any state or step",
+    { rules: [39] },
+    () => {
+      for (const servers of [1, 2, 3]) {
         expectNoViolation(
           protocols.heartbeatCounters(3),
-          { servers, mode, properties: [toyProperties.reaches(2), toyProperties.reaches(5)] },
-          { never: ["reaches-5"] },
+          {
+            servers,
+            messages: 2,
+            properties: [toyProperties.stepsTo(1), toyProperties.stepsTo(3), toyProperties.stepsTo(4)],
+          },
+          { never: ["steps-to-4"] },
         )
       }
-    }
 
-    for (const mode of ["messages", "rounds"] as const) {
-      expectNoViolation(protocols.idlers, { servers: 2, mode, properties: [toyProperties.standsStill] }, { never: [] })
-    }
+      for (const servers of [1, 2, 3]) {
+        expectNoViolation(
+          protocols.heartbeatCounters(3),
+          {
+            servers,
+            mode: "rounds",
+            properties: [toyProperties.stepsTo(1), toyProperties.stepsTo(3), toyProperties.stepsTo(4)],
+          },
+          { never: ["steps-to-4"] },
+        )
+      }
 
-    const { description, raft } = protocols.timeoutCounters
-    const options = { raft, bounds: { servers: 2, terms: 1, entries: 0, messages: 0, crashes: 0 } }
-    const { never } = project.exhaust(options)
-    same(
-      sometimesNames.filter((name) => !never.includes(name)),
-      [],
-      `${description}, so none of them ever leads\n${formatSearch(options)}\n\`sometimes\` properties missing from \`never\``,
-    )
-  })
+      for (const servers of [1, 2, 3]) {
+        for (const mode of ["messages", "rounds"] as const) {
+          expectNoViolation(
+            protocols.heartbeatCounters(3),
+            { servers, mode, properties: [toyProperties.reaches(2), toyProperties.reaches(5)] },
+            { never: ["reaches-5"] },
+          )
+        }
+      }
 
-  test("8g.26", [40], "the search stops at `maxStates` states and is reported as incomplete", () => {
+      for (const mode of ["messages", "rounds"] as const) {
+        expectNoViolation(
+          protocols.idlers,
+          { servers: 2, mode, properties: [toyProperties.standsStill] },
+          { never: [] },
+        )
+      }
+
+      const { description, raft } = protocols.timeoutCounters
+      const options = { raft, bounds: { servers: 2, terms: 1, entries: 0, messages: 0, crashes: 0 } }
+      const { never } = project.exhaust(options)
+      assertEqual(
+        sometimesNames.filter((name) => !never.includes(name)),
+        [],
+        `${description}, so none of them ever leads\n${formatSearch(options)}\n\`sometimes\` properties missing from \`never\``,
+      )
+    },
+  )
+
+  test("8g.26", "the search stops at `maxStates` states and is reported as incomplete", { rules: [40] }, () => {
     // Without a limit, this search finds 125 states.
     const expectWithLimit = (maxStates: number, expected: Partial<Exhausted>) =>
       expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 4, symmetry: false, maxStates }, expected)
@@ -89,49 +98,54 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test(
     "8g.10",
-    [33, 34],
     "for additional random protocols, the states and the depth match the reference solution's",
+    { rules: [33, 34] },
     () => {
-      forSeeds(8600, 8, (seed) => {
+      forSeeds({ first: 8600, count: 8 }, (seed) => {
         const { description, raft } = protocols.random(seed)
         const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
         const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
         const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [toyProperties.stepsBack] }
 
         const { states, depth, never } = exhaust(options)
-        matches(project.exhaust(options), { states, depth, never }, `${description}\n${formatSearch(options)}`)
+        assertMatches(project.exhaust(options), { states, depth, never }, `${description}\n${formatSearch(options)}`)
       })
     },
   )
 
-  test("8g.27", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
-    // `levels` is the number of states found so far, at each depth.
-    const { timeoutCounters, voteRequesters, idlers } = protocols
-    const cases = [
-      { ...timeoutCounters, symmetry: false, servers: 3, terms: 2, messages: 0, levels: [4, 10, 17, 23, 26, 27, 27] },
-      { ...timeoutCounters, symmetry: true, servers: 3, terms: 2, messages: 0, levels: [2, 4, 6, 8, 9, 10, 10] },
-      {
-        ...voteRequesters,
-        symmetry: false,
-        servers: 2,
-        terms: 2,
-        messages: 2,
-        levels: [3, 12, 28, 53, 85, 113, 133, 137, 137],
-      },
-      { ...idlers, symmetry: true, servers: 3, terms: 0, messages: 0, levels: [1] },
-    ]
+  test(
+    "8g.27",
+    "`onProgress` is called once per depth, with the number of states found so far",
+    { rules: [40] },
+    () => {
+      // `levels` is the number of states found so far, at each depth.
+      const { timeoutCounters, voteRequesters, idlers } = protocols
+      const cases = [
+        { ...timeoutCounters, symmetry: false, servers: 3, terms: 2, messages: 0, levels: [4, 10, 17, 23, 26, 27, 27] },
+        { ...timeoutCounters, symmetry: true, servers: 3, terms: 2, messages: 0, levels: [2, 4, 6, 8, 9, 10, 10] },
+        {
+          ...voteRequesters,
+          symmetry: false,
+          servers: 2,
+          terms: 2,
+          messages: 2,
+          levels: [3, 12, 28, 53, 85, 113, 133, 137, 137],
+        },
+        { ...idlers, symmetry: true, servers: 3, terms: 0, messages: 0, levels: [1] },
+      ]
 
-    for (const { description, raft, symmetry, servers, terms, messages, levels } of cases) {
-      const bounds = { servers, terms, entries: 0, messages, crashes: 0 }
-      const progress: ExhaustProgress[] = []
-      const options = { raft, bounds, symmetry, properties: [] }
-      const onProgress = ({ states, depth }: ExhaustProgress) => progress.push({ states, depth })
-      const { depth } = project.exhaust({ ...options, onProgress })
+      for (const { description, raft, symmetry, servers, terms, messages, levels } of cases) {
+        const bounds = { servers, terms, entries: 0, messages, crashes: 0 }
+        const progress: ExhaustProgress[] = []
+        const options = { raft, bounds, symmetry, properties: [] }
+        const onProgress = ({ states, depth }: ExhaustProgress) => progress.push({ states, depth })
+        const { depth } = project.exhaust({ ...options, onProgress })
 
-      const expected = levels.map((states, i) => ({ states, depth: i }))
-      const scenario = `${description}\n${formatSearch(options)}`
-      matches(progress, expected, `${scenario}\nthe calls to onProgress`)
-      same(depth, levels.length - 1, `${scenario}\ndepth`)
-    }
-  })
+        const expected = levels.map((states, i) => ({ states, depth: i }))
+        const scenario = `${description}\n${formatSearch(options)}`
+        assertMatches(progress, expected, `${scenario}\nthe calls to onProgress`)
+        assertEqual(depth, levels.length - 1, `${scenario}\ndepth`)
+      }
+    },
+  )
 })

@@ -9,22 +9,31 @@ import { toyProperties } from "../../support/protocols/toy-properties.ts"
 import { protocols } from "../support/protocols.ts"
 
 group("8g", "Model checking", { timeFactor: 8 }, () => {
-  test("8g.1", [33], "for servers that only count their timeouts, all states up to the term bound are found", () => {
-    expectNoViolation(protocols.timeoutCounters, { servers: 1, terms: 0, symmetry: false }, { states: 1, depth: 0 })
-    expectNoViolation(protocols.timeoutCounters, { servers: 1, terms: 5, symmetry: false }, { states: 6, depth: 5 })
-    expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
-    expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 3, symmetry: false }, { states: 16, depth: 6 })
-    expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 4, symmetry: false }, { states: 125, depth: 12 })
-  })
+  test(
+    "8g.1",
+    "for servers that only count their timeouts, all states up to the term bound are found",
+    { rules: [33] },
+    () => {
+      expectNoViolation(protocols.timeoutCounters, { servers: 1, terms: 0, symmetry: false }, { states: 1, depth: 0 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 1, terms: 5, symmetry: false }, { states: 6, depth: 5 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 3, symmetry: false }, { states: 16, depth: 6 })
+      expectNoViolation(
+        protocols.timeoutCounters,
+        { servers: 3, terms: 4, symmetry: false },
+        { states: 125, depth: 12 },
+      )
+    },
+  )
 
-  test("8g.2", [33], "proposals are limited by `entries` and always use the same command", () => {
+  test("8g.2", "proposals are limited by `entries` and always use the same command", { rules: [33] }, () => {
     expectNoViolation(protocols.commandLoggers, { servers: 1, entries: 0, symmetry: false }, { states: 1, depth: 0 })
     expectNoViolation(protocols.commandLoggers, { servers: 1, entries: 4, symmetry: false }, { states: 5, depth: 4 })
     expectNoViolation(protocols.commandLoggers, { servers: 2, entries: 3, symmetry: false }, { states: 16, depth: 6 })
     expectNoViolation(protocols.commandLoggers, { servers: 3, entries: 1, symmetry: false }, { states: 8, depth: 3 })
   })
 
-  test("8g.3", [33], "any server can have a heartbeat timeout at any time", () => {
+  test("8g.3", "any server can have a heartbeat timeout at any time", { rules: [33] }, () => {
     expectNoViolation(protocols.heartbeatCounters(4), { servers: 1 }, { states: 5, depth: 4 })
     expectNoViolation(protocols.heartbeatCounters(4), { servers: 2, symmetry: false }, { states: 25, depth: 8 })
     expectNoViolation(protocols.wrappingCounters(6), { servers: 2, symmetry: false }, { states: 36, depth: 10 })
@@ -33,8 +42,8 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test(
     "8g.5",
-    [33, 34],
     "messages are delivered, lost or duplicated; a message that is sent twice has only one copy in flight",
+    { rules: [33, 34] },
     () => {
       expectNoViolation(
         protocols.voteRequesters,
@@ -58,7 +67,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     },
   )
 
-  test("8g.4", [33], "moves that would put too many different messages in flight are skipped", () => {
+  test("8g.4", "moves that would put too many different messages in flight are skipped", { rules: [33] }, () => {
     expectNoViolation(protocols.voteRequesters, { servers: 3, terms: 2, messages: 1 }, { states: 1, depth: 0 })
     expectNoViolation(protocols.voteRequesters, { servers: 2, terms: 3, messages: 0 }, { states: 1, depth: 0 })
 
@@ -75,8 +84,8 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test(
     "8g.6",
-    [33, 34],
     "servers crash at most `crashes` times in total; the number of crashes left is part of the state",
+    { rules: [33, 34] },
     () => {
       expectNoViolation(protocols.heartbeatCounters(3), { servers: 2, crashes: 1, symmetry: false }, { states: 32 })
       expectNoViolation(protocols.heartbeatCounters(3), { servers: 2, crashes: 2, symmetry: false }, { states: 48 })
@@ -97,13 +106,13 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     },
   )
 
-  test("8g.7", [34], "the history is part of the state", () => {
+  test("8g.7", "the history is part of the state", { rules: [34] }, () => {
     expectNoViolation(protocols.roleTogglers, { servers: 1 }, { states: 3, depth: 2 })
     expectNoViolation(protocols.roleTogglers, { servers: 2, symmetry: false }, { states: 9, depth: 3 })
     expectNoViolation(protocols.roleTogglers, { servers: 3, symmetry: false }, { states: 25, depth: 4 })
   })
 
-  test("8g.8", [34], "order does not matter in lists of servers, but it does in other lists", () => {
+  test("8g.8", "order does not matter in lists of servers, but it does in other lists", { rules: [34] }, () => {
     expectNoViolation(
       protocols.voteRequesters,
       { servers: 3, terms: 1, messages: 2, symmetry: false },
@@ -112,7 +121,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     expectNoViolation(protocols.timeoutLoggers, { servers: 1, terms: 1 }, { states: 15, depth: 3 })
   })
 
-  test("8g.9", [34], "the count is exact even with a hundred thousand states", () => {
+  test("8g.9", "the count is exact even with a hundred thousand states", { rules: [34] }, () => {
     expectNoViolation(
       protocols.timeoutCounters,
       { servers: 6, terms: 6, symmetry: false },
@@ -122,9 +131,8 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test(
     "8g.24",
-    [33, 34, 35, 36, 39],
     "states, distances and violations are correct for random protocols",
-    { expensive: true },
+    { rules: [33, 34, 35, 36, 39], expensive: true },
     () => {
       expectNoViolation(
         protocols.random(54),
@@ -246,9 +254,8 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test(
     "8g.11",
-    [33, 34, 35],
     "the number of states and the depth are correct for the reference Raft",
-    { expensive: true },
+    { rules: [33, 34, 35], expensive: true },
     () => {
       expectNoViolation(
         protocols.correct,
@@ -278,9 +285,8 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test(
     "8g.12",
-    [35],
     "symmetry: states that differ only in the servers' names count as one",
-    { expensive: true },
+    { rules: [35], expensive: true },
     () => {
       expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 3 }, { states: 10, depth: 6 })
       expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 3 }, { states: 20, depth: 9 })

@@ -1,6 +1,6 @@
 // Tests that `exhaust` finds violations by a shortest schedule, and tests of its rounds mode.
 // The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
-import { test, group, refuses } from "#suite"
+import { test, group, assertThrows } from "#suite"
 import type { Always } from "../../../projects/08-testing/contract.ts"
 import { figure3 } from "../../support/reference.ts"
 import { expectNoViolation, expectViolation } from "../support/expect-exhaust.ts"
@@ -9,7 +9,7 @@ import { project } from "../support/project.ts"
 import { protocolWithBug, protocols } from "../support/protocols.ts"
 
 group("8g", "Model checking", { timeFactor: 8 }, () => {
-  test("8g.13", [36], "the search finds a shortest schedule with a violation", () => {
+  test("8g.13", "the search finds a shortest schedule with a violation", { rules: [36] }, () => {
     for (const servers of [1, 2, 3]) {
       for (const symmetry of [true, false]) {
         expectViolation(
@@ -41,32 +41,37 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     )
   })
 
-  test("8g.14", [33, 35, 36], "the same violation is found with and without symmetry and can be replayed", () => {
-    for (const symmetry of [true, false]) {
-      expectViolation(
-        protocolWithBug("vote-twice"),
-        { servers: 3, terms: 1, messages: 3, symmetry, properties: figure3 },
-        { actions: 9 },
-      )
-    }
-    expectViolation(protocolWithBug("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
+  test(
+    "8g.14",
+    "the same violation is found with and without symmetry and can be replayed",
+    { rules: [33, 35, 36] },
+    () => {
+      for (const symmetry of [true, false]) {
+        expectViolation(
+          protocolWithBug("vote-twice"),
+          { servers: 3, terms: 1, messages: 3, symmetry, properties: figure3 },
+          { actions: 9 },
+        )
+      }
+      expectViolation(protocolWithBug("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
 
-    for (const symmetry of [true, false]) {
-      expectViolation(
-        protocolWithBug("count-refusals"),
-        { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
-        { actions: 10 },
-      )
+      for (const symmetry of [true, false]) {
+        expectViolation(
+          protocolWithBug("count-refusals"),
+          { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
+          { actions: 10 },
+        )
 
-      expectViolation(
-        protocolWithBug("commit-self-only"),
-        { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
-        { actions: 13 },
-      )
-    }
-  })
+        expectViolation(
+          protocolWithBug("commit-self-only"),
+          { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
+          { actions: 13 },
+        )
+      }
+    },
+  )
 
-  test("8g.15", [36], "the violation's description uses the same server names as its schedule", () => {
+  test("8g.15", "the violation's description uses the same server names as its schedule", { rules: [36] }, () => {
     for (const symmetry of [true, false]) {
       expectViolation(
         protocols.voteRequesters,
@@ -76,30 +81,35 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     }
   })
 
-  test("8g.16", [37], "a step that breaks a property is found even if it leads to a state already visited", () => {
-    for (const servers of [1, 2]) {
-      for (const symmetry of [true, false]) {
-        expectViolation(
-          protocols.wrappingCounters(4),
-          { servers, symmetry, properties: [toyProperties.stateMachineNeverGoesBack] },
-          { actions: 4 },
-        )
+  test(
+    "8g.16",
+    "a step that breaks a property is found even if it leads to a state already visited",
+    { rules: [37] },
+    () => {
+      for (const servers of [1, 2]) {
+        for (const symmetry of [true, false]) {
+          expectViolation(
+            protocols.wrappingCounters(4),
+            { servers, symmetry, properties: [toyProperties.stateMachineNeverGoesBack] },
+            { actions: 4 },
+          )
+        }
       }
-    }
-    expectViolation(
-      protocols.timerResetters,
-      { servers: 2, terms: 1, properties: [toyProperties.noResetAt2] },
-      { actions: 3 },
-    )
-  })
+      expectViolation(
+        protocols.timerResetters,
+        { servers: 2, terms: 1, properties: [toyProperties.noResetAt2] },
+        { actions: 3 },
+      )
+    },
+  )
 
-  test("8g.17", [36, 37], "a step that throws is reported", () => {
+  test("8g.17", "a step that throws is reported", { rules: [36, 37] }, () => {
     for (const symmetry of [true, false]) {
       expectViolation(protocols.throwingVoters, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
     }
   })
 
-  test("8g.18", [37], "an error that does not come from `step` is rethrown", () => {
+  test("8g.18", "an error that does not come from `step` is rethrown", { rules: [37] }, () => {
     // The property throws only once. Otherwise, a solution that mistakes the error for a violation would pass, because
     // the error would be thrown again when it replays that violation.
     let hasThrown = false
@@ -112,13 +122,17 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
     const bounds = { servers: 1, terms: 1, entries: 0, messages: 0, crashes: 0 }
     const exhaust = () => project.exhaust({ raft: protocols.jumpingCounters.raft, bounds, properties: [property] })
-    refuses(exhaust, "RangeError", ["no verdict"], "exhaust; after a step, a property's `broken` throws a RangeError")
+    assertThrows(
+      exhaust,
+      { name: "RangeError", mentions: ["no verdict"] },
+      "exhaust; after a step, a property's `broken` throws a RangeError",
+    )
   })
 
   test(
     "8g.19",
-    [38],
     "in rounds mode, a whole election involving any subset of the other servers is a single move",
+    { rules: [38] },
     () => {
       expectNoViolation(
         protocols.voteRequesters,
@@ -164,8 +178,8 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test(
     "8g.20",
-    [38],
     "in rounds mode, an exchange with any subset of the others ends when nothing is in flight",
+    { rules: [38] },
     () => {
       expectNoViolation(
         protocols.heartbeatRecorders,
@@ -193,52 +207,56 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     },
   )
 
-  test("8g.21", [38], "in rounds mode, proposals, crashes and events that send nothing are also moves", () => {
-    expectNoViolation(
-      protocols.timeoutCounters,
-      { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
-      { states: 16, depth: 6 },
-    )
+  test(
+    "8g.21",
+    "in rounds mode, proposals, crashes and events that send nothing are also moves",
+    { rules: [38] },
+    () => {
+      expectNoViolation(
+        protocols.timeoutCounters,
+        { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
+        { states: 16, depth: 6 },
+      )
 
-    expectNoViolation(
-      protocols.commandLoggers,
-      { servers: 2, entries: 3, messages: 2, mode: "rounds", symmetry: false },
-      { states: 16, depth: 6 },
-    )
+      expectNoViolation(
+        protocols.commandLoggers,
+        { servers: 2, entries: 3, messages: 2, mode: "rounds", symmetry: false },
+        { states: 16, depth: 6 },
+      )
 
-    expectNoViolation(
-      protocols.heartbeatCounters(4),
-      { servers: 2, messages: 2, mode: "rounds", symmetry: false },
-      { states: 25, depth: 8 },
-    )
+      expectNoViolation(
+        protocols.heartbeatCounters(4),
+        { servers: 2, messages: 2, mode: "rounds", symmetry: false },
+        { states: 25, depth: 8 },
+      )
 
-    expectViolation(
-      protocols.heartbeatCounters(3),
-      {
+      expectViolation(
+        protocols.heartbeatCounters(3),
+        {
+          servers: 2,
+          messages: 2,
+          crashes: 1,
+          mode: "rounds",
+          symmetry: false,
+          properties: [toyProperties.stateMachineNeverGoesBack],
+        },
+        { actions: 2 },
+      )
+
+      expectNoViolation(protocols.heartbeatCounters(3), {
         servers: 2,
         messages: 2,
-        crashes: 1,
         mode: "rounds",
         symmetry: false,
         properties: [toyProperties.stateMachineNeverGoesBack],
-      },
-      { actions: 2 },
-    )
-
-    expectNoViolation(protocols.heartbeatCounters(3), {
-      servers: 2,
-      messages: 2,
-      mode: "rounds",
-      symmetry: false,
-      properties: [toyProperties.stateMachineNeverGoesBack],
-    })
-  })
+      })
+    },
+  )
 
   test(
     "8g.22",
-    [38],
     "rounds mode finds the Figure 8 bug with 3 servers, 4 terms and 1 entry",
-    { expensive: true, points: 3 },
+    { rules: [38], expensive: true, points: 3 },
     () => {
       expectViolation(protocolWithBug("commit-old-term"), {
         servers: 3,
@@ -252,7 +270,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     },
   )
 
-  test("8g.23", [9, 33, 38], "a correct Raft has no violations, and the search is complete", () => {
+  test("8g.23", "a correct Raft has no violations, and the search is complete", { rules: [9, 33, 38] }, () => {
     expectNoViolation(protocols.correct, {
       servers: 3,
       terms: 2,

@@ -1,5 +1,5 @@
 /** Helpers for the tests of `act`, which performs one action on a cluster state (a `World`). */
-import { holds, matches, same } from "#suite"
+import { assertTrue, assertMatches, assertEqual } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../../projects/08-testing/contract.ts"
 import { server, servers } from "../../support/raft/build.ts"
@@ -28,7 +28,11 @@ export function formatWorld({ nodes, inFlight }: World): string {
 /** Performs an action, failing the test if the action is impossible. */
 export function actOrFail(raft: Raft, world: World, action: Action): Acted {
   const acted = project.act(raft, world, action)
-  holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new cluster state", "null")
+  assertTrue(acted !== null, {
+    scenario: `${formatWorld(world)}\n${formatAction(action)}`,
+    expected: "a new cluster state",
+    got: "null",
+  })
   return acted ?? { world, transition: null }
 }
 
@@ -59,13 +63,13 @@ export function expectAct({ inFlight, action, sends = [], receives, after, inAny
   const { world: reached, transition } = actOrFail(raft, world, action)
 
   const [id = "nobody"] = receives ?? []
-  matches(got, receives ? [receives] : [], `${scenario}: which server received what`)
-  same(transition?.after.id ?? "nobody", id, `${scenario}: the transition's server`)
+  assertMatches(got, receives ? [receives] : [], `${scenario}: which server received what`)
+  assertEqual(transition?.after.id ?? "nobody", id, `${scenario}: the transition's server`)
 
   const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
-  same(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)
+  assertEqual(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)
 
   const inOrder = (all: readonly Message[]) => (inAnyOrder ? all.map(canonicalJson).toSorted() : all)
   const order = inAnyOrder ? "in any order" : "in order"
-  same(inOrder(reached.inFlight), inOrder(after), `${scenario}: what is in flight, ${order}`)
+  assertEqual(inOrder(reached.inFlight), inOrder(after), `${scenario}: what is in flight, ${order}`)
 }

@@ -6,7 +6,7 @@
  * explores a protocol from `protocols.ts` on two servers, up to term 1, with all other bounds at 0. The search must
  * visit 4 states, of which the farthest is 2 moves from the start.
  */
-import { holds, matches, same } from "#suite"
+import { assertTrue, assertMatches, assertEqual } from "#suite"
 import type { Exhausted, ExhaustOptions } from "../../../projects/08-testing/contract.ts"
 import { replay } from "../../support/reference.ts"
 import { project } from "./project.ts"
@@ -44,7 +44,7 @@ export function expectNoViolation(
 
   const wanted = { complete: true, found: null, ...expected }
   if (wanted.never) wanted.never = wanted.never.toSorted()
-  matches({ ...got, never: got.never.toSorted() }, wanted, `${description}\n${formatSearch(options)}`)
+  assertMatches({ ...got, never: got.never.toSorted() }, wanted, `${description}\n${formatSearch(options)}`)
 }
 
 /**
@@ -59,16 +59,16 @@ export function expectViolation(
   const options = { ...optionsOf(search), raft }
   const { found, complete } = project.exhaust(options)
   const scenario = `${description}\n${formatSearch(options)}`
-  holds(found !== null, scenario, "a violation", "null")
+  assertTrue(found !== null, { scenario, expected: "a violation", got: "null" })
   if (!found) return
-  same(complete, false, `${scenario}\n\`complete\`, after a violation was found`)
+  assertEqual(complete, false, `${scenario}\n\`complete\`, after a violation was found`)
 
   const { schedule, violation } = found
   const label = `${scenario}\n${formatSchedule(schedule)}`
-  same(schedule.servers, options.bounds.servers, `${label}\nthe schedule's number of servers`)
+  assertEqual(schedule.servers, options.bounds.servers, `${label}\nthe schedule's number of servers`)
 
   const replayed = replay(options.raft, schedule, options.properties ?? project.properties)
-  same(
+  assertEqual(
     violation.property,
     replayed.violation?.property,
     `${label}\nthe reported property, compared with the one broken when the suite replays the schedule`,
@@ -77,10 +77,19 @@ export function expectViolation(
   // For a step that throws, only the error's message is required, without a prefix such as "RangeError: ".
   const fullSentence = replayed.violation?.what ?? ""
   const sentence = violation.property === "step throws" ? fullSentence.replace(/^\w+: /, "") : fullSentence
-  holds(violation.what.includes(sentence), `${label}\nwhat is wrong`, sentence, violation.what)
+  assertTrue(violation.what.includes(sentence), {
+    scenario: `${label}\nwhat is wrong`,
+    expected: sentence,
+    got: violation.what,
+  })
 
-  same(replayed.schedule.actions.length, schedule.actions.length, `${label}\nreplayed by the suite: actions taken`)
-  if (actions !== undefined) same(schedule.actions.length, actions, `${label}\nits length (no shorter one exists)`)
+  assertEqual(
+    replayed.schedule.actions.length,
+    schedule.actions.length,
+    `${label}\nreplayed by the suite: actions taken`,
+  )
+  if (actions !== undefined)
+    assertEqual(schedule.actions.length, actions, `${label}\nits length (no shorter one exists)`)
 }
 
 export function formatSearch({ bounds, mode = "messages", symmetry = true, maxStates, properties }: Options): string {

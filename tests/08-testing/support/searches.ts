@@ -1,5 +1,5 @@
 /** The planted bugs that the tests of `search` look for, and the check that a search has really found one. */
-import { fail, matches, same, show } from "#suite"
+import { fail, assertMatches, assertEqual, show } from "#suite"
 import type { Found, Raft, SearchOptions, Searched } from "../../../projects/08-testing/contract.ts"
 import { figure3, replay } from "../../support/reference.ts"
 import { project } from "./project.ts"
@@ -69,9 +69,9 @@ export function expectFinds(
   const { schedule, violation } = found
   const again = replay(options.raft, schedule, options.properties)
   const replayScenario = `${scenario}\n${formatSchedule(schedule)}\nreplayed by the suite`
-  same(schedule.servers, options.servers, `${replayScenario}: the number of servers`)
-  same(again.violation?.property, violation.property, `${replayScenario}: the violated property`)
-  same(
+  assertEqual(schedule.servers, options.servers, `${replayScenario}: the number of servers`)
+  assertEqual(again.violation?.property, violation.property, `${replayScenario}: the violated property`)
+  assertEqual(
     again.schedule.actions.length,
     schedule.actions.length,
     `${replayScenario}: how many actions ran, up to the violation`,
@@ -82,5 +82,5 @@ export function expectFinds(
 export function requireReplayable(raft: Raft, { schedule, violation }: Found, description: string): void {
   const again = project.replay(raft, schedule, figure3)
   const got = { schedule: again.schedule, violation: again.violation }
-  matches(got, { schedule, violation }, `${description}\n${formatSchedule(schedule)}\nreplayed`)
+  assertMatches(got, { schedule, violation }, `${description}\n${formatSchedule(schedule)}\nreplayed`)
 }

@@ -1,5 +1,5 @@
 /** Checks what a property says about one transition: a server's step, and the cluster's state after it. */
-import { holds, same } from "#suite"
+import { assertTrue, assertEqual } from "#suite"
 import type { Transition } from "../../../projects/08-testing/contract.ts"
 import { formatTransition } from "./format.ts"
 import { occursAsWord, violationOf, sometimesProperty } from "./project.ts"
@@ -14,27 +14,30 @@ export function verdictsOf(property: string) {
   return {
     expectHolds: (label: string, transition: Transition): void => {
       const sentence = violationOf(property, transition)
-      holds(sentence === null, scenario(label, transition), "holds", sentence ?? "")
+      assertTrue(sentence === null, { scenario: scenario(label, transition), expected: "holds", got: sentence ?? "" })
     },
 
     expectBroken: (label: string, transition: Transition): void => {
-      holds(violationOf(property, transition) !== null, scenario(label, transition), "broken", "null: it holds")
+      assertTrue(violationOf(property, transition) !== null, {
+        scenario: scenario(label, transition),
+        expected: "broken",
+        got: "null: it holds",
+      })
     },
 
     /** The property must be broken, and its sentence must contain these words. */
     expectMentions: (words: readonly (string | number)[], transition: Transition): void => {
       const sentence = violationOf(property, transition)
       const isRight = sentence !== null && words.every((word) => occursAsWord(String(word), sentence))
-      holds(
-        isRight,
-        scenario("", transition),
-        `a sentence that mentions ${words.join(", ")}`,
-        sentence ?? "null: it holds",
-      )
+      assertTrue(isRight, {
+        scenario: scenario("", transition),
+        expected: `a sentence that mentions ${words.join(", ")}`,
+        got: sentence ?? "null: it holds",
+      })
     },
 
     expectHappens: (expected: boolean, transition: Transition, label = ""): void => {
-      same(sometimesProperty(property).happens(transition), expected, scenario(label, transition))
+      assertEqual(sometimesProperty(property).happens(transition), expected, scenario(label, transition))
     },
   }
 }

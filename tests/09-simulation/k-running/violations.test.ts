@@ -1,6 +1,6 @@
 // Tests of how `simulate` detects violations of safety and liveness, and rejects invalid options.
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { test, group, matches, same, show, refuses } from "#suite"
+import { test, group, assertMatches, assertEqual, show, assertThrows } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Property, Transition } from "../../../projects/08-testing/contract.ts"
 import type { SimulateOptions } from "../../../projects/09-simulation/contract.ts"
@@ -14,7 +14,7 @@ import { counter, numberedMessage, stepsOf, toyProtocol, reset } from "../suppor
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
 
 group("9k", "Running a simulation", () => {
-  test("9k.13", [56], "the first violated property ends the run immediately", () => {
+  test("9k.13", "the first violated property ends the run immediately", { rules: [56] }, () => {
     const breaksAtThirdStep = ({ after }: Transition) =>
       after.id === "n2" && stepsOf(after) === 3 ? `broken at ${after.id}` : null
     const fine: readonly Property[] = [
@@ -29,17 +29,21 @@ group("9k", "Running a simulation", () => {
     })
 
     const scenario = "two properties are violated by n2's third heartbeat (one every 100 ms)"
-    matches(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
-    same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
+    assertMatches(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
+    assertEqual(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
 
     const { violation: none } = run({ ...options, properties: fine })
-    same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
+    assertEqual(
+      none,
+      null,
+      "a `sometimes` property that never comes true, and an `always` property that holds: violation",
+    )
   })
 
   test(
     "9k.14",
-    [56],
     "a transition has the old and new states, the effects, all servers and the history variables",
+    { rules: [56] },
     () => {
       const transitions: Transition[] = []
       const watch = observer((transition) => transitions.push(transition))
@@ -62,11 +66,11 @@ group("9k", "Running a simulation", () => {
         { before: leader, after: follower, effects: [], nodes: [n1, follower] },
       ]
       const scenario = "n1 crashes at 50; n2 becomes leader of term 1 at its heartbeat at 100, and crashes at 150"
-      matches(transitions, expected, `${scenario}: the transitions that properties see`)
+      assertMatches(transitions, expected, `${scenario}: the transitions that properties see`)
     },
   )
 
-  test("9k.16", [56], "a step that has effects is checked even if the state stays the same", () => {
+  test("9k.16", "a step that has effects is checked even if the state stays the same", { rules: [56] }, () => {
     const quiet = stateProperty("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))
     const step: typeof counter.step = (state, { type }) => {
       return { state, effects: type === "heartbeatTimeout" ? [reset] : [], because: [] }
@@ -75,10 +79,10 @@ group("9k", "Running a simulation", () => {
 
     const { violation } = run({ node, servers: 1, timers: { heartbeat: 100 }, properties: [quiet] })
     const expected = { property: "has no effects", what: "it has one", at: 100 }
-    matches(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
+    assertMatches(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
   })
 
-  test("9k.15", [56], "crashes are also checked; project 8's properties are the default", () => {
+  test("9k.15", "crashes are also checked; project 8's properties are the default", { rules: [56] }, () => {
     const stale = stateProperty("keeps its role", ({ before, after }) =>
       before.role === "leader" && after.role !== "leader" ? "it no longer leads" : null,
     )
@@ -86,7 +90,7 @@ group("9k", "Running a simulation", () => {
     const options = { node, servers: 1, timers: { heartbeat: 100 } }
     const { violation } = run({ ...options, properties: [stale], faults: [crash("n1", { at: 250, for: 100 })] })
     const expected = { property: "keeps its role", what: "it no longer leads", at: 250 }
-    matches(violation, expected, "a leader crashes at 250, which violates a property: violation")
+    assertMatches(violation, expected, "a leader crashes at 250, which violates a property: violation")
 
     const both = toyProtocol((self) => ({ set: { ...leads(self), currentTerm: 1 } }))
     const judged = project.simulate({
@@ -98,10 +102,10 @@ group("9k", "Running a simulation", () => {
       workload: null,
     })
     const label = "three servers become leaders of term 1 at 100, and no `properties` are given: violation"
-    same([judged.violation?.property, judged.violation?.at], ["Election Safety", 100], label)
+    assertEqual([judged.violation?.property, judged.violation?.at], ["Election Safety", 100], label)
   })
 
-  test("9k.17", [57], "if no leader emerges in time after the last fault, the run ends (Recovery)", () => {
+  test("9k.17", "if no leader emerges in time after the last fault, the run ends (Recovery)", { rules: [57] }, () => {
     expectRun(
       protocols.counter,
       { heartbeat: 100, recovery: 500, duration: 3000 },
@@ -132,145 +136,160 @@ group("9k", "Running a simulation", () => {
 
     const { violation } = project.simulate({ seed: 1, servers: 3, duration: 6_000, node: counter, workload: null })
     const label = "no server ever leads, no faults, `recovery` is not given: violation"
-    matches(violation, { property: "Recovery", at: 5_000 }, label)
+    assertMatches(violation, { property: "Recovery", at: 5_000 }, label)
   })
 
-  test("9k.18", [57], "the cluster has recovered if it has a leader at any point after the last fault ends", () => {
-    expectRun(
-      protocols.leadingAt13,
-      {
-        servers: 1,
-        heartbeat: 100,
-        recovery: 500,
-        duration: 3000,
-        faults: [pause("n1", { at: 850, for: 10 }), pause("n1", { at: 950, for: 10 })],
-      },
-      { violation: null },
-    )
+  test(
+    "9k.18",
+    "the cluster has recovered if it has a leader at any point after the last fault ends",
+    { rules: [57] },
+    () => {
+      expectRun(
+        protocols.leadingAt13,
+        {
+          servers: 1,
+          heartbeat: 100,
+          recovery: 500,
+          duration: 3000,
+          faults: [pause("n1", { at: 850, for: 10 }), pause("n1", { at: 950, for: 10 })],
+        },
+        { violation: null },
+      )
 
-    expectRun(
-      protocols.leadingFrom16,
-      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
-      { violation: { at: 1460, property: "Recovery" } },
-    )
+      expectRun(
+        protocols.leadingFrom16,
+        { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
+        { violation: { at: 1460, property: "Recovery" } },
+      )
 
-    expectRun(protocols.leading, { servers: 1, heartbeat: 100, recovery: 500, duration: 3000 }, { violation: null })
+      expectRun(protocols.leading, { servers: 1, heartbeat: 100, recovery: 500, duration: 3000 }, { violation: null })
 
-    expectRun(
-      protocols.leading,
-      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
-      { violation: null },
-    )
+      expectRun(
+        protocols.leading,
+        { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
+        { violation: null },
+      )
 
-    expectRun(
-      protocols.leadingOnce,
-      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", { at: 950, for: 10 })] },
-      { violation: { at: 1460, property: "Recovery" } },
-    )
-  })
+      expectRun(
+        protocols.leadingOnce,
+        { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", { at: 950, for: 10 })] },
+        { violation: { at: 1460, property: "Recovery" } },
+      )
+    },
+  )
 
-  test("9k.19", [58], "a client that gives up too many times in a row ends the run (Every client is answered)", () => {
-    expectRun(
-      protocols.neverApplying,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 40000,
-        workload: { think: constant(100), timeoutMs: 1000 },
-      },
-      { violation: { at: 11000, property: "Every client is answered" } },
-    )
+  test(
+    "9k.19",
+    "a client that gives up too many times in a row ends the run (Every client is answered)",
+    { rules: [58] },
+    () => {
+      expectRun(
+        protocols.neverApplying,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 40000,
+          workload: { think: constant(100), timeoutMs: 1000 },
+        },
+        { violation: { at: 11000, property: "Every client is answered" } },
+      )
 
-    expectRun(
-      protocols.neverApplying,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 40000,
-        workload: { think: constant(100), timeoutMs: 1000 },
-        faults: [pause("n1", { at: 100, for: 1400 })],
-      },
-      { violation: { at: 12100, property: "Every client is answered" } },
-    )
+      expectRun(
+        protocols.neverApplying,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 40000,
+          workload: { think: constant(100), timeoutMs: 1000 },
+          faults: [pause("n1", { at: 100, for: 1400 })],
+        },
+        { violation: { at: 12100, property: "Every client is answered" } },
+      )
 
-    expectRun(
-      protocols.neverApplying,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 40000,
-        workload: { think: constant(100), timeoutMs: 2600 },
-      },
-      { violation: { at: 10800, property: "Every client is answered" } },
-    )
+      expectRun(
+        protocols.neverApplying,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 40000,
+          workload: { think: constant(100), timeoutMs: 2600 },
+        },
+        { violation: { at: 10800, property: "Every client is answered" } },
+      )
 
-    expectRun(
-      protocols.neverApplying,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 10900,
-        workload: { think: constant(100), timeoutMs: 1000 },
-      },
-      { violation: null },
-    )
-  })
+      expectRun(
+        protocols.neverApplying,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 10900,
+          workload: { think: constant(100), timeoutMs: 1000 },
+        },
+        { violation: null },
+      )
+    },
+  )
 
-  test("9k.20", [58], "a reply resets the count of abandoned requests, and each client has its own count", () => {
-    expectRun(
-      protocols.applyingEvery5th,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 60000,
-        workload: { think: constant(100), timeoutMs: 1000 },
-      },
-      { violation: null, answered: 13 },
-    )
+  test(
+    "9k.20",
+    "a reply resets the count of abandoned requests, and each client has its own count",
+    { rules: [58] },
+    () => {
+      expectRun(
+        protocols.applyingEvery5th,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 60000,
+          workload: { think: constant(100), timeoutMs: 1000 },
+        },
+        { violation: null, answered: 13 },
+      )
 
-    expectRun(
-      protocols.neverApplying,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 10000,
-        workload: { clients: 4, think: constant(100), timeoutMs: 1000 },
-      },
-      { violation: null },
-    )
+      expectRun(
+        protocols.neverApplying,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 10000,
+          workload: { clients: 4, think: constant(100), timeoutMs: 1000 },
+        },
+        { violation: null },
+      )
 
-    expectRun(
-      protocols.ignoringC1,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 40000,
-        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), timeoutMs: 1000 },
-      },
-      { violation: { at: 11000, property: "Every client is answered" } },
-    )
+      expectRun(
+        protocols.ignoringC1,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 40000,
+          workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), timeoutMs: 1000 },
+        },
+        { violation: { at: 11000, property: "Every client is answered" } },
+      )
 
-    expectRun(
-      protocols.ignoringC3,
-      {
-        servers: 1,
-        heartbeat: 500,
-        recovery: 5000,
-        duration: 40000,
-        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), timeoutMs: 1000 },
-      },
-      { violation: { at: 11000, property: "Every client is answered" } },
-    )
-  })
+      expectRun(
+        protocols.ignoringC3,
+        {
+          servers: 1,
+          heartbeat: 500,
+          recovery: 5000,
+          duration: 40000,
+          workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), timeoutMs: 1000 },
+        },
+        { violation: { at: 11000, property: "Every client is answered" } },
+      )
+    },
+  )
 
-  test("9k.21", [24, 59], "a message storm ends the run (Messages die down)", () => {
+  test("9k.21", "a message storm ends the run (Messages die down)", { rules: [24, 59] }, () => {
     expectRun(
       protocols.doublingMessages,
       { servers: 2, heartbeat: 100, duration: 195 },
@@ -280,8 +299,8 @@ group("9k", "Running a simulation", () => {
 
   test(
     "9k.22",
-    [24, 59],
     "an endless exchange with zero latency also ends the run; traffic below the limit does not",
+    { rules: [24, 59] },
     () => {
       expectRun(
         protocols.endlessExchange,
@@ -311,7 +330,7 @@ group("9k", "Running a simulation", () => {
     },
   )
 
-  test("9k.23", [60], "invalid options are rejected before the run starts", () => {
+  test("9k.23", "invalid options are rejected before the run starts", { rules: [60] }, () => {
     const backwards = between(5, 1)
     const zero = constant(0)
     const plan = { from: 0, until: 100, perMinute: { crash: 1 }, lasting: constant(5) }
@@ -353,11 +372,15 @@ group("9k", "Running a simulation", () => {
     for (const [path, options] of wrong) {
       let lines = 0
       const all = { seed: 1, servers: 3, duration: 100, node: counter, onTrace: () => lines++, ...options }
-      refuses(() => project.simulate(all), "RangeError", [path], `three servers with ${show(options)}`)
-      same(lines, 0, `three servers with ${show(options)}: trace lines`)
+      assertThrows(
+        () => project.simulate(all),
+        { name: "RangeError", mentions: [path] },
+        `three servers with ${show(options)}`,
+      )
+      assertEqual(lines, 0, `three servers with ${show(options)}: trace lines`)
     }
 
     const extreme = { seed: 2 ** 53 - 1, servers: 1, duration: 0, disk: between(0, 0), faults: [] }
-    same(run({ node: counter, ...extreme }).violation, null, `valid options: ${show(extreme)}`)
+    assertEqual(run({ node: counter, ...extreme }).violation, null, `valid options: ${show(extreme)}`)
   })
 })

@@ -11,7 +11,7 @@
  * handling a heartbeatTimeout at exactly the times listed. Most of these protocols send only messages that carry
  * nothing but a number, and have the type RequestVoteResponse.
  */
-import { matches, same, show } from "#suite"
+import { assertMatches, assertEqual, show } from "#suite"
 import type { Fault, Link, Millis, Operation, Workload } from "../../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
 import { constant, linesOf, neverMs, run, stepTimes, type Run } from "./runs.ts"
@@ -110,16 +110,16 @@ export function expectRun({ description, node }: Protocol, setup: Setup, expecte
   for (const event of [...events, "steps"] as const) {
     for (const [server, at] of Object.entries(expected[event] ?? {})) {
       const got = stepTimes(result, server, event === "steps" ? undefined : event).map(rounded)
-      same(got, at, `${scenario}\n${server}: when it handled ${event}`)
+      assertEqual(got, at, `${scenario}\n${server}: when it handled ${event}`)
     }
   }
 
   for (const [name, measure] of Object.entries(measures)) {
-    if (name in expected) matches(measure(result), Reflect.get(expected, name), `${scenario}\n${name}`)
+    if (name in expected) assertMatches(measure(result), Reflect.get(expected, name), `${scenario}\n${name}`)
   }
 
   for (const [at, links] of Object.entries(expected.silentAt ?? {})) {
-    same(silentLinks(result, Number(at)), links, `${scenario}\nthe links on which nothing arrives at ${at}`)
+    assertEqual(silentLinks(result, Number(at)), links, `${scenario}\nthe links on which nothing arrives at ${at}`)
   }
 }
 

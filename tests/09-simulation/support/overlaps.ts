@@ -3,7 +3,7 @@
  * simulated disk), while a message is in flight, during a client's request, and during each other kind of fault. Random
  * runs reach most of these combinations too rarely. `server-model.ts` computes the expected results.
  */
-import { same } from "#suite"
+import { assertEqual } from "#suite"
 import type { Property } from "../../../projects/08-testing/contract.ts"
 import type { Fault, Millis } from "../../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
@@ -96,16 +96,16 @@ export function compareWithModel(faults: readonly Fault[]): void {
   for (let i = 0; i < Math.max(got.length, expected.length); i++) {
     if (got[i] === expected[i]) continue
     const before = `n1's finished steps so far: ${got.slice(0, i).join(", ") || "none"}`
-    same(got[i] ?? "none", expected[i] ?? "none", `${scenario}\n${before}\nits next step`)
+    assertEqual(got[i] ?? "none", expected[i] ?? "none", `${scenario}\n${before}\nits next step`)
   }
 
   const terms = steps.map(({ node }) => node.term)
   const saves = model.steps.map(({ term }) => term)
-  same(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
+  assertEqual(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
 
   const arrivals = stepTimes(result, "n2", "RequestVoteResponse")
-  same(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's messages reach n2`)
-  same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
+  assertEqual(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's messages reach n2`)
+  assertEqual(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
 }
 
 /** Tries a single fault of this kind, with every pair of `faultTimes` as its start and end. */

@@ -1,5 +1,5 @@
 /** A wrapper for testing the project's virtual clock. */
-import { refuses, same } from "#suite"
+import { assertThrows, assertEqual } from "#suite"
 import type { Millis, VirtualClock } from "../../../projects/09-simulation/contract.ts"
 import { project } from "./project.ts"
 
@@ -25,7 +25,7 @@ export class RecordingClock {
   /** @param clock  default: a new one from the project under test */
   constructor(clock = project.createClock()) {
     this.#clock = clock
-    same(clock.now, 0, "a new clock: the current time")
+    assertEqual(clock.now, 0, "a new clock: the current time")
   }
 
   /** Schedules a callback that records its call, and then runs `action`. */
@@ -61,20 +61,20 @@ export class RecordingClock {
 
   /** Runs the clock. `expected` lists each callback that must be called and its time, in order. */
   expectRun(until: Millis, expected: Readonly<Record<string, Millis>>): void {
-    same(this.#calls, [], `${this.#trace.join(", ")}\nthe calls before the clock runs`)
+    assertEqual(this.#calls, [], `${this.#trace.join(", ")}\nthe calls before the clock runs`)
 
     const calls = this.run(until)
     const describe = (all: readonly Call[]): string => all.map(([name, at]) => `${name} at ${at}`).join(", ") || "none"
     const trace = this.#trace.join(", ")
-    same(describe(calls), describe(Object.entries(expected)), `${trace}\nthe calls and their times`)
-    same(this.#clock.now, until, `${trace}\nthe current time`)
+    assertEqual(describe(calls), describe(Object.entries(expected)), `${trace}\nthe calls and their times`)
+    assertEqual(this.#clock.now, until, `${trace}\nthe current time`)
   }
 
   expectRefusal(method: "at" | "run", time: Millis): void {
     const before = this.#clock.now
     const call = (): unknown => (method === "at" ? this.at(time, "a refused callback") : this.#clock.run(time))
-    refuses(call, "RangeError", [], `at ${before} ms: ${method}(${time})`)
-    same(this.#clock.now, before, `after ${method}(${time}) was rejected: the current time`)
+    assertThrows(call, { name: "RangeError" }, `at ${before} ms: ${method}(${time})`)
+    assertEqual(this.#clock.now, before, `after ${method}(${time}) was rejected: the current time`)
   }
 
   #record(action: string): void {

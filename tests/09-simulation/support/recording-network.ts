@@ -1,5 +1,5 @@
 /** Helpers for testing the project's simulated network. */
-import { same, show } from "#suite"
+import { assertEqual, show } from "#suite"
 import type { Millis, Network, NetworkOptions } from "../../../projects/09-simulation/contract.ts"
 import { project } from "./project.ts"
 import { constant } from "./runs.ts"
@@ -46,8 +46,8 @@ export class RecordingNetwork {
    */
   expectSend(from: string, to: string, arrivals: readonly Millis[] | "partitioned"): void {
     const scenario = `${this.#trace.join("\n")}\nfrom ${from} to ${to}`
-    same(this.#network.isPartitioned(from, to), arrivals === "partitioned", `${scenario}: isPartitioned`)
-    same(
+    assertEqual(this.#network.isPartitioned(from, to), arrivals === "partitioned", `${scenario}: isPartitioned`)
+    assertEqual(
       this.#network.send(from, to, 0),
       arrivals === "partitioned" ? [] : arrivals,
       `${scenario}, sent at 0: arrival times`,

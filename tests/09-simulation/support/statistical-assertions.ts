@@ -1,5 +1,5 @@
 /** Statistical assertions, for checking what the project draws at random. */
-import { holds, refuses } from "#suite"
+import { assertTrue, assertThrows } from "#suite"
 
 /**
  * The maximum distance from the mean, in standard deviations. A correct project with a good generator exceeds this
@@ -23,7 +23,7 @@ export function requireProportion(got: number, n: number, probability: number, s
  */
 export function requireUniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
   const outlier = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
-  holds(outlier === undefined, scenario, `${from} to ${to}`, String(outlier))
+  assertTrue(outlier === undefined, { scenario, expected: `${from} to ${to}`, got: String(outlier) })
 
   const eighths = numbers.map((number) => Math.floor((buckets * (number - from)) / (to - from)))
   const clamped = eighths.map((eighth) => Math.max(0, Math.min(buckets - 1, eighth)))
@@ -40,7 +40,11 @@ export function requireFrequencies(
   scenario: string,
 ): void {
   const outlier = values.find((value) => !(value in probabilities))
-  holds(outlier === undefined, scenario, `one of ${Object.keys(probabilities).join(", ")}`, String(outlier))
+  assertTrue(outlier === undefined, {
+    scenario,
+    expected: `one of ${Object.keys(probabilities).join(", ")}`,
+    got: String(outlier),
+  })
 
   for (const [value, probability] of Object.entries(probabilities)) {
     const got = count(values, (drawn) => drawn === Number(value))
@@ -58,7 +62,11 @@ function requireNear(got: number, expected: number, tolerance: number, scenario:
   const most = Math.floor(expected + tolerance)
   const range = least >= most ? String(least) : `${least} to ${most}`
   const rounded = Math.round(expected * 10) / 10
-  holds(Math.abs(got - expected) <= tolerance, scenario, `about ${rounded} (${range})`, String(got))
+  assertTrue(Math.abs(got - expected) <= tolerance, {
+    scenario,
+    expected: `about ${rounded} (${range})`,
+    got: String(got),
+  })
 }
 
 /** Fails unless `numbers` are all below `n` and evenly distributed. `describe` says what a number means. */
@@ -72,7 +80,7 @@ export function requireEvenCounts(
   for (const number of numbers) {
     const count = counts[number]
     if (count === undefined) {
-      holds(false, scenario, `natural numbers below ${n}`, String(number))
+      assertTrue(false, { scenario, expected: `natural numbers below ${n}`, got: String(number) })
       return
     }
     counts[number] = count + 1
@@ -86,11 +94,11 @@ export function requireEvenCounts(
 /** Fails unless `times` (in milliseconds) has many values, all between `from` and `to` and nearly all different. */
 export function requireVaried(times: readonly number[], from: number, to: number, scenario: string): void {
   const outlier = times.find((time) => !(time > from - 0.001 && time < to + 0.001))
-  holds(outlier === undefined, scenario, `${from} to ${to} ms`, String(outlier))
+  assertTrue(outlier === undefined, { scenario, expected: `${from} to ${to} ms`, got: String(outlier) })
 
   const { size } = new Set(times.map((time) => time.toFixed(6)))
   const got = `${size} different values out of ${times.length}`
-  holds(size > 20 && size > 0.9 * times.length, scenario, "many values, nearly all different", got)
+  assertTrue(size > 20 && size > 0.9 * times.length, { scenario, expected: "many values, nearly all different", got })
 }
 
 /** Calls `draw` `n` times and returns the results. */
@@ -104,11 +112,11 @@ export function count<T>(items: readonly T[], predicate: (item: T) => boolean): 
 
 /** Fails unless `call` throws a RangeError whose message contains one of `words` as a whole word. */
 export function refusesNaming(call: () => unknown, words: readonly string[], scenario: string): void {
-  const { message } = refuses(call, "RangeError", [], scenario)
+  const { message } = assertThrows(call, { name: "RangeError" }, scenario)
   const asWholeWord = (word: string) => new RegExp(`(?<![a-z])${word}(?![a-z])`, "i")
   const named = words.some((word) => asWholeWord(word).test(message))
 
   const quoted = words.map((word) => `"${word}"`)
   const expected = `a RangeError that mentions ${quoted.join(" or ")}`
-  holds(named, scenario, expected, `RangeError: ${message}`)
+  assertTrue(named, { scenario, expected, got: `RangeError: ${message}` })
 }

@@ -23,8 +23,8 @@ export function testTwice(
   body: () => void,
 ): void {
   const { rule, name } = modules[optional.module]
-  test(id, rules, title, body)
+  test(id, title, { rules }, body)
   group("9j", "Slow servers", () => {
-    test(optional.id, [...rules, rule], `with your \`${name}\`: ${title}`, body)
+    test(optional.id, `with your \`${name}\`: ${title}`, { rules: [...rules, rule] }, body)
   })
 }

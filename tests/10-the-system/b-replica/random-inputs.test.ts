@@ -4,7 +4,7 @@
  *
  * The notation of inputs, such as `a: INCR n`, is explained in `../../support/tables/replica-rows.ts`.
  */
-import { test, forSeeds, group, same } from "#suite"
+import { test, forSeeds, group, assertEqual } from "#suite"
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -18,17 +18,22 @@ import { parseInput } from "../../support/tables/replica-rows.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
-  test("10b.16", rules, "in random runs, every input has the outputs that the rules require", () => {
+  test("10b.16", "in random runs, every input has the outputs that the rules require", { rules }, () => {
     compareWithModel({ firstSeed: 1, count: 12, hasSessions: false })
   })
 
   // This is a separate test because sessions are added only in lesson step 3 of the spec.
-  test("10b.19", [4, 5, 6, 18, 19], "in random runs, requests of sessions take the same path as all others", () => {
-    compareWithModel({ firstSeed: 13, count: 4, hasSessions: true })
-  })
+  test(
+    "10b.19",
+    "in random runs, requests of sessions take the same path as all others",
+    { rules: [4, 5, 6, 18, 19] },
+    () => {
+      compareWithModel({ firstSeed: 13, count: 4, hasSessions: true })
+    },
+  )
 
-  test("10b.22", [41], "in random runs, a batch has the same results as its inputs one by one", () => {
-    forSeeds(1, 8, (seed) => {
+  test("10b.22", "in random runs, a batch has the same results as its inputs one by one", { rules: [41] }, () => {
+    forSeeds({ first: 1, count: 8 }, (seed) => {
       const run = new RandomRun(seed, true)
       const startReplica = (id: ServerId) => project.startReplica<string>(server(id, { voters: run.ids }))
       const replicas = new Map(run.ids.map((id) => [id, startReplica(id)]))
@@ -50,46 +55,51 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     })
   })
 
-  test("10b.23", [41], "in any role, any two kinds of input have the same results together as one by one", () => {
-    const kinds = [
-      "a: 1.1 INCR n and b: 1.1 INCR n and c: open and d: open and e: GET n and f: GET n",
-      "w gives up and z gives up and a gives up",
-      "electionTimeout",
-      "heartbeatTimeout",
-      "voteGranted true",
-      "success END", // END stands for the last index of the log
-      "RequestVote, term 9, lastLog 9/8",
-      "AppendEntries, from n3, prevLog 1/1, entries 5 5",
-      "n3 leads 8: SET n 5 (commit 1)",
-    ]
-    const pairs = kinds.flatMap((first) => kinds.filter((kind) => kind !== first).map((second) => [first, second]))
+  test(
+    "10b.23",
+    "in any role, any two kinds of input have the same results together as one by one",
+    { rules: [41] },
+    () => {
+      const kinds = [
+        "a: 1.1 INCR n and b: 1.1 INCR n and c: open and d: open and e: GET n and f: GET n",
+        "w gives up and z gives up and a gives up",
+        "electionTimeout",
+        "heartbeatTimeout",
+        "voteGranted true",
+        "success END", // END stands for the last index of the log
+        "RequestVote, term 9, lastLog 9/8",
+        "AppendEntries, from n3, prevLog 1/1, entries 5 5",
+        "n3 leads 8: SET n 5 (commit 1)",
+      ]
+      const pairs = kinds.flatMap((first) => kinds.filter((kind) => kind !== first).map((second) => [first, second]))
 
-    // The pairs are tried after each stage of this history. In it, a leader's log is truncated, and the server is
-    // elected again. Its old clients then wait for indexes inside the log, at its end, and beyond it.
-    const history = [
-      "v: INCR n and x: GET n and y: open and z: INCR n",
-      "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",
-      "electionTimeout",
-      "voteGranted true and w: INCR n",
-    ]
+      // The pairs are tried after each stage of this history. In it, a leader's log is truncated, and the server is
+      // elected again. Its old clients then wait for indexes inside the log, at its end, and beyond it.
+      const history = [
+        "v: INCR n and x: GET n and y: open and z: INCR n",
+        "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",
+        "electionTimeout",
+        "voteGranted true and w: INCR n",
+      ]
 
-    let before = project.startReplica<string>(serverOf("leader, log 1 2"))
-    for (const texts of history) {
-      for (const text of texts.split(" and ")) {
-        before = project.handle(addresses, before, parseInput(text, before.node)).replica
-      }
-
-      for (const pair of pairs) {
-        const batch = new Batch(before)
-        for (const text of pair.flatMap((kind) => kind.split(" and "))) {
-          const { node } = batch.replica
-          const input = parseInput(text.replace("END", String(lastIndex(node.log))), node)
-          if (canArrive(input, node)) batch.add(input)
+      let before = project.startReplica<string>(serverOf("leader, log 1 2"))
+      for (const texts of history) {
+        for (const text of texts.split(" and ")) {
+          before = project.handle(addresses, before, parseInput(text, before.node)).replica
         }
-        batch.handleTogether()
+
+        for (const pair of pairs) {
+          const batch = new Batch(before)
+          for (const text of pair.flatMap((kind) => kind.split(" and "))) {
+            const { node } = batch.replica
+            const input = parseInput(text.replace("END", String(lastIndex(node.log))), node)
+            if (canArrive(input, node)) batch.add(input)
+          }
+          batch.handleTogether()
+        }
       }
-    }
-  })
+    },
+  )
 })
 
 /** Whether a server in this state can receive the input from correct servers. */
@@ -110,7 +120,7 @@ function compareWithModel({
   count: number
   hasSessions: boolean
 }): void {
-  forSeeds(firstSeed, count, (seed) => {
+  forSeeds({ first: firstSeed, count }, (seed) => {
     const run = new RandomRun(seed, hasSessions)
     const models = new Map(run.ids.map((id) => [id, new ModelledReplica(server(id, { voters: run.ids }))]))
 
@@ -251,19 +261,23 @@ function requireSameResults(
     "whether the timer is restarted": ({ outputs }) => outputs.some(({ type }) => type === "resetElectionTimer"),
   }
   for (const [description, select] of Object.entries(aspects)) {
-    same(select(together), select(oneByOne), `${scenario}\n${description}, compared with calling handle for each input`)
+    assertEqual(
+      select(together),
+      select(oneByOne),
+      `${scenario}\n${description}, compared with calling handle for each input`,
+    )
   }
 
   const { currentTerm, log } = together.replica.node
   for (const { term, to, prevLogIndex, entries } of sentOfType(together.outputs, "AppendEntries")) {
     const inLog = log.entries.slice(prevLogIndex, prevLogIndex + entries.length)
     if (term === currentTerm) {
-      same(entries, inLog, `${scenario}\nthe entries after index ${prevLogIndex} that ${to} gets`)
+      assertEqual(entries, inLog, `${scenario}\nthe entries after index ${prevLogIndex} that ${to} gets`)
     }
   }
 
   if (inputs.some(({ type }) => type === "AppendEntriesResponse")) return
   const receivers = ({ outputs }: Handled<string>) => sentOfType(outputs, "AppendEntries").map(({ to }) => to)
   const forgotten = receivers(oneByOne).filter((to) => !receivers(together).includes(to))
-  same(forgotten, [], `${scenario}\nservers that get an AppendEntries from handle, but none from handleAll`)
+  assertEqual(forgotten, [], `${scenario}\nservers that get an AppendEntries from handle, but none from handleAll`)
 }

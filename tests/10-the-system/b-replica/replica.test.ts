@@ -4,7 +4,7 @@
  *
  * The notation of the rows and inputs is explained in `../../support/tables/replica-rows.ts`.
  */
-import { test, exactly, group, matches, same, show } from "#suite"
+import { test, exactly, group, assertMatches, assertEqual, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import {
@@ -91,12 +91,16 @@ function replicate(n1: Server, n2: Server, requests: number): void {
 }
 
 group("10b", "The replica", () => {
-  test("10b.1", [3], "a replica starts with the given node, nothing applied, and no waiting clients", () => {
+  test("10b.1", "a replica starts with the given node, nothing applied, and no waiting clients", { rules: [3] }, () => {
     const saved = { currentTerm: 4, votedFor: "n1", log: logOf(1, 4) }
     for (const node of [server("n2", saved), server("n2", { ...saved, leader: "n1" }), leader("n1", saved)]) {
       const replica = project.startReplica(node)
-      same(replica.node, node, "startReplica: the node")
-      matches(replica.service, { machine: exactly(project.machine.initial), waiting: [] }, "startReplica: the service")
+      assertEqual(replica.node, node, "startReplica: the node")
+      assertMatches(
+        replica.service,
+        { machine: exactly(project.machine.initial), waiting: [] },
+        "startReplica: the service",
+      )
     }
   })
 
@@ -182,7 +186,7 @@ group("10b", "The replica", () => {
       leader, log 1 1 1 1, matchIndex n2=2 n3=1 | success false | matchIndex n2=0 n3=1
   `)
 
-  test("10b.11", [9], "MOVED has exactly the leader's address, with brackets for IPv6", () => {
+  test("10b.11", "MOVED has exactly the leader's address, with brackets for IPv6", { rules: [9] }, () => {
     const away = { raft: { host: "::1", port: 1 }, client: { host: "2001:db8::7", port: 99 } }
     const replica = project.startReplica<string>(server("n2", { currentTerm: 3, leader: "n3" }))
     const request = { type: "request", client: "a", request: plain("GET k") } as const
@@ -191,7 +195,7 @@ group("10b", "The replica", () => {
 
     const { outputs } = project.handle(cluster, replica, request)
     const reply = { type: "error", value: "MOVED 0 [2001:db8::7]:99" }
-    matches(
+    assertMatches(
       outputs,
       [{ type: "reply", client: "a", reply }],
       "n3 is at 2001:db8::7, port 99; others have similar names",
@@ -209,11 +213,11 @@ group("10b", "The replica", () => {
     for (const { host, where } of cases) {
       const cluster = { ...addresses, n2: away, n3: { ...away, client: { host, port: 99 } } }
       const { outputs } = project.handle(cluster, replica, request)
-      matches(outputs, [{ reply: { value: `MOVED 0 ${where}` } }], `n3 is at ${host}; n2 and n3 both use port 99`)
+      assertMatches(outputs, [{ reply: { value: `MOVED 0 ${where}` } }], `n3 is at ${host}; n2 and n3 both use port 99`)
     }
   })
 
-  test("10b.17", [5, 12], "a client may be any value, and only the same value is the same client", () => {
+  test("10b.17", "a client may be any value, and only the same value is the same client", { rules: [5, 12] }, () => {
     const clients: readonly unknown[] = [0, "0", "", false, { id: 1 }, { id: 1 }]
     const requests = clients.map((client) => ({ type: "request", client, request: plain("INCR n") }) as const)
 
@@ -231,11 +235,11 @@ group("10b", "The replica", () => {
 
       const expected = clients.map((_, i) => `${i + 1}: ${i === quitter ? "error" : "integer"}`)
       const scenario = `the clients ${show(clients)} each send INCR n; number ${quitter + 1} gives up; all is committed`
-      same(replies.toSorted(), expected, `${scenario}: the replies, by the client's number`)
+      assertEqual(replies.toSorted(), expected, `${scenario}: the replies, by the client's number`)
     }
   })
 
-  test("10b.7", [4, 5, 6], "any number of clients may wait, and one input may answer them all", () => {
+  test("10b.7", "any number of clients may wait, and one input may answer them all", { rules: [4, 5, 6] }, () => {
     const count = 1_100
     const entries = Array.from({ length: count - 1 }, () => ({ term: 1, command: jsonOf(plain("INCR n")) }))
     const waiting = entries.map((_, i) => ({ index: i + 1, term: 1, proposal: i + 1 }))
@@ -247,13 +251,13 @@ group("10b", "The replica", () => {
 
     const replies = outputs.filter((output) => output.type === "reply")
     const scenario = `${count} clients are waiting for INCR n, and one message commits all their entries`
-    same(replies.length, count, `${scenario}: the number of replies`)
+    assertEqual(replies.length, count, `${scenario}: the number of replies`)
     for (const { client, reply } of replies) {
-      matches(reply, integer(client), `${scenario}: the reply to client ${client}`)
+      assertMatches(reply, integer(client), `${scenario}: the reply to client ${client}`)
     }
   })
 
-  test("10b.6", [6], "followers apply the same entries and do not reply to clients", () => {
+  test("10b.6", "followers apply the same entries and do not reply to clients", { rules: [6] }, () => {
     const n1 = new Server(leader("n1"))
     const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
     const lines = ["INCR n", "INCR n", "NOPE", "SET k v"]
@@ -261,12 +265,16 @@ group("10b", "The replica", () => {
     n1.handle(successReply("n3", "n1", 1, 4))
     n2.handle(appendEntries(n1.node, "n2", 0))
 
-    same(n2.machine, n1.machine, "n2's machine after n1 commits and sends two INCRs, an unknown command and a SET")
-    same(n2.machine.applied, 4, "how many entries n2 has applied")
-    same(repliesOf(n2), [], "n2's replies")
+    assertEqual(
+      n2.machine,
+      n1.machine,
+      "n2's machine after n1 commits and sends two INCRs, an unknown command and a SET",
+    )
+    assertEqual(n2.machine.applied, 4, "how many entries n2 has applied")
+    assertEqual(repliesOf(n2), [], "n2's replies")
   })
 
-  test("10b.20", [41], "inputs that arrive together are handled in order; the only save comes first", () => {
+  test("10b.20", "inputs that arrive together are handled in order; the only save comes first", { rules: [41] }, () => {
     const start = project.startReplica<string>(leader("n1"))
     const setRequest = (client: string): Input<string> => ({
       type: "request",
@@ -284,19 +292,23 @@ group("10b", "The replica", () => {
 
     const scenario = "n1 leads; SET k a, SET k b and SET k c arrive together"
     const saves = outputs.filter(({ type }) => type === "save")
-    same(saves.length, 1, `${scenario}: the number of saves`)
-    matches(outputs[0], { type: "save", before: start.node, after: replica.node }, `${scenario}: the first output`)
+    assertEqual(saves.length, 1, `${scenario}: the number of saves`)
+    assertMatches(
+      outputs[0],
+      { type: "save", before: start.node, after: replica.node },
+      `${scenario}: the first output`,
+    )
 
     let alone = start
     for (const input of inputs) alone = project.handle(addresses, alone, input).replica
-    same(replica.node.log, alone.node.log, `${scenario}: the log, compared with handling them one by one`)
-    same(serviceOf(replica), serviceOf(alone), `${scenario}: the waiting clients`)
+    assertEqual(replica.node.log, alone.node.log, `${scenario}: the log, compared with handling them one by one`)
+    assertEqual(serviceOf(replica), serviceOf(alone), `${scenario}: the waiting clients`)
 
     const afterStaleReply = project.handleAll(addresses, replica, [successReply("n2", "n1", 1, 0)])
-    same(afterStaleReply.outputs.length, 0, "a stale reply arrives: the outputs")
+    assertEqual(afterStaleReply.outputs.length, 0, "a stale reply arrives: the outputs")
   })
 
-  test("10b.21", [41], "a long batch loses no request, and its entries are sent at once", () => {
+  test("10b.21", "a long batch loses no request, and its entries are sent at once", { rules: [41] }, () => {
     const inputs = Array.from(
       { length: 300 },
       (_, client) => ({ type: "request", client, request: plain("INCR n") }) as const,
@@ -304,16 +316,16 @@ group("10b", "The replica", () => {
 
     const alone = project.handleAll(addresses, project.startReplica<number>(leader("n1", { voters: ["n1"] })), inputs)
     const saves = alone.outputs.filter(({ type }) => type === "save").length
-    same(saves, 1, "300 INCRs arrive together: the number of saves")
+    assertEqual(saves, 1, "300 INCRs arrive together: the number of saves")
 
     const replies = alone.outputs.filter((output) => output.type === "reply")
     const expected = inputs.map(({ client }) => ({ client, reply: integer(client + 1) }))
-    matches(replies, expected, "300 INCRs arrive together at the leader of a single-server cluster: the replies")
+    assertMatches(replies, expected, "300 INCRs arrive together at the leader of a single-server cluster: the replies")
 
     const echoes = mixedWords.map(
       (word, client) => ({ type: "request", client, request: plain(`ECHO ${word}`) }) as const,
     )
-    matches(
+    assertMatches(
       project.handleAll(addresses, alone.replica, echoes).outputs.filter((output) => output.type === "reply"),
       mixedWords.map((word, client) => ({ client, reply: bulk(word) })),
       `then ${echoes.length} ECHOs arrive together, short and long ones in turn: the replies`,
@@ -325,40 +337,45 @@ group("10b", "The replica", () => {
     // The student's project 5 may keep new entries for the next heartbeat. So expect the batch to send entries to the
     // same servers as a single request does.
     const receivers = receiversOfEntries(project.handle(addresses, idleLeader(), one).outputs)
-    same(
+    assertEqual(
       receiversOfEntries(outputs),
       receivers,
       "three INCRs arrive together at an idle leader: the servers that get entries",
     )
   })
 
-  test("10b.24", [42], "a follower that comes back with less than it acknowledged gets the entries again", () => {
-    const n1 = new Server(serverOf("leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3"))
-    const retries = sentOfType(n1.handleText(["success false"]), "AppendEntries", "n2")
-    const goesBack = retries.some(({ prevLogIndex }) => prevLogIndex < 3)
-    const isBack = goesBack || (n1.node.nextIndex.n2 ?? 0) <= 3
-    same(
-      isBack,
-      true,
-      "n2 has acknowledged 3 entries, and then refuses a heartbeat: whether the leader goes back at once",
-    )
+  test(
+    "10b.24",
+    "a follower that comes back with less than it acknowledged gets the entries again",
+    { rules: [42] },
+    () => {
+      const n1 = new Server(serverOf("leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3"))
+      const retries = sentOfType(n1.handleText(["success false"]), "AppendEntries", "n2")
+      const goesBack = retries.some(({ prevLogIndex }) => prevLogIndex < 3)
+      const isBack = goesBack || (n1.node.nextIndex.n2 ?? 0) <= 3
+      assertEqual(
+        isBack,
+        true,
+        "n2 has acknowledged 3 entries, and then refuses a heartbeat: whether the leader goes back at once",
+      )
 
-    for (const more of [0, 3]) {
-      const n1 = new Server(leader("n1"))
-      replicate(n1, new Server(server("n2")), 5)
-      const n2 = new Server(server("n2"))
-      replicate(n1, n2, more)
+      for (const more of [0, 3]) {
+        const n1 = new Server(leader("n1"))
+        replicate(n1, new Server(server("n2")), 5)
+        const n2 = new Server(server("n2"))
+        replicate(n1, n2, more)
 
-      const scenario = `n2 acknowledges 5 entries and then loses its log; ${more} more requests and 20 heartbeats follow`
-      same(n2.node.log.entries.length, 5 + more, `${scenario}: the length of n2's log`)
-    }
-  })
+        const scenario = `n2 acknowledges 5 entries and then loses its log; ${more} more requests and 20 heartbeats follow`
+        assertEqual(n2.node.log.entries.length, 5 + more, `${scenario}: the length of n2's log`)
+      }
+    },
+  )
 
-  test("10b.8", [7], "all of Raft's messages are sent, and the timer is restarted", () => {
+  test("10b.8", "all of Raft's messages are sent, and the timer is restarted", { rules: [7] }, () => {
     const n1 = new Server(server("n1"))
     const outputs = n1.handle({ type: "electionTimeout" })
     const asked = sent(outputs).map(({ type, to }) => `${type} to ${to}`)
-    same(
+    assertEqual(
       [...new Set(asked)].toSorted(),
       ["RequestVote to n2", "RequestVote to n3"],
       "the messages sent on an election timeout",
@@ -366,13 +383,17 @@ group("10b", "The replica", () => {
 
     const voter = new Server(server("n2"))
     const vote = voter.handle(requestVote("n1", "n2", 1)).map(({ type }) => type)
-    same([...new Set(vote)].toSorted(), ["resetElectionTimer", "save", "send"], "a vote is granted: the outputs")
+    assertEqual([...new Set(vote)].toSorted(), ["resetElectionTimer", "save", "send"], "a vote is granted: the outputs")
 
     const request = { type: "request", client: "a", request: plain("INCR n") } as const
     const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
     // Check the messages only if nextIndex shows that the entry was sent. Project 5 may keep it for the next heartbeat.
     if (lead.replica.node.nextIndex["n2"] === 2) {
-      same(receiversOfEntries(lead.outputs), ["n2", "n3"], "Raft sends a new entry at once: the servers that get it")
+      assertEqual(
+        receiversOfEntries(lead.outputs),
+        ["n2", "n3"],
+        "Raft sends a new entry at once: the servers that get it",
+      )
     }
   })
 })

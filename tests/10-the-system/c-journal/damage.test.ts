@@ -2,7 +2,7 @@
  * Tests that a damaged journal is refused (rule 17), and that the journal's file name survives a crash (rule 43). The
  * format is the student's choice, so the tests let the journal write its lines, and then corrupt them.
  */
-import { test, TestFailure, group, holds, rethrow, same, show } from "#suite"
+import { test, TestFailure, group, assertTrue, rethrow, assertEqual, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { server } from "../../support/raft/build.ts"
 import type { Disk } from "../../support/disk/disk.ts"
@@ -67,7 +67,7 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
   } catch (failure) {
     if (!(failure instanceof TestFailure)) throw failure
     const { kind, summary } = failure.failure
-    holds(kind !== "type-mismatch", scenario, "an error", `a result: ${summary}`)
+    assertTrue(kind !== "type-mismatch", { scenario, expected: "an error", got: `a result: ${summary}` })
     if (kind !== "threw" || !(failure.cause instanceof Error)) return rethrow(failure, scenario)
 
     const { message } = failure.cause
@@ -75,9 +75,13 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
     const hasLine = !lines || numbers.some((number) => number >= lines.first && number <= lines.last)
     const andLine = lines ? ` and line ${lines.first}` : ""
     const expected = `an error that mentions ${folderName}, ${fileName}${andLine}`
-    holds(message.includes(folderName) && message.includes(fileName) && hasLine, scenario, expected, message)
+    assertTrue(message.includes(folderName) && message.includes(fileName) && hasLine, {
+      scenario,
+      expected,
+      got: message,
+    })
 
-    same(textOn(disk), text, `${scenario}\nthe file, which must not change if opening it fails`)
+    assertEqual(textOn(disk), text, `${scenario}\nthe file, which must not change if opening it fails`)
     return null
   }
 }
@@ -85,7 +89,7 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
 /** Fails unless the journal was refused, or the damage made no difference. */
 function requireRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scenario: string): void {
   if (node && !isRestored(node, right)) {
-    holds(false, scenario, "an error", `a different node: ${show(comparedFieldsOf(node))}`)
+    assertTrue(false, { scenario, expected: "an error", got: `a different node: ${show(comparedFieldsOf(node))}` })
   }
 }
 
@@ -109,7 +113,7 @@ function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
       if (!node) {
         const followed = `${scenario}\nand two more saves follow it`
         const restored = openDamaged(text + nextSave + nextSave, range, followed)
-        holds(!restored, followed, "an error", "none")
+        assertTrue(!restored, { scenario: followed, expected: "an error", got: "none" })
       }
       return { node, scenario }
     })
@@ -165,28 +169,33 @@ function tryParseJson(line: string): unknown {
 }
 
 group("10c", "The journal", { timeFactor: 3 }, () => {
-  test("10c.21", [17], "a line that is not in the journal's format is an error; the file is left unchanged", () => {
-    const lines = linesOf(textAfter(saveOfAllFields + 1))
-    for (const at of [0, lines.length - 3, lines.length - 1]) {
-      const line = lines[at] ?? ""
-      const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
-      const padded = tryParseJson(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
+  test(
+    "10c.21",
+    "a line that is not in the journal's format is an error; the file is left unchanged",
+    { rules: [17] },
+    () => {
+      const lines = linesOf(textAfter(saveOfAllFields + 1))
+      for (const at of [0, lines.length - 3, lines.length - 1]) {
+        const line = lines[at] ?? ""
+        const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
+        const padded = tryParseJson(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
 
-      for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}']) {
-        for (const torn of ["", line.slice(0, 5)]) {
-          const ending = torn === "" ? "" : "; a torn line is at the end"
-          const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${ending}`
-          const node = openDamaged(textOf(lines.with(at, other)) + torn, { first: at + 1, last: at + 1 }, scenario)
-          holds(node === null, scenario, "an error", "none")
+        for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}']) {
+          for (const torn of ["", line.slice(0, 5)]) {
+            const ending = torn === "" ? "" : "; a torn line is at the end"
+            const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${ending}`
+            const node = openDamaged(textOf(lines.with(at, other)) + torn, { first: at + 1, last: at + 1 }, scenario)
+            assertTrue(node === null, { scenario, expected: "an error", got: "none" })
+          }
         }
       }
-    }
 
-    const scenario = "the file is not a journal, and has no line ending"
-    requireRefusedOrUnchanged(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
-  })
+      const scenario = "the file is not a journal, and has no line ending"
+      requireRefusedOrUnchanged(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
+    },
+  )
 
-  test("10c.22", [17], "a line with a missing field or an impossible value is an error", () => {
+  test("10c.22", "a line with a missing field or an impossible value is an error", { rules: [17] }, () => {
     forEachLine((line, open) => {
       const json = tryParseJson(line)
       const variants = json === undefined ? [] : corruptedCopies(json)
@@ -205,7 +214,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     })
   })
 
-  test("10c.23", [17], "a line whose entries do not fit onto the log is an error", () => {
+  test("10c.23", "a line whose entries do not fit onto the log is an error", { rules: [17] }, () => {
     forEachLine((line, open) => {
       for (const { replacedBy } of numbersIn(line)) {
         // Replacing a number may give another valid line, so a different node is no failure. But if two different
@@ -217,7 +226,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
 
           const duplicate = seen.find((earlier) => isRestored(node, earlier.node))
           const got = `the same node as with ${duplicate?.number} in place of ${other}`
-          holds(!duplicate, `the log has 3 entries; ${scenario}`, "an error", got)
+          assertTrue(!duplicate, { scenario: `the log has 3 entries; ${scenario}`, expected: "an error", got })
           seen.push({ node, number: other })
         }
       }
@@ -226,12 +235,17 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
 
   const withNames = crashesOf(states.slice(0, 4), { zeros: false, names: true })
 
-  test("10c.24", [43], "a new journal's name is fsynced to disk, not only its contents", () => {
+  test("10c.24", "a new journal's name is fsynced to disk, not only its contents", { rules: [43] }, () => {
     withNames.afterEachSave("the power fails")
     withNames.crashInFirstOpen()
   })
 
-  test("10c.25", [43], "after a process is killed, no later crash loses what the next process has read", () => {
-    withNames.killThenCrash()
-  })
+  test(
+    "10c.25",
+    "after a process is killed, no later crash loses what the next process has read",
+    { rules: [43] },
+    () => {
+      withNames.killThenCrash()
+    },
+  )
 })

@@ -1,12 +1,12 @@
 /** Tests `toRequest`, which turns a client's command into a request for the state machine. */
-import { test, group, holds, matches, show } from "#suite"
+import { test, group, assertTrue, assertMatches, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import { command, once, open, plain, project } from "../support/project.ts"
 
 group("10d", "Client sessions", () => {
-  test("10d.25", [44], "SESSION OPEN and SESSION ONCE become `open` and `once`", () => {
+  test("10d.25", "SESSION OPEN and SESSION ONCE become `open` and `once`", { rules: [44] }, () => {
     const requireRequest = (line: string, expected: Request) => {
-      matches(project.toRequest(command(line)), expected, line)
+      assertMatches(project.toRequest(command(line)), expected, line)
     }
 
     requireRequest("SESSION OPEN", open)
@@ -26,13 +26,13 @@ group("10d", "Client sessions", () => {
     }
 
     const bytes = { name: "set", args: ["", "\u00ff\r\n", " a b "] }
-    matches(project.toRequest(bytes), { type: "plain", command: bytes }, `the command ${show(bytes)}`)
+    assertMatches(project.toRequest(bytes), { type: "plain", command: bytes }, `the command ${show(bytes)}`)
 
     const wrapped = { name: "SESSION", args: ["ONCE", "7", "12", bytes.name, ...bytes.args] }
-    matches(project.toRequest(wrapped), { ...once("7", 12, ""), command: bytes }, `the command ${show(wrapped)}`)
+    assertMatches(project.toRequest(wrapped), { ...once("7", 12, ""), command: bytes }, `the command ${show(wrapped)}`)
   })
 
-  test("10d.26", [44], "any other SESSION command gets an error reply that shows the syntax", () => {
+  test("10d.26", "any other SESSION command gets an error reply that shows the syntax", { rules: [44] }, () => {
     const numbers = ["0", "-1", "1.5", "x", "", "1e3", "0x1", "12x", "x12", " 1", "1\n", String(1e15), "9".repeat(30)]
     const endings = ["", " OPEN now", " OPENED", " CLOSE", " ONCE", " ONCE 7", " ONCE 7 12", " TWICE 7 12 GET k"]
     const commands = [
@@ -43,12 +43,11 @@ group("10d", "Client sessions", () => {
     for (const invalid of commands) {
       const reply = project.toRequest(invalid)
       const isRight = reply.type === "error" && /^ERR .*SESSION.*(OPEN|ONCE)/is.test(reply.value)
-      holds(
-        isRight,
-        show(invalid),
-        "an error reply: ERR and the syntax, with SESSION OPEN or SESSION ONCE",
-        show(reply),
-      )
+      assertTrue(isRight, {
+        scenario: show(invalid),
+        expected: "an error reply: ERR and the syntax, with SESSION OPEN or SESSION ONCE",
+        got: show(reply),
+      })
     }
   })
 })

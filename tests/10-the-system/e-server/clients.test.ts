@@ -1,6 +1,6 @@
 /** Tests whole servers as their clients see them. The servers run in this process, with real sockets and timers. */
 import { setTimeout as wait } from "node:timers/promises"
-import { awaiting, test, group, holds, same, show, turns } from "#suite"
+import { awaiting, test, group, assertTrue, assertEqual, show, turns } from "#suite"
 import { leader } from "../../support/raft/build.ts"
 import {
   relaxedTiming,
@@ -20,226 +20,298 @@ import { request, Wire } from "../support/client/resp.ts"
 const showsLeaderChange = (reply: string): boolean => /^-(UNKNOWN|TRYAGAIN|MOVED|CLUSTERDOWN)/.test(reply)
 
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
-  test("10e.2", [26], "three servers elect a leader, and a client gets replies", async ({ after }) => {
+  test("10e.2", "three servers elect a leader, and a client gets replies", { rules: [26] }, async ({ after }) => {
     const testCluster = await TestCluster.start(after)
     const wire = await testCluster.connect(await testCluster.leader())
-    same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
-    same(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
+    assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
+    assertEqual(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
     requirePrefix(await wire.command("NOPE"), "-ERR unknown command", "NOPE at the leader: project 1's reply")
 
-    same(await wire.command("SESSION", "OPEN"), "$1\r\n1\r\n", "SESSION OPEN at the leader")
-    same(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "INCR n in the session")
-    same(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "the same number again")
+    assertEqual(await wire.command("SESSION", "OPEN"), "$1\r\n1\r\n", "SESSION OPEN at the leader")
+    assertEqual(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "INCR n in the session")
+    assertEqual(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "the same number again")
 
     const wrong = await wire.command("SESSION", "CLOSE")
     requirePrefix(wrong, "-ERR ", "SESSION CLOSE")
-    holds(!wrong.startsWith("-ERR unknown command"), "SESSION CLOSE", "the error from `toRequest`", show(wrong))
-  })
-
-  test("10e.3", [26], "replies are in command order, however many commands are sent at once", async ({ after }) => {
-    const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 10_000 })
-    const counts = Array.from({ length: 40 }, (_, i) => i + 1)
-    const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
-
-    let tries = 0
-    // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the test retries.
-    const got = await pollFor("replies from one leader", async () => {
-      tries++
-      const increment = request("INCR", `n${tries}`)
-      const commands = counts.map((i) => (i % 10 === 0 ? increment + request("PING") : increment))
-
-      const wire = await testCluster.connect(await testCluster.leader())
-      wire.send(commands.join(""))
-      const replies = await wire.replies(expected.length)
-      return replies.some(showsLeaderChange) ? undefined : replies
+    assertTrue(!wrong.startsWith("-ERR unknown command"), {
+      scenario: "SESSION CLOSE",
+      expected: "the error from `toRequest`",
+      got: show(wrong),
     })
-    same(got, expected, "40 INCRs and a PING after every tenth, sent at once: the replies")
   })
 
-  test("10e.37", [9, 45], "a follower redirects clients to the leader and replies to PING", async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
-    const leader = await testCluster.leader()
-    const wire = await testCluster.connect(await testCluster.follower())
+  test(
+    "10e.3",
+    "replies are in command order, however many commands are sent at once",
+    { rules: [26] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 10_000 })
+      const counts = Array.from({ length: 40 }, (_, i) => i + 1)
+      const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
 
-    const moved = await pollFor("a follower that knows the leader", async () => {
-      const reply = await wire.command("SET", "k", "v")
-      return reply.startsWith("-MOVED") ? reply : undefined
-    })
-    const [, slot, ...where] = moved.split(" ")
-    same(where, [`127.0.0.1:${testCluster.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
-    holds(/^\d+$/.test(slot ?? ""), "SET k v at a follower", "-MOVED <slot> host:port", show(moved))
+      let tries = 0
+      // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the test retries.
+      const got = await pollFor("replies from one leader", async () => {
+        tries++
+        const increment = request("INCR", `n${tries}`)
+        const commands = counts.map((i) => (i % 10 === 0 ? increment + request("PING") : increment))
 
-    same(await wire.command("PING"), "+PONG\r\n", "PING at a follower")
-    same(await wire.command("PING", "hello"), "$5\r\nhello\r\n", "PING hello at a follower")
-    same(await wire.command("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
-  })
+        const wire = await testCluster.connect(await testCluster.leader())
+        wire.send(commands.join(""))
+        const replies = await wire.replies(expected.length)
+        return replies.some(showsLeaderChange) ? undefined : replies
+      })
+      assertEqual(got, expected, "40 INCRs and a PING after every tenth, sent at once: the replies")
+    },
+  )
 
-  test("10e.38", [10, 45], "a lone server has no known leader but replies to PING", async ({ after }) => {
+  test(
+    "10e.37",
+    "a follower redirects clients to the leader and replies to PING",
+    { rules: [9, 45] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after)
+      const leader = await testCluster.leader()
+      const wire = await testCluster.connect(await testCluster.follower())
+
+      const moved = await pollFor("a follower that knows the leader", async () => {
+        const reply = await wire.command("SET", "k", "v")
+        return reply.startsWith("-MOVED") ? reply : undefined
+      })
+      const [, slot, ...where] = moved.split(" ")
+      assertEqual(where, [`127.0.0.1:${testCluster.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
+      assertTrue(/^\d+$/.test(slot ?? ""), {
+        scenario: "SET k v at a follower",
+        expected: "-MOVED <slot> host:port",
+        got: show(moved),
+      })
+
+      assertEqual(await wire.command("PING"), "+PONG\r\n", "PING at a follower")
+      assertEqual(await wire.command("PING", "hello"), "$5\r\nhello\r\n", "PING hello at a follower")
+      assertEqual(await wire.command("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
+    },
+  )
+
+  test("10e.38", "a lone server has no known leader but replies to PING", { rules: [10, 45] }, async ({ after }) => {
     const cluster = await freeAddresses(3)
     await startOneServer(after, { cluster })
     const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
-    same(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
+    assertEqual(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
     const down = await wire.command("SET", "k", "v")
     requirePrefix(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
   })
 
-  test("10e.33", [32], "when the leader stops, a new one is elected and no write is lost", async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
-    const first = await testCluster.leader()
-    const wire = await testCluster.connect(first)
-    same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
+  test(
+    "10e.33",
+    "when the leader stops, a new one is elected and no write is lost",
+    { rules: [32] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after)
+      const first = await testCluster.leader()
+      const wire = await testCluster.connect(first)
+      assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
 
-    await testCluster.stop(first)
-    const second = await testCluster.leader()
-    const again = await testCluster.connect(second)
-    same(await again.command("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
-    same(await again.command("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
+      await testCluster.stop(first)
+      const second = await testCluster.leader()
+      const again = await testCluster.connect(second)
+      assertEqual(await again.command("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
+      assertEqual(await again.command("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
 
-    await testCluster.start(first)
-    const { commitIndex } = await fetchStatus(testCluster, second)
-    await pollUntil("the restarted former leader to apply the committed entries", async () => {
-      const { lastApplied } = await fetchStatus(testCluster, first)
-      return lastApplied >= commitIndex
-    })
-  })
+      await testCluster.start(first)
+      const { commitIndex } = await fetchStatus(testCluster, second)
+      await pollUntil("the restarted former leader to apply the committed entries", async () => {
+        const { lastApplied } = await fetchStatus(testCluster, first)
+        return lastApplied >= commitIndex
+      })
+    },
+  )
 
-  test("10e.34", [14, 32], "after all servers restart, acknowledged writes are still there", async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
-    const wire = await testCluster.connect(await testCluster.leader())
-    for (let i = 1; i <= 20; i++) same(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
+  test(
+    "10e.34",
+    "after all servers restart, acknowledged writes are still there",
+    { rules: [14, 32] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after)
+      const wire = await testCluster.connect(await testCluster.leader())
+      for (let i = 1; i <= 20; i++) assertEqual(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
 
-    const ids = testCluster.ids
-    await testCluster.stopAll()
-    for (const id of ids) await testCluster.start(id)
+      const ids = testCluster.ids
+      await testCluster.stopAll()
+      for (const id of ids) await testCluster.start(id)
 
-    const later = await testCluster.connect(await testCluster.leader())
-    same(await later.command("INCR", "n"), ":21\r\n", "the next INCR after 20 INCRs and a restart of all servers")
-  })
+      const later = await testCluster.connect(await testCluster.leader())
+      assertEqual(
+        await later.command("INCR", "n"),
+        ":21\r\n",
+        "the next INCR after 20 INCRs and a restart of all servers",
+      )
+    },
+  )
 
-  test("10e.17", [30], "a paused leader is replaced, and becomes a follower when resumed", async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
-    const first = await testCluster.leader()
-    const before = (await fetchStatus(testCluster, first)).currentTerm
-    same(await testCluster.console(first, "pause"), "paused", "RAFT pause, at the leader")
+  test(
+    "10e.17",
+    "a paused leader is replaced, and becomes a follower when resumed",
+    { rules: [30] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after)
+      const first = await testCluster.leader()
+      const before = (await fetchStatus(testCluster, first)).currentTerm
+      assertEqual(await testCluster.console(first, "pause"), "paused", "RAFT pause, at the leader")
 
-    const waiting = await testCluster.connect(first)
-    waiting.send(request("INCR", "n"))
+      const waiting = await testCluster.connect(first)
+      waiting.send(request("INCR", "n"))
 
-    const second = await pollFor("another leader", async () => {
-      for (const id of testCluster.ids.filter((other) => other !== first)) {
-        if ((await fetchStatus(testCluster, id)).role === "leader") return id
-      }
-      return undefined
-    })
-    same((await fetchStatus(testCluster, first)).role, "leader", "the paused server still believes it is the leader")
+      const second = await pollFor("another leader", async () => {
+        for (const id of testCluster.ids.filter((other) => other !== first)) {
+          if ((await fetchStatus(testCluster, id)).role === "leader") return id
+        }
+        return undefined
+      })
+      assertEqual(
+        (await fetchStatus(testCluster, first)).role,
+        "leader",
+        "the paused server still believes it is the leader",
+      )
 
-    const wire = await testCluster.connect(second)
-    same(await wire.command("INCR", "n"), ":1\r\n", "INCR n at the new leader")
+      const wire = await testCluster.connect(second)
+      assertEqual(await wire.command("INCR", "n"), ":1\r\n", "INCR n at the new leader")
 
-    await testCluster.console(first, "resume")
-    await pollUntil("the resumed server to become a follower in a later term", async () => {
-      const { role, currentTerm } = await fetchStatus(testCluster, first)
-      return role !== "leader" && currentTerm > before
-    })
-    const late = await waiting.reply()
-    requirePrefix(late, "-", "INCR n, sent to the paused leader, which is then resumed")
-  })
+      await testCluster.console(first, "resume")
+      await pollUntil("the resumed server to become a follower in a later term", async () => {
+        const { role, currentTerm } = await fetchStatus(testCluster, first)
+        return role !== "leader" && currentTerm > before
+      })
+      const late = await waiting.reply()
+      requirePrefix(late, "-", "INCR n, sent to the paused leader, which is then resumed")
+    },
+  )
 
-  test("10e.18", [30], "after a stepdown, a new term starts and the service continues", async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
-    const first = await testCluster.leader()
-    const before = (await fetchStatus(testCluster, first)).currentTerm
+  test(
+    "10e.18",
+    "after a stepdown, a new term starts and the service continues",
+    { rules: [30] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after)
+      const first = await testCluster.leader()
+      const before = (await fetchStatus(testCluster, first)).currentTerm
 
-    await testCluster.console(first, "stepdown")
-    const next = await testCluster.leader()
-    holds(
-      (await fetchStatus(testCluster, next)).currentTerm > before,
-      "RAFT stepdown, at the leader",
-      "a later term",
-      "the same",
-    )
+      await testCluster.console(first, "stepdown")
+      const next = await testCluster.leader()
+      assertTrue((await fetchStatus(testCluster, next)).currentTerm > before, {
+        scenario: "RAFT stepdown, at the leader",
+        expected: "a later term",
+        got: "the same",
+      })
 
-    const follower = testCluster.ids.find((id) => id !== next) ?? ""
-    const answer = await testCluster.console(follower, "stepdown")
-    holds(answer.includes(follower), "RAFT stepdown, at a follower", "a reply that names the follower", show(answer))
-  })
+      const follower = testCluster.ids.find((id) => id !== next) ?? ""
+      const answer = await testCluster.console(follower, "stepdown")
+      assertTrue(answer.includes(follower), {
+        scenario: "RAFT stepdown, at a follower",
+        expected: "a reply that names the follower",
+        got: show(answer),
+      })
+    },
+  )
 
-  test("10e.13", [28], "without a majority, a client gets UNKNOWN when `timeoutMs` runs out", async ({ after }) => {
-    const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 150 })
-    const leader = await testCluster.leader()
-    const wire = await testCluster.connect(leader)
-    for (const id of testCluster.ids.filter((other) => other !== leader)) await testCluster.stop(id)
+  test(
+    "10e.13",
+    "without a majority, a client gets UNKNOWN when `timeoutMs` runs out",
+    { rules: [28] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 150 })
+      const leader = await testCluster.leader()
+      const wire = await testCluster.connect(leader)
+      for (const id of testCluster.ids.filter((other) => other !== leader)) await testCluster.stop(id)
 
-    wire.send(request("SET", "k", "v"))
-    let reply: string | undefined
-    void wire.reply().then((text) => (reply = text))
-    // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones, so
-    // that a busy machine stretches it as much as it delays the server.
-    for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
-    requirePrefix(
-      reply ?? "no reply in 3 s",
-      "-UNKNOWN ",
-      "SET k v with both followers stopped and a `timeoutMs` of 150 ms",
-    )
-  })
+      wire.send(request("SET", "k", "v"))
+      let reply: string | undefined
+      void wire.reply().then((text) => (reply = text))
+      // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones, so
+      // that a busy machine stretches it as much as it delays the server.
+      for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
+      requirePrefix(
+        reply ?? "no reply in 3 s",
+        "-UNKNOWN ",
+        "SET k v with both followers stopped and a `timeoutMs` of 150 ms",
+      )
+    },
+  )
 
-  test("10e.4", [26], "a client that does not speak RESP gets an error; others are unaffected", async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
-    const leader = await testCluster.leader()
+  test(
+    "10e.4",
+    "a client that does not speak RESP gets an error; others are unaffected",
+    { rules: [26] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after)
+      const leader = await testCluster.leader()
 
-    const invalid = await testCluster.connect(leader)
-    invalid.send("*x\r\n")
-    const reply = await invalid.reply()
-    requirePrefix(reply, "-ERR ", "`*x` instead of a command")
-    same(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
+      const invalid = await testCluster.connect(leader)
+      invalid.send("*x\r\n")
+      const reply = await invalid.reply()
+      requirePrefix(reply, "-ERR ", "`*x` instead of a command")
+      assertEqual(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
 
-    const vanishing = await testCluster.connect(leader)
-    vanishing.send(request("INCR", "n").repeat(20))
-    vanishing.socket.destroy()
-    const wire = await testCluster.connect(leader)
-    same(await wire.command("PING"), "+PONG\r\n", "a client disconnected after 20 commands; PING from another client")
-    same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET from the other client")
+      const vanishing = await testCluster.connect(leader)
+      vanishing.send(request("INCR", "n").repeat(20))
+      vanishing.socket.destroy()
+      const wire = await testCluster.connect(leader)
+      assertEqual(
+        await wire.command("PING"),
+        "+PONG\r\n",
+        "a client disconnected after 20 commands; PING from another client",
+      )
+      assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET from the other client")
 
-    const long = await wire.command("SET", "k", "x".repeat(20_000))
-    requirePrefix(long, "-ERR ", "SET with a value of 20,000 bytes")
-    same(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k after that")
-  })
+      const long = await wire.command("SET", "k", "x".repeat(20_000))
+      requirePrefix(long, "-ERR ", "SET with a value of 20,000 bytes")
+      assertEqual(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k after that")
+    },
+  )
 
-  test("10e.23", [31], "close ends pending requests, frees both ports, and can be called twice", async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
-    const leader = await testCluster.leader()
-    const others = testCluster.ids.filter((id) => id !== leader)
-    for (const id of others) await testCluster.stop(id)
+  test(
+    "10e.23",
+    "close ends pending requests, frees both ports, and can be called twice",
+    { rules: [31] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after)
+      const leader = await testCluster.leader()
+      const others = testCluster.ids.filter((id) => id !== leader)
+      for (const id of others) await testCluster.stop(id)
 
-    const wire = await testCluster.connect(leader)
-    wire.send(request("SET", "k", "v"))
-    await testCluster.stop(leader)
-    await wire.untilEnd()
-    for (const id of Object.keys(testCluster.cluster)) await testCluster.start(id)
+      const wire = await testCluster.connect(leader)
+      wire.send(request("SET", "k", "v"))
+      await testCluster.stop(leader)
+      await wire.untilEnd()
+      for (const id of Object.keys(testCluster.cluster)) await testCluster.start(id)
 
-    const cluster = await freeAddresses(1)
-    const disk = new Disk()
-    const server = await startOneServer(after, { cluster }, disk.open())
-    const idle = await Wire.open(cluster.n1?.client.port ?? 0, after)
-    await idle.command("GET", "k")
-    const state = await Promise.race([server.ended, turns().then(() => "pending")])
-    same(state, "pending", "`ended`, before `close`")
+      const cluster = await freeAddresses(1)
+      const disk = new Disk()
+      const server = await startOneServer(after, { cluster }, disk.open())
+      const idle = await Wire.open(cluster.n1?.client.port ?? 0, after)
+      await idle.command("GET", "k")
+      const state = await Promise.race([server.ended, turns().then(() => "pending")])
+      assertEqual(state, "pending", "`ended`, before `close`")
 
-    const { closed } = disk
-    void server.close()
-    await server.close()
-    same(disk.closed > closed, true, "close is called twice, and the second call is awaited: is the journal closed?")
-    await requireFreePorts(cluster, "a server is closed")
-    await idle.untilEnd()
+      const { closed } = disk
+      void server.close()
+      await server.close()
+      assertEqual(
+        disk.closed > closed,
+        true,
+        "close is called twice, and the second call is awaited: is the journal closed?",
+      )
+      await requireFreePorts(cluster, "a server is closed")
+      await idle.untilEnd()
 
-    await server.close()
-    same(await awaiting("`ended`", server.ended), null, "the result of `ended` after a server is closed")
-  })
+      await server.close()
+      assertEqual(await awaiting("`ended`", server.ended), null, "the result of `ended` after a server is closed")
+    },
+  )
 
   test(
     "10e.27",
-    [27, 31],
     "a server whose disk fails shuts itself down, and `ended` has the error",
+    { rules: [27, 31] },
     async ({ after }) => {
       const disk = new Disk()
       const timing = { election: [10, 20] } as const
@@ -251,11 +323,15 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       disk.isFull = true
       const scenario = "the disk of a single server is full; SET k 2"
       const reply = await wire.command("SET", "k", "2")
-      holds(!reply.startsWith("+"), scenario, "an error, or no reply", show(reply))
+      assertTrue(!reply.startsWith("+"), { scenario, expected: "an error, or no reply", got: show(reply) })
 
       const ended = await awaiting("`ended`, after a save has failed", server.ended)
       const isTheError = ended instanceof Error && `${ended.message} ${String(ended.cause)}`.includes("ENOSPC")
-      holds(isTheError, `${scenario}: the result of \`ended\``, "the disk's error", show(ended))
+      assertTrue(isTheError, {
+        scenario: `${scenario}: the result of \`ended\``,
+        expected: "the disk's error",
+        got: show(ended),
+      })
       await requireFreePorts(options.cluster, `${scenario}; the server has ended`)
 
       disk.isFull = false
@@ -263,41 +339,46 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     },
   )
 
-  test("10e.8", [26], "a server uses the timing that it is given, and defaults for the rest", async ({ after }) => {
-    const withLongTimeout = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
-    const withWideRange = await TestCluster.start(after, 1, { election: [1, 2e9] })
-    const withDefaults = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
-    const withoutHeartbeats = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
+  test(
+    "10e.8",
+    "a server uses the timing that it is given, and defaults for the rest",
+    { rules: [26] },
+    async ({ after }) => {
+      const withLongTimeout = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
+      const withWideRange = await TestCluster.start(after, 1, { election: [1, 2e9] })
+      const withDefaults = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
+      const withoutHeartbeats = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
 
-    let firstLeadersTerm = Infinity
-    const replaced = pollUntil(
-      "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
-      async () => {
-        const { currentTerm, leader } = await fetchStatus(withoutHeartbeats, "n1")
-        if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
-        return currentTerm > firstLeadersTerm
-      },
-    )
-    // Wait until the server with default timeouts leads, and then 160 ms more. Default timeouts differ by at most 150
-    // ms, so by then any server that wrongly uses them has started an election.
-    const defaultTimeoutsPassed = withDefaults.leader().then(() => wait(160))
-    await Promise.all([replaced, defaultTimeoutsPassed])
+      let firstLeadersTerm = Infinity
+      const replaced = pollUntil(
+        "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
+        async () => {
+          const { currentTerm, leader } = await fetchStatus(withoutHeartbeats, "n1")
+          if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
+          return currentTerm > firstLeadersTerm
+        },
+      )
+      // Wait until the server with default timeouts leads, and then 160 ms more. Default timeouts differ by at most 150
+      // ms, so by then any server that wrongly uses them has started an election.
+      const defaultTimeoutsPassed = withDefaults.leader().then(() => wait(160))
+      await Promise.all([replaced, defaultTimeoutsPassed])
 
-    const scenario = "a single server whose election timeout is ten minutes: its role"
-    same((await fetchStatus(withLongTimeout, "n1")).role, "follower", scenario)
-    same(
-      (await fetchStatus(withWideRange, "n1")).role,
-      "follower",
-      "the election timeout is between 1 ms and three weeks: its role",
-    )
-  })
+      const scenario = "a single server whose election timeout is ten minutes: its role"
+      assertEqual((await fetchStatus(withLongTimeout, "n1")).role, "follower", scenario)
+      assertEqual(
+        (await fetchStatus(withWideRange, "n1")).role,
+        "follower",
+        "the election timeout is between 1 ms and three weeks: its role",
+      )
+    },
+  )
 
-  test("10e.10", [27], "writes that could not be saved are not acknowledged", async ({ after }) => {
+  test("10e.10", "writes that could not be saved are not acknowledged", { rules: [27] }, async ({ after }) => {
     const writeWithFullFollowers = async () => {
       const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 1_500 })
       const leader = await testCluster.leader()
       const wire = await testCluster.connect(leader)
-      same(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
+      assertEqual(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
 
       for (const id of testCluster.ids) diskOf(id).isFull = id !== leader
       return { testCluster, diskOf, leader, reply: await wire.command("SET", "k", "2") }
@@ -309,31 +390,40 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
 
     const { testCluster, diskOf, leader, reply } = attempt
     const scenario = "the disks of both followers are full; SET k 2 at the leader"
-    holds(!reply.startsWith("+"), scenario, "UNKNOWN, or any other error", show(reply))
+    assertTrue(!reply.startsWith("+"), { scenario, expected: "UNKNOWN, or any other error", got: show(reply) })
 
     diskOf(leader).isFull = true
     const alone = await testCluster.connect(leader)
     const last = await alone.command("SET", "k", "3") // there may be no reply, because the server may stop
-    holds(!last.startsWith("+"), `${scenario}; then the leader's disk also fills up`, "an error", show(last))
-  })
-
-  test("10e.15", [26, 29], "a leader with hundreds of pending writes answers them all", async ({ after }) => {
-    const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 30_000 })
-    const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
-
-    let tries = 0
-    // On a busy machine, the leader may change. If so, the test retries.
-    const got = await pollFor("replies from one leader", async () => {
-      const wire = await testCluster.connect(await testCluster.leader())
-      tries++
-      wire.send(request("INCR", `n${tries}`).repeat(expected.length))
-      const replies = await wire.replies(expected.length)
-      return replies.some(showsLeaderChange) ? undefined : replies
+    assertTrue(!last.startsWith("+"), {
+      scenario: `${scenario}; then the leader's disk also fills up`,
+      expected: "an error",
+      got: show(last),
     })
-    same(got, expected, "200 INCRs sent at once: the replies")
   })
 
-  test("10e.36", [41], "hundreds of writes that arrive together need far fewer saves", async ({ after }) => {
+  test(
+    "10e.15",
+    "a leader with hundreds of pending writes answers them all",
+    { rules: [26, 29] },
+    async ({ after }) => {
+      const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 30_000 })
+      const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
+
+      let tries = 0
+      // On a busy machine, the leader may change. If so, the test retries.
+      const got = await pollFor("replies from one leader", async () => {
+        const wire = await testCluster.connect(await testCluster.leader())
+        tries++
+        wire.send(request("INCR", `n${tries}`).repeat(expected.length))
+        const replies = await wire.replies(expected.length)
+        return replies.some(showsLeaderChange) ? undefined : replies
+      })
+      assertEqual(got, expected, "200 INCRs sent at once: the replies")
+    },
+  )
+
+  test("10e.36", "hundreds of writes that arrive together need far fewer saves", { rules: [41] }, async ({ after }) => {
     // Call `handleAll` directly, so that the test fails with "not written" if the student has not written it. Inside a
     // server, that error would only look like a closed port.
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
@@ -350,15 +440,19 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     for (let i = 0; i < 300; i++) await wire.reply()
 
     const saves = fsyncs() - before
-    holds(saves <= 100, "300 INCRs sent at once to a three-server cluster", "at most 100 saves in total", String(saves))
+    assertTrue(saves <= 100, {
+      scenario: "300 INCRs sent at once to a three-server cluster",
+      expected: "at most 100 saves in total",
+      got: String(saves),
+    })
   })
 
-  test("10e.5", [26], "a client that half-closes its connection gets all its replies", async ({ after }) => {
+  test("10e.5", "a client that half-closes its connection gets all its replies", { rules: [26] }, async ({ after }) => {
     const testCluster = await TestCluster.start(after)
     const wire = await testCluster.connect(await testCluster.leader())
     wire.send(request("SET", "k", "v") + request("INCR", "n") + request("GET", "k"))
     wire.socket.end()
     const got = [await wire.reply(), await wire.reply(), await wire.reply()]
-    same(got, ["+OK\r\n", ":1\r\n", "$1\r\nv\r\n"], "SET k v, INCR n and GET k, then FIN: the replies")
+    assertEqual(got, ["+OK\r\n", ":1\r\n", "$1\r\nv\r\n"], "SET k v, INCR n and GET k, then FIN: the replies")
   })
 })

@@ -4,7 +4,7 @@
  * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `../support/server/watched-engine.ts`.
  */
 import { setTimeout as wait } from "node:timers/promises"
-import { test, group, holds, same, turns } from "#suite"
+import { test, group, assertTrue, assertEqual, turns } from "#suite"
 import { WatchedEngine } from "../support/server/watched-engine.ts"
 
 /**
@@ -25,7 +25,7 @@ function blockEventLoop(milliseconds: number): void {
 }
 
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
-  test("10e.14", [28], "a request is given up when its own `timeoutMs` has run out", async ({ after }) => {
+  test("10e.14", "a request is given up when its own `timeoutMs` has run out", { rules: [28] }, async ({ after }) => {
     await untilInTime(60, async (timeoutMs) => {
       const watched = new WatchedEngine(after, { timeoutMs })
       const askedAt = new Map<string, number>()
@@ -52,7 +52,11 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         const time = waited.get(name)
         const got = time === undefined ? "none yet" : `one after ${Math.round(time)} ms`
         const hasWaitedInFull = time !== undefined && time > timeoutMs - 3
-        holds(hasWaitedInFull, watched.scenario, `a giveUp for ${name} after ${timeoutMs} ms`, got)
+        assertTrue(hasWaitedInFull, {
+          scenario: watched.scenario,
+          expected: `a giveUp for ${name} after ${timeoutMs} ms`,
+          got,
+        })
       }
 
       // The attempt is in time if it would have noticed two mistakes. An engine that gives up after half of `timeoutMs`
@@ -71,38 +75,47 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     })
   })
 
-  test("10e.21", [28, 30], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
-    const run = async (timeoutMs: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
-      const watched = new WatchedEngine(after, { timeoutMs })
-      watched.actions.push(`the timeout is ${timeoutMs} ms`)
+  test(
+    "10e.21",
+    "a giveUp waits during a pause, and does not overtake its request",
+    { rules: [28, 30] },
+    async ({ after }) => {
+      const run = async (timeoutMs: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
+        const watched = new WatchedEngine(after, { timeoutMs })
+        watched.actions.push(`the timeout is ${timeoutMs} ms`)
 
-      const start = performance.now()
-      if (pauses === "before") watched.pause()
-      // One request in a hundred gets a reply. The "slow" ones never do.
-      for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
-      if (pauses === "after") {
-        await turns()
-        watched.pause()
+        const start = performance.now()
+        if (pauses === "before") watched.pause()
+        // One request in a hundred gets a reply. The "slow" ones never do.
+        for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
+        if (pauses === "after") {
+          await turns()
+          watched.pause()
+        }
+        const isInTime = performance.now() - start < timeoutMs - 2
+
+        // Block the event loop, so that a deadline of 1 ms passes before the engine can handle the requests.
+        blockEventLoop(2)
+        await wait(timeoutMs + 2)
+        await watched.settle()
+
+        watched.resume()
+        await watched.settle()
+        await wait(timeoutMs + 2) // in case the deadlines were paused too
+        await watched.settle()
+
+        const givenUp = watched.handled.filter((name) => name.startsWith("giveUp")).length
+        const slow = count - Math.floor(count / 100)
+        assertEqual(
+          givenUp,
+          slow,
+          `${watched.scenario}\nhow many of the ${slow} slow requests were followed by their giveUp`,
+        )
+        return isInTime
       }
-      const isInTime = performance.now() - start < timeoutMs - 2
 
-      // Block the event loop, so that a deadline of 1 ms passes before the engine can handle the requests.
-      blockEventLoop(2)
-      await wait(timeoutMs + 2)
-      await watched.settle()
-
-      watched.resume()
-      await watched.settle()
-      await wait(timeoutMs + 2) // in case the deadlines were paused too
-      await watched.settle()
-
-      const givenUp = watched.handled.filter((name) => name.startsWith("giveUp")).length
-      const slow = count - Math.floor(count / 100)
-      same(givenUp, slow, `${watched.scenario}\nhow many of the ${slow} slow requests were followed by their giveUp`)
-      return isInTime
-    }
-
-    await run(1, 600, "never")
-    await Promise.all([run(1, 100, "before"), untilInTime(20, (timeoutMs) => run(timeoutMs, 1, "after"))])
-  })
+      await run(1, 600, "never")
+      await Promise.all([run(1, 100, "before"), untilInTime(20, (timeoutMs) => run(timeoutMs, 1, "after"))])
+    },
+  )
 })

@@ -5,7 +5,7 @@
  * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `../support/server/watched-engine.ts`.
  */
 import { setTimeout as wait } from "node:timers/promises"
-import { test, group, holds, isEqual, matches, same } from "#suite"
+import { test, group, assertTrue, isEqual, assertMatches, assertEqual } from "#suite"
 import { mixedWords, plain } from "../support/project.ts"
 import { performAction, sequences, trySequences, inputTypes } from "../support/server/action-sequences.ts"
 import { settle, WatchedEngine, type FakeOutput } from "../support/server/watched-engine.ts"
@@ -23,8 +23,8 @@ function reactTo(watched: WatchedEngine, atEvent: string, body: () => void): voi
 group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () => {
   test(
     "10e.6",
-    [26],
     "the engine queues its inputs, and passes each to handleAll once, in order",
+    { rules: [26] },
     async ({ after }) => {
       const watched = new WatchedEngine(after)
       await watched.settle()
@@ -52,12 +52,12 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
       watched.resume()
       await watched.settle()
       const input = { type: "request", request: plain("e"), connection: 7, now: 0 }
-      matches(inputs, [input], "request e, with { connection: 7, now: 0 } as `more`: the input")
+      assertMatches(inputs, [input], "request e, with { connection: 7, now: 0 } as `more`: the input")
 
       for (const name of ["f", "slow-g"]) watched.request(name, { times: 3 })
       await watched.settle()
       const stale = inputs.slice(1).filter((later) => "connection" in later)
-      same(
+      assertEqual(
         stale,
         [],
         "request e has { connection: 7 } as `more`, and later ones have none: their inputs with that field",
@@ -68,19 +68,24 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
     },
   )
 
-  test("10e.7", [26], "an input that arrives while outputs are being executed is queued too", async ({ after }) => {
-    for (const atEvent of ["save 0 to 1", "send m1", "reply a OK"]) {
-      for (const add of ["put", "request"] as const) {
-        const watched = new WatchedEngine(after)
-        reactTo(watched, atEvent, () => watched[add]("next"))
-        watched.put("m1")
-        watched.request("a")
-        await watched.settle()
+  test(
+    "10e.7",
+    "an input that arrives while outputs are being executed is queued too",
+    { rules: [26] },
+    async ({ after }) => {
+      for (const atEvent of ["save 0 to 1", "send m1", "reply a OK"]) {
+        for (const add of ["put", "request"] as const) {
+          const watched = new WatchedEngine(after)
+          reactTo(watched, atEvent, () => watched[add]("next"))
+          watched.put("m1")
+          watched.request("a")
+          await watched.settle()
+        }
       }
-    }
-  })
+    },
+  )
 
-  test("10e.11", [7, 26, 27], "the engine executes every output, in the order given", async ({ after }) => {
+  test("10e.11", "the engine executes every output, in the order given", { rules: [7, 26, 27] }, async ({ after }) => {
     const more: readonly FakeOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
     const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
     // Each order is a list of indexes into `events`, and says which outputs `handleAll` returns. The save is not always
@@ -98,21 +103,25 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
 
       const expected = order.map((i) => events[i])
       const scenario = `${watched.scenario}; handleAll returns ${expected.join(", ")}`
-      same(watched.executed, expected, `${scenario}\nwhat the engine did`)
+      assertEqual(watched.executed, expected, `${scenario}\nwhat the engine did`)
       const { replica, node } = watched.engine
-      same([replica.node, node], [{ calls: 1 }, { calls: 1 }], `${scenario}\n\`replica.node\` and \`node\` afterwards`)
+      assertEqual(
+        [replica.node, node],
+        [{ calls: 1 }, { calls: 1 }],
+        `${scenario}\n\`replica.node\` and \`node\` afterwards`,
+      )
 
       watched.changeOutputs = () => []
       watched.put("m")
       await watched.settle()
-      same(watched.engine.node, { calls: 2 }, `${scenario}; then a message has no outputs\n\`node\` afterwards`)
+      assertEqual(watched.engine.node, { calls: 2 }, `${scenario}; then a message has no outputs\n\`node\` afterwards`)
     }
   })
 
   test(
     "10e.19",
-    [26, 29, 30],
     "Raft's inputs come before waiting requests; the event loop keeps running",
+    { rules: [26, 29, 30] },
     async ({ after }) => {
       const cases = [
         { isPaused: false, requests: 1_300, puts: 300 },
@@ -147,20 +156,19 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
         await watched.settle().finally(() => clearImmediate(ticking))
 
         const scenario = `${requests} requests and ${puts} of Raft's inputs are waiting${isPaused ? " after a pause" : ""}`
-        holds(
-          maxPerTurn < 1_000,
+        assertTrue(maxPerTurn < 1_000, {
           scenario,
-          "at most a few hundred requests in one turn of the event loop (rule 29)",
-          `${maxPerTurn} requests`,
-        )
+          expected: "at most a few hundred requests in one turn of the event loop (rule 29)",
+          got: `${maxPerTurn} requests`,
+        })
       }
     },
   )
 
   test(
     "10e.16",
-    [26, 29],
     "`isBusy` holds back only requests, and only until the next heartbeat",
+    { rules: [26, 29] },
     async ({ after }) => {
       const watched = new WatchedEngine(after, { canBeBusy: true })
       watched.isBusy = true
@@ -175,7 +183,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
         for (const type of together) watched.put(`${type}${i}`, type)
         await watched.settle()
         const held = [`a${i}`, `last${i}`].filter((name) => !watched.handled.includes(name))
-        same(held, [], `${watched.scenario}\nthe requests that have not reached handleAll`)
+        assertEqual(held, [], `${watched.scenario}\nthe requests that have not reached handleAll`)
       }
 
       watched.request("b")
@@ -189,12 +197,17 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
     },
   )
 
-  test("10e.20", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
-    const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
-    await trySequences(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
-  })
+  test(
+    "10e.20",
+    "a paused engine only queues; a resumed one continues, with its timers",
+    { rules: [30] },
+    async ({ after }) => {
+      const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
+      await trySequences(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
+    },
+  )
 
-  test("10e.24", [26, 31], "close is final, and every client gets exactly one reply", async ({ after }) => {
+  test("10e.24", "close is final, and every client gets exactly one reply", { rules: [26, 31] }, async ({ after }) => {
     const all = sequences(["inputs", "pause", "resume", "run", "close"])
     const withClose = all.filter((actions) => actions.includes("close"))
     await trySequences(after, withClose)
@@ -226,8 +239,8 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
 
   test(
     "10e.26",
-    [27, 31],
     "if handleAll or save throws, the engine closes and acknowledges nothing",
+    { rules: [27, 31] },
     async ({ after }) => {
       const cases = [
         { atEvent: "handle m", throwingCall: "handleAll" },
@@ -264,9 +277,9 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
 
         const { scenario, errors, executed, engine } = watched
         const reported = errors.map((argument) => (argument === error ? true : argument))
-        same(reported, [true], `${scenario}\nthe calls of onBroken (true: with that error)`)
+        assertEqual(reported, [true], `${scenario}\nthe calls of onBroken (true: with that error)`)
         const later = executed.slice(executedBeforeError).filter((event) => !event.startsWith("reply"))
-        same(later, [], `${scenario}\nwhat the engine did after the error`)
+        assertEqual(later, [], `${scenario}\nwhat the engine did after the error`)
 
         const views = [
           { name: "`node` during that call", node: nodeDuringError },
@@ -275,7 +288,11 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
         ]
         const wrongViews = views.filter(({ node }) => !isEqual(node, saved))
         const unsaved = wrongViews.map(({ name }) => name).join(", ")
-        holds(unsaved === "", scenario, "the last state that was saved (rule 27)", `another state in ${unsaved}`)
+        assertTrue(unsaved === "", {
+          scenario,
+          expected: "the last state that was saved (rule 27)",
+          got: `another state in ${unsaved}`,
+        })
       }
     },
   )

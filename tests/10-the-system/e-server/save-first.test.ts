@@ -2,7 +2,7 @@
  * Tests that a whole server saves before it sends (rule 27). The test plays the other server, and makes the disk fail
  * just before a reply is due.
  */
-import { test, group, same, turns, until, type After } from "#suite"
+import { test, group, assertEqual, turns, until, type After } from "#suite"
 import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
 import type { Timing } from "../../../projects/10-the-system/contract.ts"
 import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/support/wire.ts"
@@ -42,7 +42,7 @@ async function startPair(after: After, election: Timing["election"]) {
     const isOver = (): boolean =>
       hasEnded && receiver.sockets.every(({ closed, readableEnded }) => closed || readableEnded)
     await until(`n1 to stop (${scenario}; its disk is full)`, () => isOver() || has(reply))
-    same(has(reply), false, `${scenario}; n1's disk is full: whether n1 sends its ${reply}`)
+    assertEqual(has(reply), false, `${scenario}; n1's disk is full: whether n1 sends its ${reply}`)
   }
 
   return { disk, send, received, has, requireSilence }
@@ -52,39 +52,44 @@ async function startPair(after: After, election: Timing["election"]) {
 const never = [600_000, 700_000] as const
 
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
-  test("10e.12", [27], "a whole server sends no vote and no success that it could not save", async ({ after }) => {
-    const entry = appendEntries(leader("n2", { currentTerm: 5, log: logOf(5) }), "n1", 0)
-    const cases = [
-      {
-        message: requestVote("n2", "n1", 5),
-        reply: "RequestVoteResponse",
-        description: "n2 asks for its vote in that term",
-      },
-      { message: entry, reply: "AppendEntriesResponse", description: "n2 sends it an entry in that term" },
-    ] as const
+  test(
+    "10e.12",
+    "a whole server sends no vote and no success that it could not save",
+    { rules: [27] },
+    async ({ after }) => {
+      const entry = appendEntries(leader("n2", { currentTerm: 5, log: logOf(5) }), "n1", 0)
+      const cases = [
+        {
+          message: requestVote("n2", "n1", 5),
+          reply: "RequestVoteResponse",
+          description: "n2 asks for its vote in that term",
+        },
+        { message: entry, reply: "AppendEntriesResponse", description: "n2 sends it an entry in that term" },
+      ] as const
 
-    for (const { message, reply, description } of cases) {
-      const { disk, send, requireSilence } = await startPair(after, never)
-      const { fsyncs } = disk
-      // A refused vote tells n1 of term 5. Once that is saved, only the vote or the entry is left to save.
-      send(vote("n2", "n1", 5, false))
-      await until("n1 to save term 5, which it has learned from a message", () => disk.fsyncs > fsyncs)
-      await turns()
+      for (const { message, reply, description } of cases) {
+        const { disk, send, requireSilence } = await startPair(after, never)
+        const { fsyncs } = disk
+        // A refused vote tells n1 of term 5. Once that is saved, only the vote or the entry is left to save.
+        send(vote("n2", "n1", 5, false))
+        await until("n1 to save term 5, which it has learned from a message", () => disk.fsyncs > fsyncs)
+        await turns()
 
-      await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${description}`)
-    }
+        await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${description}`)
+      }
 
-    // With an election timeout of 20 to 40 ms, n1 soon asks for votes.
-    const { send, received, has, requireSilence } = await startPair(after, [20, 40])
-    let answered = 0
-    await until("n1 to win an election with n2's vote", () => {
-      const all = received()
-      for (const packet of all.slice(answered)) if (packet.type === "RequestVote") send(vote("n2", "n1", packet.term))
-      answered = all.length
-      return has("AppendEntries")
-    })
+      // With an election timeout of 20 to 40 ms, n1 soon asks for votes.
+      const { send, received, has, requireSilence } = await startPair(after, [20, 40])
+      let answered = 0
+      await until("n1 to win an election with n2's vote", () => {
+        const all = received()
+        for (const packet of all.slice(answered)) if (packet.type === "RequestVote") send(vote("n2", "n1", packet.term))
+        answered = all.length
+        return has("AppendEntries")
+      })
 
-    const scenario = "n1 leads; n2 asks for its vote in a newer term"
-    await requireSilence(requestVote("n2", "n1", 1_000_000, 9, 999_999), "RequestVoteResponse", scenario)
-  })
+      const scenario = "n1 leads; n2 asks for its vote in a newer term"
+      await requireSilence(requestVote("n2", "n1", 1_000_000, 9, 999_999), "RequestVoteResponse", scenario)
+    },
+  )
 })

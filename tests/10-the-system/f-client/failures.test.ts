@@ -4,7 +4,19 @@
  *
  * The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
  */
-import { awaiting, test, countConnections, group, holds, matches, rejects, same, show, turns, until } from "#suite"
+import {
+  awaiting,
+  test,
+  countConnections,
+  group,
+  assertTrue,
+  assertMatches,
+  assertRejects,
+  assertEqual,
+  show,
+  turns,
+  until,
+} from "#suite"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import { array, nothing, simple } from "../../01-kv-server/support/project.ts"
@@ -46,18 +58,34 @@ function requireNumbers(sent: readonly string[], scenario: string): void {
 
   for (const [i, { session, number, command }] of distinct.entries()) {
     const previous = distinct[i - 1] ?? { session, number: "0", command: "" }
-    holds(session === previous.session, trace, "one session", `sessions ${previous.session} and ${session}`)
-    holds(/^[1-9]\d{0,14}$/.test(number), trace, "a number from 1 to 999,999,999,999,999", show(number))
-    holds(Number(number) > Number(previous.number), trace, "increasing numbers", `${number} after ${previous.number}`)
-    holds(command !== previous.command, trace, "the same number for a retry", `${previous.number}, then ${number}`)
+    assertTrue(session === previous.session, {
+      scenario: trace,
+      expected: "one session",
+      got: `sessions ${previous.session} and ${session}`,
+    })
+    assertTrue(/^[1-9]\d{0,14}$/.test(number), {
+      scenario: trace,
+      expected: "a number from 1 to 999,999,999,999,999",
+      got: show(number),
+    })
+    assertTrue(Number(number) > Number(previous.number), {
+      scenario: trace,
+      expected: "increasing numbers",
+      got: `${number} after ${previous.number}`,
+    })
+    assertTrue(command !== previous.command, {
+      scenario: trace,
+      expected: "the same number for a retry",
+      got: `${previous.number}, then ${number}`,
+    })
   }
 }
 
 group("10f", "The client", () => {
   test(
     "10f.27",
-    [33, 34, 35, 37, 38],
     "after any two failures, a command is resent if that is safe",
+    { rules: [33, 34, 35, 37, 38] },
     async ({ after }) => {
       const scripts = new Map<string, Script>()
       const sent: string[] = []
@@ -82,9 +110,9 @@ group("10f", "The client", () => {
         const begin = performance.now()
         const result = client.command("INCR", key)
         const following = once ? client.command("GET", key).catch(errorNameOf) : undefined // it must wait for its turn
-        if (lostAt >= 0) await rejects(result, "OutcomeUnknown", [], scenario)
-        else matches(await result.catch(errorNameOf), integer(5), scenario)
-        matches(await (following ?? client.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
+        if (lostAt >= 0) await assertRejects(result, { name: "OutcomeUnknown" }, scenario)
+        else assertMatches(await result.catch(errorNameOf), integer(5), scenario)
+        assertMatches(await (following ?? client.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
 
         const sentForKey = sent.filter((line) => line.endsWith(` ${key}`))
         // If the run took about a second or more, ignore repeated attempts. On a busy machine, the client may have
@@ -94,7 +122,7 @@ group("10f", "The client", () => {
 
         const attempts = lostAt >= 0 ? lostAt + 1 : 3
         const expected = [...Array<string>(attempts).fill(`INCR ${key}`), `GET ${key}`]
-        same(sentForKey, expected, `${scenario}: the commands sent`)
+        assertEqual(sentForKey, expected, `${scenario}: the commands sent`)
       }
 
       const pairs = kinds.flatMap((first) => kinds.map((second) => [first, second]))
@@ -102,26 +130,31 @@ group("10f", "The client", () => {
     },
   )
 
-  test("10f.7", [33, 34], "the client keeps finding the leader as it moves among the servers", async ({ after }) => {
-    for (const once of [true, false]) {
-      let leader = 0
-      const leading = withSessions(() => ":1\r\n")
-      const start = (i: number) => ScriptedServer.start(after, (words) => (i === leader ? leading(words) : noLeader))
-      const servers = [await start(0), await start(1), await start(2)]
-      const client = connectClient(after, { addresses: servers.map(({ address }) => address), once })
+  test(
+    "10f.7",
+    "the client keeps finding the leader as it moves among the servers",
+    { rules: [33, 34] },
+    async ({ after }) => {
+      for (const once of [true, false]) {
+        let leader = 0
+        const leading = withSessions(() => ":1\r\n")
+        const start = (i: number) => ScriptedServer.start(after, (words) => (i === leader ? leading(words) : noLeader))
+        const servers = [await start(0), await start(1), await start(2)]
+        const client = connectClient(after, { addresses: servers.map(({ address }) => address), once })
 
-      for (const nextLeader of [2, 0, 2, 1]) {
-        leader = nextLeader
-        const scenario = `once: ${once}; server ${leader + 1} of 3 is now the leader; the others reply CLUSTERDOWN; INCR n`
-        matches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
+        for (const nextLeader of [2, 0, 2, 1]) {
+          leader = nextLeader
+          const scenario = `once: ${once}; server ${leader + 1} of 3 is now the leader; the others reply CLUSTERDOWN; INCR n`
+          assertMatches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
+        }
       }
-    }
-  })
+    },
+  )
 
   test(
     "10f.8",
-    [33, 34],
     "the client follows several redirects, and survives one to a dead server",
+    { rules: [33, 34] },
     async ({ after }) => {
       const leader = await startLeader(after, () => ":1\r\n")
       const second = await ScriptedServer.start(after, () => moved(leader.address))
@@ -130,12 +163,12 @@ group("10f", "The client", () => {
 
       const scenario =
         "the only known server redirects INCR n to a dead server, then to one that redirects to the leader"
-      matches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
+      assertMatches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
       requireNumbers([...commandsSentTo(first), ...commandsSentTo(second), ...commandsSentTo(leader)], scenario)
     },
   )
 
-  test("10f.9", [34], "the client retries until a server starts to listen", async ({ after }) => {
+  test("10f.9", "the client retries until a server starts to listen", { rules: [34] }, async ({ after }) => {
     for (const once of [true, false]) {
       const address = await deadAddress()
       const attempts = countConnections(after, address.port)
@@ -148,21 +181,24 @@ group("10f", "The client", () => {
 
       await until("a second attempt to connect", () => hasEnded || attempts.count >= 2)
       await ScriptedServer.start(after, withSessions(replyInOrder(":1\r\n")), address.port)
-      matches(await result, integer(1), scenario)
+      assertMatches(await result, integer(1), scenario)
     }
   })
 
   test(
     "10f.28",
-    [34, 37, 38],
     "SESSION OPEN is retried too; if it fails, the command is NotDone",
-    withTimeForRepeats,
+    { rules: [34, 37, 38], ...withTimeForRepeats },
     async ({ after }) => {
       const retries = async ({ name, answer }: (typeof failures)[number]): Promise<void> => {
         const opening = replyInOrder(answer, "$1\r\n7\r\n")
         const server = await ScriptedServer.start(after, (words) => (isSessionOpen(words) ? opening(words) : ":1\r\n"))
         const client = connectClient(after, { addresses: [server.address] })
-        matches(await increment(client).catch(errorNameOf), integer(1), `SESSION OPEN gets ${name}, then 7; INCR n`)
+        assertMatches(
+          await increment(client).catch(errorNameOf),
+          integer(1),
+          `SESSION OPEN gets ${name}, then 7; INCR n`,
+        )
       }
 
       const givesUp = ({ name, answer }: { name: string; answer: string }): Promise<void> => {
@@ -170,7 +206,7 @@ group("10f", "The client", () => {
         return withLongEnoughTimeout(`${scenario}; the server recovers; INCR n`, "a result", async (timeoutMs) => {
           const server = await ScriptedServer.start(after, () => answer)
           const client = connectClient(after, { addresses: [server.address], timeoutMs })
-          await rejects(client.command("INCR", "n"), "NotDone", [], scenario)
+          await assertRejects(client.command("INCR", "n"), { name: "NotDone" }, scenario)
 
           server.script = withSessions(() => ":1\r\n")
           const outcome = await outcomeOf(client.command("INCR", "n"))
@@ -185,9 +221,8 @@ group("10f", "The client", () => {
 
   test(
     "10f.10",
-    [34],
     "when all servers are gone, the error says whether this command may have run",
-    withTimeForRepeats,
+    { rules: [34], ...withTimeForRepeats },
     async ({ after }) => {
       const run = (once: boolean, { name, answer, mayHaveRun }: (typeof failures)[number]): Promise<void> => {
         const scenario = `once: ${once}; INCR n gets ${name}, then MOVED; after that, no server is listening`
@@ -221,9 +256,8 @@ group("10f", "The client", () => {
 
   test(
     "10f.22",
-    [37],
     "after a command fails, the next has the same session and a larger number",
-    withTimeForRepeats,
+    { rules: [37], ...withTimeForRepeats },
     async ({ after }) => {
       const answers = new Map([
         ["a", "-UNKNOWN not in time\r\n"],
@@ -249,8 +283,8 @@ group("10f", "The client", () => {
 
   test(
     "10f.33",
-    [39],
     "after NOSESSION, the command is not resent, and waiting commands use a new session",
+    { rules: [39] },
     async ({ after }) => {
       for (const before of [[], ["hang up"], [noLeader]]) {
         const server = await startLeader(after, replyInOrder(":1\r\n", ...before, "-NOSESSION forgotten\r\n", ":1\r\n"))
@@ -258,23 +292,22 @@ group("10f", "The client", () => {
         const answers = [...before.map((answer) => show(answer)), "NOSESSION"]
         const scenario = `INCR a, b, c and d at once; INCR b gets ${answers.join(", then ")}`
         const outcomes = await Promise.all(["a", "b", "c", "d"].map((key) => outcomeOf(client.command("INCR", key))))
-        same(outcomes, ["a result", "OutcomeUnknown", "a result", "a result"], scenario)
+        assertEqual(outcomes, ["a result", "OutcomeUnknown", "a result", "a result"], scenario)
 
         const sent = commandsSentTo(server)
         const inOldSession = sent.slice(0, -2)
         const inNewSession = sent.slice(-2)
         for (const part of [inOldSession, inNewSession]) requireNumbers(part, scenario)
         const sessions = new Set(sent.map((line) => parseOnce(line).session))
-        same(sessions.size, 2, `${scenario}\nthe commands sent:\n${sent.join("\n")}\nthe number of sessions`)
+        assertEqual(sessions.size, 2, `${scenario}\nthe commands sent:\n${sent.join("\n")}\nthe number of sessions`)
       }
     },
   )
 
   test(
     "10f.34",
-    [39],
     "an evicted session is not used again, even if no new one can be opened at first",
-    withTimeForRepeats,
+    { rules: [39], ...withTimeForRepeats },
     async ({ after }) => {
       const scenario = "INCR a gets NOSESSION; SESSION OPEN gets CLUSTERDOWN until INCR b has failed; INCR c"
       await withLongEnoughTimeout(scenario, "INCR c to be sent in a new session", async (timeoutMs) => {
@@ -295,8 +328,8 @@ group("10f", "The client", () => {
 
   test(
     "10f.18",
-    [36],
     "any other reply is the result, even if it looks like a redirect or a request to retry",
+    { rules: [36] },
     async ({ after }) => {
       const texts = ["MOVED 0 127.0.0.1:1", "CLUSTERDOWN x", "TRYAGAIN x", "UNKNOWN x", "NOSESSION x"]
       const replies: readonly { readonly wire: string; readonly reply: RespValue }[] = [
@@ -319,14 +352,14 @@ group("10f", "The client", () => {
         for (const [i, { wire, reply }] of replies.entries()) {
           script = replyInOrder(wire, "+sent again\r\n")
           const got = await client.command("GET", `k${i}`).catch(errorNameOf)
-          matches(got, reply, `once: ${once}; the server replies ${show(wire)}`)
+          assertMatches(got, reply, `once: ${once}; the server replies ${show(wire)}`)
         }
         if (once) requireNumbers(commandsSentTo(server), `${replies.length} commands, one after another`)
 
         const words = ["set", "", " a  b\r\n\u00ff"]
         await client.command(...words)
         const prefixLength = once ? 4 : 0 // SESSION ONCE <session> <number>
-        same(
+        assertEqual(
           server.received.at(-1)?.slice(prefixLength),
           words,
           `once: ${once}; the words that were sent for ${show(words)}`,
@@ -335,24 +368,33 @@ group("10f", "The client", () => {
     },
   )
 
-  test("10f.19", [36], "`close` ends unfinished commands, and nothing is sent afterwards", async ({ after }) => {
-    for (const last of ["silence", "-UNKNOWN not in time\r\n"]) {
-      const leader = await startLeader(after, () => last)
-      const follower = await ScriptedServer.start(after, () => moved(leader.address))
-      const client = connectClient(after, { addresses: [follower.address] })
-      const outcomes = Promise.all(["a", "b"].map((key) => outcomeOf(client.command("INCR", key))))
-      outcomes.catch(() => undefined) // it is awaited below
-      await until("INCR a to reach the leader", () => commandsSentTo(leader).length > 0)
-      await turns()
+  test(
+    "10f.19",
+    "`close` ends unfinished commands, and nothing is sent afterwards",
+    { rules: [36] },
+    async ({ after }) => {
+      for (const last of ["silence", "-UNKNOWN not in time\r\n"]) {
+        const leader = await startLeader(after, () => last)
+        const follower = await ScriptedServer.start(after, () => moved(leader.address))
+        const client = connectClient(after, { addresses: [follower.address] })
+        const outcomes = Promise.all(["a", "b"].map((key) => outcomeOf(client.command("INCR", key))))
+        outcomes.catch(() => undefined) // it is awaited below
+        await until("INCR a to reach the leader", () => commandsSentTo(leader).length > 0)
+        await turns()
 
-      await awaiting("close", client.close())
-      const scenario = `INCR a gets ${show(last)}, and INCR b waits for its turn; close`
-      same(await awaiting(`both commands to reject (${scenario})`, outcomes), ["OutcomeUnknown", "NotDone"], scenario)
+        await awaiting("close", client.close())
+        const scenario = `INCR a gets ${show(last)}, and INCR b waits for its turn; close`
+        assertEqual(
+          await awaiting(`both commands to reject (${scenario})`, outcomes),
+          ["OutcomeUnknown", "NotDone"],
+          scenario,
+        )
 
-      await turns()
-      await until("the connections to both servers to close", () => leader.connections + follower.connections === 0)
-      const attemptsOfB = commandsSentTo(leader).filter((line) => line.endsWith("b"))
-      same(attemptsOfB, [], `${scenario}: attempts to send INCR b`)
-    }
-  })
+        await turns()
+        await until("the connections to both servers to close", () => leader.connections + follower.connections === 0)
+        const attemptsOfB = commandsSentTo(leader).filter((line) => line.endsWith("b"))
+        assertEqual(attemptsOfB, [], `${scenario}: attempts to send INCR b`)
+      }
+    },
+  )
 })

@@ -1,6 +1,6 @@
 /** Tests that the client copes with another command, or `close`, in each phase of a command. */
 // The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
-import { awaiting, test, group, same, type After } from "#suite"
+import { awaiting, test, group, assertEqual, type After } from "#suite"
 import {
   connectClient,
   commandsSentTo,
@@ -105,28 +105,32 @@ async function reachPhase(
 }
 
 group("10f", "The client", { timeFactor: 3 }, () => {
-  test("10f.30", [34, 37, 38], "a command waits for its turn, whatever the one before it is doing", ({ after }) =>
-    inVirtualTime(after, async (time) => {
-      for (const phase of phases) {
-        // After a command has succeeded, the session is open already.
-        const earlierKeys = phase.isOpening ? [[]] : [[], ["z"]]
-        for (const before of earlierKeys) {
-          const { server, send, finish } = await reachPhase(after, time, phase, before)
-          send("b")
+  test(
+    "10f.30",
+    "a command waits for its turn, whatever the one before it is doing",
+    { rules: [34, 37, 38] },
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        for (const phase of phases) {
+          // After a command has succeeded, the session is open already.
+          const earlierKeys = phase.isOpening ? [[]] : [[], ["z"]]
+          for (const before of earlierKeys) {
+            const { server, send, finish } = await reachPhase(after, time, phase, before)
+            send("b")
 
-          const keys = [...before, "a", "b"]
-          const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.description}, INCR b; then the server works`
-          same(await finish(), Array<string>(keys.length).fill("a result"), scenario)
+            const keys = [...before, "a", "b"]
+            const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.description}, INCR b; then the server works`
+            assertEqual(await finish(), Array<string>(keys.length).fill("a result"), scenario)
 
-          const sent = commandsSentTo(server).map((line) => line.at(-1))
-          const order = sent.filter((key, i) => key !== sent[i - 1])
-          same(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
+            const sent = commandsSentTo(server).map((line) => line.at(-1))
+            const order = sent.filter((key, i) => key !== sent[i - 1])
+            assertEqual(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
+          }
         }
-      }
-    }),
+      }),
   )
 
-  test("10f.31", [34, 36, 38], "`close` ends a command, whatever it is doing", ({ after }) =>
+  test("10f.31", "`close` ends a command, whatever it is doing", { rules: [34, 36, 38] }, ({ after }) =>
     inVirtualTime(after, async (time) => {
       for (const phase of phases) {
         const { server, close, finish } = await reachPhase(after, time, phase)
@@ -134,8 +138,8 @@ group("10f", "The client", { timeFactor: 3 }, () => {
         close()
 
         const scenario = `INCR a; while ${phase.description}, close`
-        same(await finish(), [phase.ifClosed], scenario)
-        same(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
+        assertEqual(await finish(), [phase.ifClosed], scenario)
+        assertEqual(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
       }
     }),
   )

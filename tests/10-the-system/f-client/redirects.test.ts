@@ -4,7 +4,7 @@
  *
  * The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
  */
-import { awaiting, test, group, matches, same } from "#suite"
+import { awaiting, test, group, assertMatches, assertEqual } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import { secondHost } from "../../support/sockets/sockets.ts"
 import { error } from "../../support/store/store-model.ts"
@@ -33,61 +33,65 @@ async function similarAddresses() {
 }
 
 group("10f", "The client", () => {
-  test("10f.13", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
-    // Plays `leaderSequence` with a client that knows only the first `knownCount` addresses. With `once`, the client
-    // uses a session, and so can resend a command.
-    const run = async (knownCount: number, once: boolean): Promise<void> => {
-      const addresses = await similarAddresses()
-      const client = connectClient(after, { addresses: addresses.slice(0, knownCount), once })
-      const running = new Map<number, ScriptedServer>()
-      let answer = ""
-      const leading = withSessions(() => answer)
+  test(
+    "10f.13",
+    "the client tells servers apart by host and port, and forgets none",
+    { rules: [33, 34] },
+    async ({ after }) => {
+      // Plays `leaderSequence` with a client that knows only the first `knownCount` addresses. With `once`, the client
+      // uses a session, and so can resend a command.
+      const run = async (knownCount: number, once: boolean): Promise<void> => {
+        const addresses = await similarAddresses()
+        const client = connectClient(after, { addresses: addresses.slice(0, knownCount), once })
+        const running = new Map<number, ScriptedServer>()
+        let answer = ""
+        const leading = withSessions(() => answer)
 
-      const list = addresses.map(({ host, port }) => `${host}:${port}`).join(", ")
-      let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${knownCount}`
-      for (const { leader, others } of leaderSequence) {
-        if (!once && others === "are down") continue // without a session, a broken connection may end the command
+        const list = addresses.map(({ host, port }) => `${host}:${port}`).join(", ")
+        let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${knownCount}`
+        for (const { leader, others } of leaderSequence) {
+          if (!once && others === "are down") continue // without a session, a broken connection may end the command
 
-        let misdirected = 0
-        const refuse = (): string => {
-          misdirected++
-          return others === "redirect to it" ? moved(addresses[leader]) : noLeader
-        }
-
-        for (const [i, { host, port }] of addresses.entries()) {
-          if (i !== leader && others === "are down") {
-            await running.get(i)?.close()
-            running.delete(i)
-            continue
+          let misdirected = 0
+          const refuse = (): string => {
+            misdirected++
+            return others === "redirect to it" ? moved(addresses[leader]) : noLeader
           }
-          const server = running.get(i) ?? (await ScriptedServer.start(after, refuse, port, host))
-          server.script = i === leader ? leading : refuse
-          running.set(i, server)
+
+          for (const [i, { host, port }] of addresses.entries()) {
+            if (i !== leader && others === "are down") {
+              await running.get(i)?.close()
+              running.delete(i)
+              continue
+            }
+            const server = running.get(i) ?? (await ScriptedServer.start(after, refuse, port, host))
+            server.script = i === leader ? leading : refuse
+            running.set(i, server)
+          }
+
+          scenario += `\nserver ${leader + 1} leads, and the others ${others}; two commands`
+          const increment = () => awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf))
+          answer = "-ERR no\r\n"
+          assertMatches(await increment(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
+
+          misdirected = 0
+          answer = ":1\r\n"
+          assertMatches(await increment(), integer(1), `${scenario}\nthe second`)
+          assertEqual(misdirected, 0, `${scenario}\nhow often the second was sent to another server`)
         }
-
-        scenario += `\nserver ${leader + 1} leads, and the others ${others}; two commands`
-        const increment = () => awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf))
-        answer = "-ERR no\r\n"
-        matches(await increment(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
-
-        misdirected = 0
-        answer = ":1\r\n"
-        matches(await increment(), integer(1), `${scenario}\nthe second`)
-        same(misdirected, 0, `${scenario}\nhow often the second was sent to another server`)
       }
-    }
 
-    await Promise.all([run(3, true), run(1, true), run(1, false)])
-  })
+      await Promise.all([run(3, true), run(1, true), run(1, false)])
+    },
+  )
 
   // A client without this optional rule makes the test wait for its time limit, so it counts as slow.
   const slow = { weight: 10 }
 
   test(
     "10f.36",
-    [51],
     "the client gets past servers that redirect to a leader that is gone",
-    slow,
+    { rules: [51], ...slow },
     async ({ after }) => {
       const run = async (roles: readonly string[]): Promise<void> => {
         const gone = { host: "127.0.0.1", port: await freePort() }
@@ -102,7 +106,7 @@ group("10f", "The client", () => {
 
         const client = connectClient(after, { addresses: await Promise.all(roles.map(start)) })
         const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
-        matches(
+        assertMatches(
           await awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf)),
           integer(1),
           scenario,

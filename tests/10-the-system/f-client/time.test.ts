@@ -1,6 +1,6 @@
 /** Tests the client's backoff and deadlines. Most are measured in virtual time, so a busy machine changes nothing. */
 // The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
-import { awaiting, test, countConnections, group, holds, speedUpTimers, same, type After } from "#suite"
+import { awaiting, test, countConnections, group, assertTrue, speedUpTimers, assertEqual, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
@@ -75,14 +75,22 @@ function requireGrowingPauses({ attempts, end }: TimedCommand, scenario: string,
   const got = `${attempts.length} attempts, with pauses of ${shown.join(", ")} ms`
 
   const longest = Math.max(...gaps)
-  holds(attempts.length <= 35 && longest >= 75, scenario, "pauses that increase to about 200 ms", got)
-  holds(longest <= 450 * pauses, scenario, "no pause much longer than 200 ms", got)
+  assertTrue(attempts.length <= 35 && longest >= 75, {
+    scenario,
+    expected: "pauses that increase to about 200 ms",
+    got,
+  })
+  assertTrue(longest <= 450 * pauses, { scenario, expected: "no pause much longer than 200 ms", got })
   if (pauses === 1) requireShortFirstPause(attempts, scenario)
 }
 
 function requireShortFirstPause(attempts: readonly number[], scenario: string): void {
   const first = gapsOf(attempts.slice(0, 4))
-  holds(Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", `pauses of ${first.join(", ")} ms`)
+  assertTrue(Math.min(...first) <= 75, {
+    scenario,
+    expected: "a first pause of about 10 ms",
+    got: `pauses of ${first.join(", ")} ms`,
+  })
 }
 
 interface SilentServerCase {
@@ -131,28 +139,32 @@ async function requireRetryElsewhere(
 
   const { outcome, end } = await timeIncrement(time, connectClient(after, { addresses }), "n")
   const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
-  holds(isOnTime, scenario, "a retry after about a second", `${outcome} after ${end} ms`)
+  assertTrue(isOnTime, { scenario, expected: "a retry after about a second", got: `${outcome} after ${end} ms` })
   const allLikeFirst = sent.map(() => sent[0])
-  same(sent, allLikeFirst, `${scenario}\nthe attempts`)
+  assertEqual(sent, allLikeFirst, `${scenario}\nthe attempts`)
 }
 
 group("10f", "The client", () => {
-  test("10f.11", [34], "`timeoutMs` starts when a command's turn comes", withTimeForRepeats, async ({ after }) => {
-    const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
-    await withLongEnoughTimeout(scenario, "a result for b", async (timeoutMs) => {
-      const second = replyInOrder(noLeader, ":1\r\n")
-      const server = await startLeader(after, (words) => (words.at(-1) === "a" ? "silence" : second(words)))
-      const client = connectClient(after, { addresses: [server.address], timeoutMs })
-      const [, outcome = ""] = await Promise.all(["a", "b"].map((key) => outcomeOf(client.command("INCR", key))))
-      return outcome === "a result" ? null : outcome
-    })
-  })
+  test(
+    "10f.11",
+    "`timeoutMs` starts when a command's turn comes",
+    { rules: [34], ...withTimeForRepeats },
+    async ({ after }) => {
+      const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
+      await withLongEnoughTimeout(scenario, "a result for b", async (timeoutMs) => {
+        const second = replyInOrder(noLeader, ":1\r\n")
+        const server = await startLeader(after, (words) => (words.at(-1) === "a" ? "silence" : second(words)))
+        const client = connectClient(after, { addresses: [server.address], timeoutMs })
+        const [, outcome = ""] = await Promise.all(["a", "b"].map((key) => outcomeOf(client.command("INCR", key))))
+        return outcome === "a result" ? null : outcome
+      })
+    },
+  )
 
   test(
     "10f.29",
-    [34, 38],
     "whatever fails, the pauses increase, until `timeoutMs` runs out",
-    { timeFactor: 3 },
+    { rules: [34, 38], timeFactor: 3 },
     async ({ after }) => {
       const timeoutMs = 1_200
       const dead = { host: "127.0.0.1", port: await freePort() }
@@ -175,7 +187,11 @@ group("10f", "The client", () => {
           if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
 
           const isOnTime = outcome !== "a result" && Math.abs(end - timeoutMs) <= 400
-          holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end} ms`)
+          assertTrue(isOnTime, {
+            scenario,
+            expected: "a rejection after about 1,200 ms",
+            got: `${outcome} after ${end} ms`,
+          })
           if (count) requireGrowingPauses(result, scenario, pauses)
         }
 
@@ -211,9 +227,8 @@ group("10f", "The client", () => {
 
   test(
     "10f.26",
-    [35, 38],
     "after a second without a reply, a session goes on at the next server",
-    { timeFactor: 3 },
+    { rules: [35, 38], timeFactor: 3 },
     ({ after }) =>
       inVirtualTime(after, async (time) => {
         for (const jump of [0, 1, 2]) {
@@ -229,17 +244,20 @@ group("10f", "The client", () => {
           "n",
         )
         const scenario = "once: false; INCR n gets no reply within a `timeoutMs` of 3,000 ms"
-        same(commandsSentTo(server), ["INCR n"], `${scenario}: the commands sent`)
+        assertEqual(commandsSentTo(server), ["INCR n"], `${scenario}: the commands sent`)
         const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
-        holds(isOnTime, scenario, "OutcomeUnknown after about 3,000 ms", `${outcome} after ${end} ms`)
+        assertTrue(isOnTime, {
+          scenario,
+          expected: "OutcomeUnknown after about 3,000 ms",
+          got: `${outcome} after ${end} ms`,
+        })
       }),
   )
 
   test(
     "10f.14",
-    [33, 34],
     "only `timeoutMs` limits the number of attempts and redirects",
-    { timeFactor: 4 },
+    { rules: [33, 34], timeFactor: 4 },
     async ({ after }) => {
       speedUpTimers(after, 500)
       const run = async (
@@ -259,7 +277,7 @@ group("10f", "The client", () => {
           outcomeOf(client.command("INCR", "n")),
         )
         const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${description} ${commandsSentTo(server).length} times`
-        same(outcome, "a result", scenario)
+        assertEqual(outcome, "a result", scenario)
       }
 
       await Promise.all([
@@ -270,7 +288,7 @@ group("10f", "The client", () => {
     },
   )
 
-  test("10f.12", [34], "the default `timeoutMs` is ten seconds", async ({ after }) => {
+  test("10f.12", "the default `timeoutMs` is ten seconds", { rules: [34] }, async ({ after }) => {
     const date = Date.now
     const precise = performance.now.bind(performance)
     after(() => {
@@ -302,12 +320,12 @@ group("10f", "The client", () => {
     const start = date()
     const early = await outcomeAfter(8_000, {})
     const wasHeldUp = date() - start >= 1_500
-    if (!wasHeldUp) same(early, "a result", scenario(8))
+    if (!wasHeldUp) assertEqual(early, "a result", scenario(8))
 
     const ignoresClocks = (await outcomeAfter(12_000, { timeoutMs: 10_000 })) === "a result"
     if (ignoresClocks) return
 
     const outcome = await outcomeAfter(12_000, {})
-    holds(outcome !== "a result", scenario(12), "a rejection", outcome)
+    assertTrue(outcome !== "a result", { scenario: scenario(12), expected: "a rejection", got: outcome })
   })
 })

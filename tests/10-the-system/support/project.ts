@@ -3,7 +3,7 @@
  * that is marked "sampled" is called so often that only some of its results are compared with the shape.
  */
 import * as z from "zod"
-import { anything, classWith, matches, objectWith, promiseOf, returns, subject } from "#suite"
+import { anything, classWith, assertMatches, objectWith, promiseOf, returns, subject } from "#suite"
 import { mixedTexts } from "../../support/mixed-sizes.ts"
 import { command, simple, value } from "../../01-kv-server/support/project.ts"
 import { servers } from "../../support/raft/build.ts"
@@ -119,7 +119,7 @@ export class Machine {
 
   /** Applies a request and checks the reply. */
   expectReply(request: Json | Request, expected: RespValue, scenario: string): void {
-    matches(this.apply(request), expected, scenario)
+    assertMatches(this.apply(request), expected, scenario)
   }
 }
 

@@ -10,27 +10,27 @@ import { crashes, isSame, logAfter, openOn, savedStates } from "../support/disk/
 import { project } from "../support/project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  test("11a.16", [6], "after a crash during the first open, the server still starts fresh", () => {
+  test("11a.16", "after a crash during the first open, the server still starts fresh", { rules: [6] }, () => {
     crashes.crashInFirstOpen()
   })
 
-  test("11a.17", [6], "after a crash at any point during a save, the old or new state is restored", () => {
+  test("11a.17", "after a crash at any point during a save, the old or new state is restored", { rules: [6] }, () => {
     crashes.crashInSave()
   })
 
-  test("11a.18", [6], "after a crash during a save, later saves work", { timeFactor: 6 }, () => {
+  test("11a.18", "after a crash during a save, later saves work", { rules: [6], timeFactor: 6 }, () => {
     crashes.saveAfterCrash()
   })
 
-  test("11a.19", [6], "a second crash during recovery loses nothing", () => {
+  test("11a.19", "a second crash during recovery loses nothing", { rules: [6] }, () => {
     crashes.crashInRecovery([1, 3, 5, 7, 9, 13])
   })
 
-  test("11a.20", [6], "the last save may be truncated at any byte, with the rest missing or zeroed", () => {
+  test("11a.20", "the last save may be truncated at any byte, with the rest missing or zeroed", { rules: [6] }, () => {
     crashes.truncateAtEveryByte([1, 3, 9])
   })
 
-  test("11a.21", [6], "a partly written snapshot does not corrupt the next one", () => {
+  test("11a.21", "a partly written snapshot does not corrupt the next one", { rules: [6] }, () => {
     const before = savedStates[2] ?? project.firstSaved([])
     const base = { index: 1, term: 1 }
     const snapshot = { ...before.snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1 }
@@ -52,15 +52,15 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  test("11a.13", [2], "the last of a thousand saves is restored", () => {
+  test("11a.13", "the last of a thousand saves is restored", { rules: [2] }, () => {
     crashes.saveMany(new Random(1), (random, saved) => {
       const next = randomNext(random, saved)
       return next.snapshot === saved.snapshot ? next : saved // no compaction, so the log's file keeps growing
     })
   })
 
-  test("11a.22", [2, 6], "random saves and crashes, including crashes during recovery", () => {
-    forSeeds(1, 25, (seed) => {
+  test("11a.22", "random saves and crashes, including crashes during recovery", { rules: [2, 6] }, () => {
+    forSeeds({ first: 1, count: 25 }, (seed) => {
       crashes.crashAtRandom(new Random(seed), randomNext)
     })
   })

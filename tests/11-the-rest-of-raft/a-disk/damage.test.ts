@@ -2,7 +2,7 @@
  * Tests that the storage notices corrupted bytes in its files (rule 7). A list such as `[2, 6, 10]` selects saves: save
  * 2 is the one that writes `savedStates[2]`. `checkDamaged` makes the assertions.
  */
-import { test, group, holds } from "#suite"
+import { test, group, assertTrue } from "#suite"
 import { Disk } from "../../support/disk/disk.ts"
 import { formatSaves } from "../../support/disk/stores.ts"
 import { withFlippedBits, checkDamaged, startsWith, withFile } from "../support/disk/damaged-files.ts"
@@ -12,18 +12,23 @@ import { crashes, openOn } from "../support/disk/saved-states.ts"
 const stride = (length: number): number => (length > 300 ? 4 : 1)
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  test("11a.27", [7], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
-    for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
-      for (let at = 0; at < length; at += stride(length)) {
-        const mask = [0x01, 0x80, 0xff][at % 3] ?? 1
-        const damaged = withFlippedBits(bytes, at, mask)
-        const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
-        checkDamaged(withFile(files, name, damaged), [after], name, scenario)
+  test(
+    "11a.27",
+    "if a byte written by an earlier save has changed, the storage refuses to open",
+    { rules: [7] },
+    () => {
+      for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
+        for (let at = 0; at < length; at += stride(length)) {
+          const mask = [0x01, 0x80, 0xff][at % 3] ?? 1
+          const damaged = withFlippedBits(bytes, at, mask)
+          const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
+          checkDamaged(withFile(files, name, damaged), [after], name, scenario)
+        }
       }
-    }
-  })
+    },
+  )
 
-  test("11a.28", [7], "if bytes from an earlier save are overwritten, the storage refuses to open", () => {
+  test("11a.28", "if bytes from an earlier save are overwritten, the storage refuses to open", { rules: [7] }, () => {
     for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13])) {
       for (const size of [12, 64, length]) {
         for (let at = 0; at + size <= length; at += size) {
@@ -38,70 +43,89 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  test("11a.33", [7], "damage at the start or the end of an earlier save is noticed, however long that save is", () => {
-    const disk = new Disk()
-    const storage = openOn(disk)
-    let { saved } = storage
-    const filesBeforeSaves = []
-    for (const [i, length] of [20, 70_000, 20, 20].entries()) {
-      filesBeforeSaves.push(disk.files)
-      const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
-      const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
-      storage.save(saved, next)
-      saved = next
-    }
+  test(
+    "11a.33",
+    "damage at the start or the end of an earlier save is noticed, however long that save is",
+    { rules: [7] },
+    () => {
+      const disk = new Disk()
+      const storage = openOn(disk)
+      let { saved } = storage
+      const filesBeforeSaves = []
+      for (const [i, length] of [20, 70_000, 20, 20].entries()) {
+        filesBeforeSaves.push(disk.files)
+        const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
+        const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
+        storage.save(saved, next)
+        saved = next
+      }
 
-    for (const [name, bytes] of disk.files) {
-      const versions = filesBeforeSaves.map((files) => files.get(name) ?? new Uint8Array())
-      const isOnlyAppendedTo = versions.every((old) => startsWith(bytes, old))
-      if (!isOnlyAppendedTo) continue
+      for (const [name, bytes] of disk.files) {
+        const versions = filesBeforeSaves.map((files) => files.get(name) ?? new Uint8Array())
+        const isOnlyAppendedTo = versions.every((old) => startsWith(bytes, old))
+        if (!isOnlyAppendedTo) continue
 
-      const lastSaveStart = versions.at(-1)?.length ?? 0
-      const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
-      for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
-        const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
-        const refuses = (damaged: Uint8Array, description: string) =>
-          checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${description}`)
+        const lastSaveStart = versions.at(-1)?.length ?? 0
+        const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
+        for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
+          const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
+          const refuses = (damaged: Uint8Array, description: string) =>
+            checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${description}`)
 
-        refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
-        if (at + 32 < lastSaveStart) {
-          refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
+          refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
+          if (at + 32 < lastSaveStart) {
+            refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
+          }
         }
       }
-    }
-  })
+    },
+  )
 
-  test("11a.29", [7], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
-    for (const { before, after, saveNumber } of crashes.saves.filter(({ saveNumber }) =>
-      [1, 5, 7, 8].includes(saveNumber),
-    )) {
-      const now = crashes.filesAfter(saveNumber)
-      for (const [name, bytes] of now) {
-        for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
-          const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${bytes.length} in ${name} has changed`
-          checkDamaged(withFile(now, name, withFlippedBits(bytes, at, 0x81)), [before, after], name, scenario)
+  test(
+    "11a.29",
+    "if a byte of the last save has changed, that save is discarded or opening fails",
+    { rules: [7] },
+    () => {
+      for (const { before, after, saveNumber } of crashes.saves.filter(({ saveNumber }) =>
+        [1, 5, 7, 8].includes(saveNumber),
+      )) {
+        const now = crashes.filesAfter(saveNumber)
+        for (const [name, bytes] of now) {
+          for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
+            const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${bytes.length} in ${name} has changed`
+            checkDamaged(withFile(now, name, withFlippedBits(bytes, at, 0x81)), [before, after], name, scenario)
+          }
         }
       }
-    }
-  })
+    },
+  )
 
-  test("11a.30", [7], "if two bytes of an earlier save have changed places, the storage refuses to open", () => {
-    const messages: string[] = []
-    for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([6])) {
-      for (let at = 0; at + 1 < length; at += 17) {
-        const damaged = Uint8Array.from(bytes)
-        damaged.subarray(at, at + 2).reverse()
-        const scenario = `${formatSaves(saveNumber)}; bytes ${at} and ${at + 1} of ${name} have changed places`
-        const message = checkDamaged(withFile(files, name, damaged), [after], name, scenario)
-        if (message !== null) messages.push(message)
+  test(
+    "11a.30",
+    "if two bytes of an earlier save have changed places, the storage refuses to open",
+    { rules: [7] },
+    () => {
+      const messages: string[] = []
+      for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([6])) {
+        for (let at = 0; at + 1 < length; at += 17) {
+          const damaged = Uint8Array.from(bytes)
+          damaged.subarray(at, at + 2).reverse()
+          const scenario = `${formatSaves(saveNumber)}; bytes ${at} and ${at + 1} of ${name} have changed places`
+          const message = checkDamaged(withFile(files, name, damaged), [after], name, scenario)
+          if (message !== null) messages.push(message)
+        }
       }
-    }
 
-    const scenario = "five saves are damaged, one at a time"
-    holds(new Set(messages).size !== 1, scenario, "errors that say where the damage is", `always ${messages[0]}`)
-  })
+      const scenario = "five saves are damaged, one at a time"
+      assertTrue(new Set(messages).size !== 1, {
+        scenario,
+        expected: "errors that say where the damage is",
+        got: `always ${messages[0]}`,
+      })
+    },
+  )
 
-  test("11a.31", [7], "a storage that refuses to open does not tidy up after a crash either", () => {
+  test("11a.31", "a storage that refuses to open does not tidy up after a crash either", { rules: [7] }, () => {
     for (const { before, after, saveNumber } of crashes.saves.filter(({ saveNumber }) => [6, 7].includes(saveNumber))) {
       const old = crashes.filesAfter(saveNumber - 1)
       for (const { files, description } of crashes.everyCrashIn(old, crashes.saveOn(before, after))) {

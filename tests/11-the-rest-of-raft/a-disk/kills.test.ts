@@ -2,19 +2,23 @@
 //
 // `crashes` (see `tests/support/disk/crashes.ts`) plays the scenarios and makes the assertions. An argument such
 // as `[3]` selects saves: save 3 is the one that writes `savedStates[3]`.
-import { test, group, refuses } from "#suite"
+import { test, group, assertThrows } from "#suite"
 import { crashes, savedStates } from "../support/disk/saved-states.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  test("11a.23", [6], "after a process is killed, no later crash loses what the next process has read", () => {
-    crashes.killThenCrash()
-  })
+  test(
+    "11a.23",
+    "after a process is killed, no later crash loses what the next process has read",
+    { rules: [6] },
+    () => {
+      crashes.killThenCrash()
+    },
+  )
 
   test(
     "11a.12",
-    [6],
     "after a save throws, all later saves throw; once reopened, the storage works",
-    { timeFactor: 1 },
+    { rules: [6], timeFactor: 1 },
     () => {
       crashes.failInSave((storage, { before, after, saveNumber }, scenario) => {
         const next = savedStates[saveNumber + 1] ?? after
@@ -24,13 +28,18 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         ] as const
 
         for (const { from, to, description } of cases) {
-          refuses(() => storage.save(from, to), "Error", [], `${scenario}; ${description}`)
+          assertThrows(() => storage.save(from, to), { name: "Error" }, `${scenario}; ${description}`)
         }
       })
     },
   )
 
-  test("11a.25", [1, 2, 6], "if a call to the folder fails while the storage is being opened, nothing is lost", () => {
-    crashes.failInOpen([3])
-  })
+  test(
+    "11a.25",
+    "if a call to the folder fails while the storage is being opened, nothing is lost",
+    { rules: [1, 2, 6] },
+    () => {
+      crashes.failInOpen([3])
+    },
+  )
 })

@@ -1,5 +1,5 @@
 /** Tests the storage with snapshots of several megabytes, and with saves of more than a thousand entries. */
-import { test, group, holds, same } from "#suite"
+import { test, group, assertTrue, assertEqual } from "#suite"
 import { Disk } from "../../support/disk/disk.ts"
 import { runUntilPowerFails } from "../../support/disk/stores.ts"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -40,8 +40,8 @@ function* interruptedSaves(change: (before: Saved) => Saved) {
 group("11a", "The disk", { timeFactor: 3 }, () => {
   test(
     "11a.24",
-    [2, 5, 6],
     "a large snapshot is written in chunks and restored either completely or not at all",
+    { rules: [2, 5, 6] },
     () => {
       const data = Array.from({ length: 2_200 }, (_, i) => `"${i}"`.padEnd(1_000)).join(",")
       for (const { disk, when, isDone, allowed } of interruptedSaves((before) => withSnapshot(before, base, data))) {
@@ -60,7 +60,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       for (const length of [6 * mebibyte, mebibyte + 1]) {
         const { disk, storage, after, scenario } = saveSnapshot("x".repeat(length))
         const expected = "at most about 4 MiB written between fsyncs"
-        holds(disk.mostUnsynced <= 4.5 * mebibyte, scenario, expected, `${disk.mostUnsynced} bytes`)
+        assertTrue(disk.mostUnsynced <= 4.5 * mebibyte, { scenario, expected, got: `${disk.mostUnsynced} bytes` })
 
         const later = { ...after, currentTerm: 9 }
         storage.save(after, later)
@@ -69,14 +69,18 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     },
   )
 
-  test("11a.15", [5], "the size of a chunk is in bytes, not in characters", () => {
+  test("11a.15", "the size of a chunk is in bytes, not in characters", { rules: [5] }, () => {
     const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
     const expected = "at most about 4 MiB written between fsyncs"
     const got = `${disk.mostUnsynced} bytes`
-    holds(disk.mostUnsynced <= 4.5 * mebibyte, `${scenario}, each of three bytes in UTF-8`, expected, got)
+    assertTrue(disk.mostUnsynced <= 4.5 * mebibyte, {
+      scenario: `${scenario}, each of three bytes in UTF-8`,
+      expected,
+      got,
+    })
   })
 
-  test("11a.32", [7], "damage anywhere in a large snapshot is noticed", () => {
+  test("11a.32", "damage anywhere in a large snapshot is noticed", { rules: [7] }, () => {
     const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
     for (const [name, bytes] of disk.durable) {
       const offsets = [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1]
@@ -87,23 +91,37 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  test("11a.14", [2, 5], "a long snapshot is restored, even if a chunk ends in the middle of an emoji", () => {
-    const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a chunk may end between them
-    for (const data of [emojis, `x${emojis}`]) {
-      const { disk, storage, after, scenario } = saveSnapshot(data)
-      storage.save(after, { ...after, currentTerm: 9 })
-      const { snapshot, currentTerm } = crashes.restoredFrom(disk.durable)
-      same([snapshot.data === data, currentTerm], [true, 9], `${scenario}, all emojis, then term 9: both are restored`)
-    }
-  })
+  test(
+    "11a.14",
+    "a long snapshot is restored, even if a chunk ends in the middle of an emoji",
+    { rules: [2, 5] },
+    () => {
+      const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a chunk may end between them
+      for (const data of [emojis, `x${emojis}`]) {
+        const { disk, storage, after, scenario } = saveSnapshot(data)
+        storage.save(after, { ...after, currentTerm: 9 })
+        const { snapshot, currentTerm } = crashes.restoredFrom(disk.durable)
+        assertEqual(
+          [snapshot.data === data, currentTerm],
+          [true, 9],
+          `${scenario}, all emojis, then term 9: both are restored`,
+        )
+      }
+    },
+  )
 
-  test("11a.26", [2, 6], "a save with thousands of entries is restored either completely or not at all", () => {
-    const entries = Array.from({ length: 1_100 }, (_, i) => ({ term: 1, command: i < 3 ? "x".repeat(400_000) : i }))
-    const withEntries = (before: Saved) => ({ ...before, currentTerm: 1, log: { ...before.log, entries } })
+  test(
+    "11a.26",
+    "a save with thousands of entries is restored either completely or not at all",
+    { rules: [2, 6] },
+    () => {
+      const entries = Array.from({ length: 1_100 }, (_, i) => ({ term: 1, command: i < 3 ? "x".repeat(400_000) : i }))
+      const withEntries = (before: Saved) => ({ ...before, currentTerm: 1, log: { ...before.log, entries } })
 
-    for (const { disk, when, allowed } of interruptedSaves(withEntries)) {
-      const scenario = `1,100 entries, some very long, are saved; the process is killed ${when}`
-      crashes.checkRestored(crashes.restoredFrom(disk.files), allowed, scenario)
-    }
-  })
+      for (const { disk, when, allowed } of interruptedSaves(withEntries)) {
+        const scenario = `1,100 entries, some very long, are saved; the process is killed ${when}`
+        crashes.checkRestored(crashes.restoredFrom(disk.files), allowed, scenario)
+      }
+    },
+  )
 })

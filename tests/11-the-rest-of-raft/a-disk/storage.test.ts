@@ -1,6 +1,6 @@
 /** Tests that the storage restores what it has saved, and that a save is cheap. Most tests use the simulated `Disk`. */
 import { join } from "node:path"
-import { test, group, holds, refuses, same, show, type After } from "#suite"
+import { test, group, assertTrue, assertThrows, assertEqual, show, type After } from "#suite"
 import type { Saved, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { tempFolder } from "../../support/real-cluster/cluster.ts"
 import { servers } from "../../support/raft/build.ts"
@@ -15,7 +15,7 @@ function newRealPath(after: After): string {
 }
 
 group("11a", "The disk", () => {
-  test("11a.1", [1], "an empty folder means a new server with the given voters", () => {
+  test("11a.1", "an empty folder means a new server with the given voters", { rules: [1] }, () => {
     for (const voters of [servers(3), ["n7"], []]) {
       const expected = project.firstSaved(voters)
       crashes.checkRestored(
@@ -26,7 +26,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  test("11a.2", [1], "the state in the folder takes precedence over the given voters", () => {
+  test("11a.2", "the state in the folder takes precedence over the given voters", { rules: [1] }, () => {
     for (const voters of [servers(3), []]) {
       for (const change of [{ currentTerm: 1 }, { votedFor: "n1" }]) {
         const disk = new Disk()
@@ -41,23 +41,23 @@ group("11a", "The disk", () => {
     }
   })
 
-  test("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {
+  test("11a.3", "the term, vote, log and snapshot are restored after each save", { rules: [2] }, () => {
     crashes.afterEachSave("killed")
   })
 
-  test("11a.4", [2], "when `save` returns, the file and its directory entry are on disk", () => {
+  test("11a.4", "when `save` returns, the file and its directory entry are on disk", { rules: [2] }, () => {
     crashes.afterEachSave("the power fails")
   })
 
-  test("11a.5", [2], "saving still works after the storage is reopened", () => {
+  test("11a.5", "saving still works after the storage is reopened", { rules: [2] }, () => {
     crashes.restartEachTime()
   })
 
-  test("11a.6", [2], "entries are compared by value, not by identity", () => {
+  test("11a.6", "entries are compared by value, not by identity", { rules: [2] }, () => {
     crashes.afterEachSave("the power fails", structuredClone)
   })
 
-  test("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
+  test("11a.7", "commands, names and snapshots of any kind are restored", { rules: [2] }, () => {
     const base = { index: 5_000_000_000, term: 1 }
     const log = { base, entries: oddCommands.map((command) => ({ term: 1, command })) }
     for (const data of ["", "\ufeff\n\u0000☃ 𝄞\u2028\ud83d", '{"a":\n1}\n', "x".repeat(100_000)]) {
@@ -80,7 +80,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  test("11a.8", [2, 4], "saving an entry costs the same, however long the log and the snapshot are", () => {
+  test("11a.8", "saving an entry costs the same, however long the log and the snapshot are", { rules: [2, 4] }, () => {
     const base = { index: 9, term: 1 }
     const withEntry = (saved: Saved, kept: number): Saved => {
       const entries = [...saved.log.entries.slice(0, kept), { term: saved.currentTerm, command: "new" }]
@@ -123,50 +123,67 @@ group("11a", "The disk", () => {
     }
   })
 
-  test("11a.9", [4], "old snapshots, and the entries that a snapshot replaces, do not stay in the folder", () => {
-    const disk = new Disk()
-    const storage = openOn(disk)
-    let { saved } = storage
-    const data = "x".repeat(1_000)
+  test(
+    "11a.9",
+    "old snapshots, and the entries that a snapshot replaces, do not stay in the folder",
+    { rules: [4] },
+    () => {
+      const disk = new Disk()
+      const storage = openOn(disk)
+      let { saved } = storage
+      const data = "x".repeat(1_000)
 
-    const sizes: number[] = []
-    for (let i = 0; i < 20; i++) {
-      const base = { index: 1_000 + 20 * i, term: 1 }
-      const compacted = withSnapshot(saved, base, data)
-      storage.save(saved, compacted)
+      const sizes: number[] = []
+      for (let i = 0; i < 20; i++) {
+        const base = { index: 1_000 + 20 * i, term: 1 }
+        const compacted = withSnapshot(saved, base, data)
+        storage.save(saved, compacted)
 
-      saved = { ...compacted, log: withSnapshot(compacted, base, data, 20).log }
-      storage.save(compacted, saved)
+        saved = { ...compacted, log: withSnapshot(compacted, base, data, 20).log }
+        storage.save(compacted, saved)
 
-      const files = [...disk.files.values()]
-      sizes.push(files.reduce((sum, bytes) => sum + bytes.length, 0))
-    }
+        const files = [...disk.files.values()]
+        sizes.push(files.reduce((sum, bytes) => sum + bytes.length, 0))
+      }
 
-    const early = sizes[4] ?? 0
-    const late = sizes[19] ?? 0
-    const scenario = "a snapshot and 20 entries are saved, 20 times; each snapshot is as long as the last"
-    holds(late < 1.5 * early, scenario, `about ${early} bytes in the folder, as after the fifth time`, `${late} bytes`)
-  })
+      const early = sizes[4] ?? 0
+      const late = sizes[19] ?? 0
+      const scenario = "a snapshot and 20 entries are saved, 20 times; each snapshot is as long as the last"
+      assertTrue(late < 1.5 * early, {
+        scenario,
+        expected: `about ${early} bytes in the folder, as after the fifth time`,
+        got: `${late} bytes`,
+      })
+    },
+  )
 
-  test("11a.10", [3, 6], "`close` closes the folder, even after a save has failed", () => {
+  test("11a.10", "`close` closes the folder, even after a save has failed", { rules: [3, 6] }, () => {
     const disk = new Disk()
     const storage = openOn(disk)
     for (const { before, after } of crashes.saves.slice(0, 3)) storage.save(before, after)
-    same(disk.closed, 0, "after three saves: how many times the folder was closed")
+    assertEqual(disk.closed, 0, "after three saves: how many times the folder was closed")
 
     storage.close()
     const { closed } = disk
-    same(closed > 0, true, "after `close`: whether the folder is closed")
+    assertEqual(closed > 0, true, "after `close`: whether the folder is closed")
 
     const again = openOn(disk)
     disk.isFull = true
-    refuses(() => again.save(again.saved, { ...again.saved, currentTerm: 9 }), "Error", ["ENOSPC"], "the disk is full")
+    assertThrows(
+      () => again.save(again.saved, { ...again.saved, currentTerm: 9 }),
+      { mentions: ["ENOSPC"] },
+      "the disk is full",
+    )
     disk.isFull = false
     again.close()
-    holds(disk.closed > closed, "the storage is reopened; a save fails; `close`", "the folder is closed", "it is not")
+    assertTrue(disk.closed > closed, {
+      scenario: "the storage is reopened; a save fails; `close`",
+      expected: "the folder is closed",
+      got: "it is not",
+    })
   })
 
-  test("11a.11", [1, 2, 6], "the storage works the same on a real disk", ({ after: cleanUp }) => {
+  test("11a.11", "the storage works the same on a real disk", { rules: [1, 2, 6] }, ({ after: cleanUp }) => {
     const path = newRealPath(cleanUp)
     const open = (): Storage => openFrom(project.openFolder(path), servers(3), path)
 
@@ -191,30 +208,30 @@ group("11a", "The disk", () => {
 function checkRealFolder(path: string): void {
   const folder = project.openFolder(path)
   const text = (name: string): string => Buffer.from(folder.read(name)).toString()
-  same(folder.list(), [], "the contents of a new folder on the real disk")
+  assertEqual(folder.list(), [], "the contents of a new folder on the real disk")
 
   folder.write("a", Buffer.from("hello"))
   folder.append("a", Buffer.from(" you"))
   folder.fsync("a")
-  same(text("a"), "hello you", "a file is written, then appended to")
+  assertEqual(text("a"), "hello you", "a file is written, then appended to")
 
   folder.truncate("a", 4)
   folder.append("a", Buffer.from("!"))
-  same(text("a"), "hell!", "the file is truncated to 4 bytes, then appended to")
+  assertEqual(text("a"), "hell!", "the file is truncated to 4 bytes, then appended to")
 
   folder.write("b", Buffer.from("b"))
   folder.rename("a", "b")
   folder.fsyncFolder()
-  same(folder.list(), ["b"], "the files after `a` is renamed over the existing `b`")
+  assertEqual(folder.list(), ["b"], "the files after `a` is renamed over the existing `b`")
 
   folder.append("b", Buffer.from("?"))
-  same(text("b"), "hell!?", "the contents of `b` after an append")
+  assertEqual(text("b"), "hell!?", "the contents of `b` after an append")
 
   folder.write("b", Buffer.from("x"))
   folder.write("c", Buffer.from("y"))
-  same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` is overwritten and `c` is created")
+  assertEqual([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` is overwritten and `c` is created")
 
   folder.remove("c")
   folder.close()
-  same(project.openFolder(path).list(), ["b"], "the files after `c` is removed and the folder is reopened")
+  assertEqual(project.openFolder(path).list(), ["b"], "the files after `c` is removed and the folder is reopened")
 }

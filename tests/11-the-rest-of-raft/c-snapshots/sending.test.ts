@@ -5,7 +5,7 @@
  * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
  * `../support/clusters/schedule.ts`.
  */
-import { test, group, holds, same } from "#suite"
+import { test, group, assertTrue, assertEqual } from "#suite"
 import { maxChunk } from "../support/clusters/machines.ts"
 import { checkInterleavings } from "../support/rows/interleavings.ts"
 import { project } from "../support/project.ts"
@@ -38,12 +38,17 @@ group("11c", "Sending a snapshot", () => {
       leads 3 | partition n3 then propose then 3x heartbeat then compact | snapshot 2/1, offset n3 none
   `)
 
-  test("11c.18", [15], "the chunks have at most maxChunk characters and together make up the snapshot", () => {
-    same(project.maxChunk, maxChunk, "maxChunk")
-    for (const length of [0, 1, maxChunk - 1, maxChunk, maxChunk + 1, 2 * maxChunk, 2.5 * maxChunk]) {
-      rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 acksChunks | `)
-    }
-  })
+  test(
+    "11c.18",
+    "the chunks have at most maxChunk characters and together make up the snapshot",
+    { rules: [15] },
+    () => {
+      assertEqual(project.maxChunk, maxChunk, "maxChunk")
+      for (const length of [0, 1, maxChunk - 1, maxChunk, maxChunk + 1, 2 * maxChunk, 2.5 * maxChunk]) {
+        rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 acksChunks | `)
+      }
+    },
+  )
 
   rowsWith(["snapshots"])(`
     11c.19 [15] the next chunk is not sent until the previous one is acknowledged
@@ -192,7 +197,7 @@ group("11c", "Catching up from a snapshot", () => {
         | received 1000, from n4                                                                    | offset n4 none
   `)
 
-  test("11c.50", [13, 15, 18], "a multi-chunk snapshot arrives, even if every other message is lost", () => {
+  test("11c.50", "a multi-chunk snapshot arrives, even if every other message is lost", { rules: [13, 15, 18] }, () => {
     const cluster = clusterWithLeader(["snapshots"], 3, { snapshotLength: 4 * maxChunk })
     cluster.partition("n3")
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
@@ -213,18 +218,27 @@ group("11c", "Catching up from a snapshot", () => {
 
     cluster.heartbeatRounds("n1", 4)
     const { commitIndex, snapshot } = cluster.node("n3")
-    same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.trace()}\nn3's commitIndex and snapshot index`)
+    assertEqual(
+      [commitIndex, snapshot.lastIncludedIndex],
+      [4, 4],
+      `${cluster.trace()}\nn3's commitIndex and snapshot index`,
+    )
   })
 
-  test("11c.57", [13, 15, 18], "if every message arrives twice, chunks are still repeated only by heartbeats", () => {
-    const { scenario, offsets, heartbeats } = measureSending()
-    const distinct = new Set(offsets).size
-    const limit = distinct + heartbeats
-    const expected = `at most ${limit} chunks: ${distinct} different ones, and one for each of ${heartbeats} heartbeats`
-    holds(offsets.length <= limit, scenario, expected, `${offsets.length} chunks`)
-  })
+  test(
+    "11c.57",
+    "if every message arrives twice, chunks are still repeated only by heartbeats",
+    { rules: [13, 15, 18] },
+    () => {
+      const { scenario, offsets, heartbeats } = measureSending()
+      const distinct = new Set(offsets).size
+      const limit = distinct + heartbeats
+      const expected = `at most ${limit} chunks: ${distinct} different ones, and one for each of ${heartbeats} heartbeats`
+      assertTrue(offsets.length <= limit, { scenario, expected, got: `${offsets.length} chunks` })
+    },
+  )
 
-  test("11c.61", [11, 12, 13, 14, 15, 16, 17, 18], "random events on one server", { timeFactor: 3 }, () => {
+  test("11c.61", "random events on one server", { rules: [11, 12, 13, 14, 15, 16, 17, 18], timeFactor: 3 }, () => {
     // A random walk gives one server random events, and a model compares each step with the spec. The second argument
     // is the number of walks.
     runRandomReplicationWalks(["snapshots"], 50)
@@ -233,9 +247,8 @@ group("11c", "Catching up from a snapshot", () => {
 
   test(
     "11c.62",
-    [11, 12, 15, 18],
     "sending a snapshot is interleaved with the leader's other work",
-    { timeFactor: 3 },
+    { rules: [11, 12, 15, 18], timeFactor: 3 },
     () => {
       checkInterleavings("snapshot", addReplicationModels)
     },

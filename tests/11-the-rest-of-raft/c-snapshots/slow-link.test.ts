@@ -33,20 +33,25 @@ function checkTransfer(
 }
 
 group("11c", "A slow link", { timeFactor: 3 }, () => {
-  test("11c.63", [19], "a snapshot takes about as long as the link needs", () => {
+  test("11c.63", "a snapshot takes about as long as the link needs", { rules: [19] }, () => {
     for (const speed of [20_000_000, 500_000, 20_000]) checkTransfer("", speed)
   })
 
-  test("11c.64", [19], "a lost chunk is sent again, and replies that are duplicated or late waste little", () => {
-    let chunks = 0
-    checkTransfer("; every fourth chunk is lost", 200_000, (message) => {
-      if (message.type !== "InstallSnapshot" || message.data === "") return [0]
-      chunks++
-      return chunks % 4 === 0 ? [] : [0]
-    })
+  test(
+    "11c.64",
+    "a lost chunk is sent again, and replies that are duplicated or late waste little",
+    { rules: [19] },
+    () => {
+      let chunks = 0
+      checkTransfer("; every fourth chunk is lost", 200_000, (message) => {
+        if (message.type !== "InstallSnapshot" || message.data === "") return [0]
+        chunks++
+        return chunks % 4 === 0 ? [] : [0]
+      })
 
-    for (const [description, deliveryDelays] of Object.entries(unreliableReplies())) {
-      checkTransfer(`; ${description}`, 200_000, deliveryDelays)
-    }
-  })
+      for (const [description, deliveryDelays] of Object.entries(unreliableReplies())) {
+        checkTransfer(`; ${description}`, 200_000, deliveryDelays)
+      }
+    },
+  )
 })

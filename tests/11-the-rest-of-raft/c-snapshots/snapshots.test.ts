@@ -4,7 +4,7 @@
  *
  * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
-import { test, group, same } from "#suite"
+import { test, group, assertEqual } from "#suite"
 import { rowsWith, rowWith } from "../support/rows/rows.ts"
 import { clusterWithLeader } from "../support/rows/initial-states.ts"
 import { maxChunk } from "../support/clusters/machines.ts"
@@ -51,7 +51,7 @@ group("11c", "Snapshots", () => {
         | compact 6              | snapshot 6/1 voters n1 n2
   `)
 
-  test("11c.8", [11], "a follower that compacts while its replies are lost still gets later entries", () => {
+  test("11c.8", "a follower that compacts while its replies are lost still gets later entries", { rules: [11] }, () => {
     const cluster = clusterWithLeader(["snapshots"])
 
     // n2 stores and commits 101 entries, but its replies are lost. That is one more than fits in a message of project
@@ -73,7 +73,7 @@ group("11c", "Snapshots", () => {
     cluster.heartbeatRounds("n1", 120, hasCaughtUp)
 
     const scenario = `${cluster.trace()}\nn2's lastApplied`
-    same(cluster.node("n2").lastApplied, cluster.node("n1").lastApplied, scenario)
+    assertEqual(cluster.node("n2").lastApplied, cluster.node("n1").lastApplied, scenario)
   })
 
   rowsWith(["snapshots"])(`
@@ -210,7 +210,7 @@ group("11c", "Installing a snapshot", () => {
          | InstallSnapshot 8/4 100-200 then remainingChunks 8/4       | snapshot 8/4
   `)
 
-  test("11c.35", [11, 16], "thousands of entries after a snapshot are kept", () => {
+  test("11c.35", "thousands of entries after a snapshot are kept", { rules: [11, 16] }, () => {
     rowWith(["snapshots"])(`log ${"1 ".repeat(2_500)}2, commitIndex 1, voters n1 n2 n3
       | compact 1 | lastIndex 2501 | InstallSnapshot 3/1 | snapshot 3/1, lastIndex 2501`)
   })

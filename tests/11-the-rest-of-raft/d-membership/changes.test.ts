@@ -5,7 +5,7 @@
  * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
  * `../support/clusters/schedule.ts`.
  */
-import { test, group, same } from "#suite"
+import { test, group, assertEqual } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
@@ -78,7 +78,7 @@ group("11d", "Every kind of change", () => {
               | changeMembership n1 n3                                     | not declined
   `)
 
-  test("11d.37", [22, 23, 24, 25, 28], "any list of voters can be replaced by any other", () => {
+  test("11d.37", "any list of voters can be replaced by any other", { rules: [22, 23, 24, 25, 28] }, () => {
     const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
     for (const from of lists.filter(([first]) => first === "n1")) {
       for (const voters of lists) {
@@ -94,42 +94,52 @@ group("11d", "Every kind of change", () => {
         const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
         cluster.heartbeatRounds(first, 8, ({ id }) => isDone(id))
         const late = servers(5).filter((id) => !isDone(id))
-        if (late.length > 0) same(late, [], `${cluster.trace()}\nnew voters that have not committed the next command`)
+        if (late.length > 0)
+          assertEqual(late, [], `${cluster.trace()}\nnew voters that have not committed the next command`)
       }
     }
   })
 
-  test("11d.3", [20, 21], "the latest configuration is found wherever it is in a long message or log", () => {
-    const only = (...voters: readonly string[]): Json => ({ type: "configuration", voters: [...voters], oldVoters: [] })
-    const lookalikes: readonly Json[] = [null, "configuration", { type: "x" }]
-    const filler = Array.from({ length: 1_500 }, (_, i) => lookalikes[i % lookalikes.length] ?? null)
-    const commands = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
-    const entries = commands.map((command) => ({ term: 5, command }))
-    const cluster = clusterFromText(["membership"], "n1")
+  test(
+    "11d.3",
+    "the latest configuration is found wherever it is in a long message or log",
+    { rules: [20, 21] },
+    () => {
+      const only = (...voters: readonly string[]): Json => ({
+        type: "configuration",
+        voters: [...voters],
+        oldVoters: [],
+      })
+      const lookalikes: readonly Json[] = [null, "configuration", { type: "x" }]
+      const filler = Array.from({ length: 1_500 }, (_, i) => lookalikes[i % lookalikes.length] ?? null)
+      const commands = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
+      const entries = commands.map((command) => ({ term: 5, command }))
+      const cluster = clusterFromText(["membership"], "n1")
 
-    /**
-     * Sends n1 the log of the leader of `term`, which consists of the first `kept` entries and a no-op entry. Checks
-     * that n1 then uses `voters`.
-     */
-    const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
-      const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
-      const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
-      cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", prevLogIndex))
-      same(cluster.node("n1").voters, voters, `${cluster.trace()}\nthe voters`)
-    }
+      /**
+       * Sends n1 the log of the leader of `term`, which consists of the first `kept` entries and a no-op entry. Checks
+       * that n1 then uses `voters`.
+       */
+      const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
+        const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
+        const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
+        cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", prevLogIndex))
+        assertEqual(cluster.node("n1").voters, voters, `${cluster.trace()}\nthe voters`)
+      }
 
-    overwrite(5, entries.length, ["n2", "n5"])
-    overwrite(6, entries.length - 1, ["n2", "n5"])
-    overwrite(7, entries.length - 2, ["n2", "n4"])
-    overwrite(8, entries.length - 3, ["n2", "n3"])
-    overwrite(9, 1, ["n1", "n2"])
-    overwrite(10, 0, servers(3))
+      overwrite(5, entries.length, ["n2", "n5"])
+      overwrite(6, entries.length - 1, ["n2", "n5"])
+      overwrite(7, entries.length - 2, ["n2", "n4"])
+      overwrite(8, entries.length - 3, ["n2", "n3"])
+      overwrite(9, 1, ["n1", "n2"])
+      overwrite(10, 0, servers(3))
 
-    const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
-    const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }
-    cluster.handle("n1", appendEntries(leader("n2", { currentTerm: 10, log }), "n1", 1))
-    same(cluster.node("n1").voters, ["n3", "n4"], `${cluster.trace()}\nthe voters`)
-  })
+      const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
+      const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }
+      cluster.handle("n1", appendEntries(leader("n2", { currentTerm: 10, log }), "n1", 1))
+      assertEqual(cluster.node("n1").voters, ["n3", "n4"], `${cluster.trace()}\nthe voters`)
+    },
+  )
 
   rowsWith(["membership", "snapshots"])(`
     11d.52 [21 28 29] if no configuration is left in the log, the snapshot's is in effect
@@ -147,22 +157,26 @@ group("11d", "Every kind of change", () => {
       voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
   `)
 
-  test("11d.58", [20, 21, 22, 23, 24, 25, 26, 28, 29, 30], "random events on one server", { timeFactor: 3 }, () => {
-    // A random walk gives one server random events, and a model compares each step with the spec. The second argument
-    // is the number of walks.
-    runRandomReplicationWalks(["membership", "transfer"], 30)
-    runRandomReplicationWalks(["membership", "snapshots"], 30)
-  })
+  test(
+    "11d.58",
+    "random events on one server",
+    { rules: [20, 21, 22, 23, 24, 25, 26, 28, 29, 30], timeFactor: 3 },
+    () => {
+      // A random walk gives one server random events, and a model compares each step with the spec. The second argument
+      // is the number of walks.
+      runRandomReplicationWalks(["membership", "transfer"], 30)
+      runRandomReplicationWalks(["membership", "snapshots"], 30)
+    },
+  )
 
-  test("11d.59", [23, 24, 28, 29], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
+  test("11d.59", "random events on one server, while reads wait", { rules: [23, 24, 28, 29], timeFactor: 3 }, () => {
     runRandomReplicationWalks(["membership"], 12, ["reads"])
   })
 
   test(
     "11d.60",
-    [20, 23, 24, 25, 26, 28, 29, 30],
     "a membership change is interleaved with the leader's other work",
-    { timeFactor: 3 },
+    { rules: [20, 23, 24, 25, 26, 28, 29, 30], timeFactor: 3 },
     () => {
       for (const name of ["change", "removal"] as const) checkInterleavings(name, addReplicationModels)
     },

@@ -3,7 +3,7 @@
  *
  * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
-import { test, group, same } from "#suite"
+import { test, group, assertEqual } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "../support/reads/model.ts"
 import { checkInterleavings } from "../support/rows/interleavings.ts"
@@ -44,11 +44,11 @@ function clusterWithWaitingReads(count: number): FullCluster {
 
 function requireResults(cluster: FullCluster, count: number, result: string, cause: string): void {
   const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
-  same(results.length, count, `n1 leads and receives ${count} reads; then ${cause}: how many are ${result}`)
+  assertEqual(results.length, count, `n1 leads and receives ${count} reads; then ${cause}: how many are ${result}`)
 }
 
 group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
-  test("11e.30", [36, 37], "more than a thousand reads can wait, and each gets its result", () => {
+  test("11e.30", "more than a thousand reads can wait, and each gets its result", { rules: [36, 37] }, () => {
     const healthy = clusterWithWaitingReads(1_100)
     healthy.heartbeatRounds("n1", 3)
     requireResults(healthy, 1_100, "readable", "all messages arrive, for three heartbeats")
@@ -58,7 +58,7 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
     requireResults(deposed, 300, "notReadable", "n1 steps down")
   })
 
-  test("11e.31", [32, 34], "a round may take many heartbeats, and a leader may need many rounds", () => {
+  test("11e.31", "a round may take many heartbeats, and a leader may need many rounds", { rules: [32, 34] }, () => {
     const row = rowWith(["reads"])
     row(`leads 3, voters n1 n2 n3 | read then 120x heartbeatTimeout then lose | readsWaiting 1
       | heartbeatTimeout | Confirm to n2 n3 round #1 | ConfirmResponse | readsServed 1`)
@@ -68,24 +68,34 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
       | lose then read then ConfirmResponse, round #45 then ConfirmResponse, round #1 | readsWaiting 301`)
   })
 
-  test("11e.32", [31, 32, 33, 34, 35, 36, 37], "random events: every read is answered at the right step", () => {
-    compareWithModel(["reads"], { count: 15 })
-    compareWithModel(["reads", "membership", "prevote"], { count: 30 })
-  })
+  test(
+    "11e.32",
+    "random events: every read is answered at the right step",
+    { rules: [31, 32, 33, 34, 35, 36, 37] },
+    () => {
+      compareWithModel(["reads"], { count: 15 })
+      compareWithModel(["reads", "membership", "prevote"], { count: 30 })
+    },
+  )
 
-  test("11e.53", [31, 32, 33, 34, 35, 36, 37, 38], "random events, with leases", () => {
+  test("11e.53", "random events, with leases", { rules: [31, 32, 33, 34, 35, 36, 37, 38] }, () => {
     compareWithModel(["reads"], { count: 25, lease: fractionalLease })
     compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: fractionalLease })
   })
 
-  test("11e.33", [31, 32, 33, 34, 35, 36, 37], "random events, while snapshots are sent and received", () => {
-    compareWithModel(["reads"], { count: 10, interfering: ["snapshots"] })
-  })
+  test(
+    "11e.33",
+    "random events, while snapshots are sent and received",
+    { rules: [31, 32, 33, 34, 35, 36, 37] },
+    () => {
+      compareWithModel(["reads"], { count: 10, interfering: ["snapshots"] })
+    },
+  )
 
   test(
     "11e.34",
-    [31, 32, 33, 34, 35, 36, 37],
     "a round of Confirms is interleaved with the leader's other work",
+    { rules: [31, 32, 33, 34, 35, 36, 37] },
     () => {
       // Interleaves a round of Confirms with a snapshot, a transfer and so on. The model judges every step. After each
       // phase, it also requires that a round has started if a read needs one.

@@ -4,7 +4,7 @@
  *
  * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
-import { test, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, assertTrue, assertEqual } from "#suite"
 import { project } from "../support/project.ts"
 import { rowsWith } from "../support/rows/rows.ts"
 import { TimedCluster } from "../support/clusters/timed-cluster.ts"
@@ -81,32 +81,50 @@ group("11e", "Leases", () => {
                          | read 1000 then settle then read 1010           | readsServed 1 2
   `)
 
-  test("11e.49", [38], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
-    const roundingError = 1e-9
-    for (const shortest of [150, 100, 333, 1_000, 60_000]) {
-      for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
-        const lease = project.leaseFor(shortest, drift)
-        const limit = shortest / (1 + drift)
-        const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${limit.toFixed(2)} ms on the leader's clock`
-        holds(lease <= limit + roundingError, scenario, `at most ${limit.toFixed(2)}`, String(lease))
+  test(
+    "11e.49",
+    "a lease ends early enough before the shortest timeout to allow for clock drift",
+    { rules: [38] },
+    () => {
+      const roundingError = 1e-9
+      for (const shortest of [150, 100, 333, 1_000, 60_000]) {
+        for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
+          const lease = project.leaseFor(shortest, drift)
+          const limit = shortest / (1 + drift)
+          const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${limit.toFixed(2)} ms on the leader's clock`
+          assertTrue(lease <= limit + roundingError, {
+            scenario,
+            expected: `at most ${limit.toFixed(2)}`,
+            got: String(lease),
+          })
 
-        // Check that the lease is not needlessly short, but only for realistic drifts, which are below 100 percent.
-        if (drift < 1) {
-          holds(lease >= limit / 2 - roundingError, scenario, `at least ${(limit / 2).toFixed(2)}`, String(lease))
+          // Check that the lease is not needlessly short, but only for realistic drifts, which are below 100 percent.
+          if (drift < 1) {
+            assertTrue(lease >= limit / 2 - roundingError, {
+              scenario,
+              expected: `at least ${(limit / 2).toFixed(2)}`,
+              got: String(lease),
+            })
+          }
         }
       }
-    }
-  })
+    },
+  )
 
-  test("11e.51", [33, 38], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {
-    forSeeds(11_540, 3, (seed) => {
-      const timed = new TimedCluster(3, seed)
-      timed.run(1200)
-    })
-  })
+  test(
+    "11e.51",
+    "with drifting clocks and changing leaders, no read is stale",
+    { rules: [33, 38], timeFactor: 5 },
+    () => {
+      forSeeds({ first: 11_540, count: 3 }, (seed) => {
+        const timed = new TimedCluster(3, seed)
+        timed.run(1200)
+      })
+    },
+  )
 
-  test("11e.52", [36, 38], "with drifting clocks, every read eventually gets a reply", { timeFactor: 5 }, () => {
-    forSeeds(11_560, 1, (seed) => {
+  test("11e.52", "with drifting clocks, every read eventually gets a reply", { rules: [36, 38], timeFactor: 5 }, () => {
+    forSeeds({ first: 11_560, count: 1 }, (seed) => {
       const timed = new TimedCluster(3, seed)
       timed.run(800)
       timed.endFaults()
@@ -114,7 +132,7 @@ group("11e", "Leases", () => {
 
       const { cluster, readReceivers } = timed
       const open = [...readReceivers.keys()].filter((read) => !cluster.machines.readResults.has(read))
-      same(open, [], `${cluster.trace()}\nreads still pending long after the last fault`)
+      assertEqual(open, [], `${cluster.trace()}\nreads still pending long after the last fault`)
     })
   })
 })

@@ -69,33 +69,43 @@ function leaveDuringPreVote(): void {
 }
 
 group("11f", "Events in any order", { timeFactor: 3 }, () => {
-  test("11f.67", [39, 40, 41, 42, 43, 44], "random events: pre-vote and check-quorum", () => {
+  test("11f.67", "random events: pre-vote and check-quorum", { rules: [39, 40, 41, 42, 43, 44] }, () => {
     compareWithModel(["prevote"], { walks: 40 })
     compareWithModel(["prevote", "membership"], { walks: 20 })
     leaveDuringPreVote()
   })
 
-  test("11f.68", [39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49], "random events, with transfers", () => {
+  test("11f.68", "random events, with transfers", { rules: [39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49] }, () => {
     compareWithModel(["transfer"], { walks: 20 })
     compareWithModel(["prevote", "transfer", "membership"], { walks: 40 })
   })
 
-  test("11f.69", [39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49], "random events, while other chapters are busy", () => {
-    compareWithModel(["prevote", "transfer", "flow"], { walks: 13, interfering: ["snapshots", "reads"] })
+  test(
+    "11f.69",
+    "random events, while other chapters are busy",
+    { rules: [39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49] },
+    () => {
+      compareWithModel(["prevote", "transfer", "flow"], { walks: 13, interfering: ["snapshots", "reads"] })
 
-    // The random walks may miss this case: a leader that has served a read still steps down once the replies stop.
-    const row = "leads 3 | read then 2x heartbeat then electionTimeout | leader | electionTimeout | follower"
-    rowWith(["prevote", "reads"])(row)
-  })
+      // The random walks may miss this case: a leader that has served a read still steps down once the replies stop.
+      const row = "leads 3 | read then 2x heartbeat then electionTimeout | leader | electionTimeout | follower"
+      rowWith(["prevote", "reads"])(row)
+    },
+  )
 
   // `checkInterleavings` interleaves the named activity with a snapshot, a read and so on. The model judges every step.
-  test("11f.70", [39, 40, 41, 42, 43, 44], "check-quorum is interleaved with the leader's other work", () => {
-    checkInterleavings("checkQuorum", (walk): undefined => {
-      walk.models.push(new PreVoteModel(walk))
-    })
-  })
+  test(
+    "11f.70",
+    "check-quorum is interleaved with the leader's other work",
+    { rules: [39, 40, 41, 42, 43, 44] },
+    () => {
+      checkInterleavings("checkQuorum", (walk): undefined => {
+        walk.models.push(new PreVoteModel(walk))
+      })
+    },
+  )
 
-  test("11f.71", [45, 46, 47, 49], "a transfer is interleaved with the leader's other work", () => {
+  test("11f.71", "a transfer is interleaved with the leader's other work", { rules: [45, 46, 47, 49] }, () => {
     for (const name of ["transfer", "slowTransfer"] as const) {
       checkInterleavings(name, (walk): undefined => {
         walk.models.push(new TransferModel(walk))

@@ -144,7 +144,7 @@ group("11f", "Pre-vote", () => {
                            | PreVoteResponse, from n2 n3 n4                                                       | currentTerm 6
   `)
 
-  test("11f.21", [42], "for any two logs, the reply to a PreVote follows section 5.4.1", () => {
+  test("11f.21", "for any two logs, the reply to a PreVote follows section 5.4.1", { rules: [42] }, () => {
     const formatLastEntry = (terms: readonly number[]) => `${terms.length}/${terms.at(-1) ?? 0}`
     const runs = 60
     forAll(
@@ -160,9 +160,11 @@ group("11f", "Pre-vote", () => {
           `${server} | PreVote, lastLog ${formatLastEntry(candidateLog)} | would ${isUpToDate ? "vote" : "refuse"}`,
         )
       },
-      ([voterLog, candidateLog]) =>
-        `a server with log terms ${String(voterLog)} receives a PreVote from one with ${String(candidateLog)}`,
-      runs,
+      {
+        scenario: ([voterLog, candidateLog]) =>
+          `a server with log terms ${String(voterLog)} receives a PreVote from one with ${String(candidateLog)}`,
+        runs,
+      },
     )
   })
 })

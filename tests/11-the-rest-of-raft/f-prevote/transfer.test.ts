@@ -135,12 +135,17 @@ group("11f", "Taking over", () => {
               | transferLeadership to n2 then success 3 then heartbeatTimeout | not declined, no TimeoutNow, eventualTimeoutNow n2
   `)
 
-  test("11f.53", [39, 46, 48], "the successor wins even though all servers have just heard from a leader", () => {
-    const row = `leads 5 | propose then lose n2 then transferLeadership to n2 then 2x heartbeat then n2 heartbeat
+  test(
+    "11f.53",
+    "the successor wins even though all servers have just heard from a leader",
+    { rules: [39, 46, 48] },
+    () => {
+      const row = `leads 5 | propose then lose n2 then transferLeadership to n2 then 2x heartbeat then n2 heartbeat
         | all currentTerm 2, all leader n2, equal log lengths | n2 propose | accepted 3/2`
-    rowWith(["transfer"])(row)
-    rowWith(["transfer", "prevote"])(row)
-  })
+      rowWith(["transfer"])(row)
+      rowWith(["transfer", "prevote"])(row)
+    },
+  )
 
   schedules(`
     11f.66 [45 46 47 48 49] random schedules

@@ -61,11 +61,11 @@ const absence = "n3 misses some entries, and 100 heartbeats queue up for it; the
 const rules = [50, 51, 52, 53, 54, 55]
 
 group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
-  test("11g.48", rules, "a follower that returns is not flooded", () => {
+  test("11g.48", "a follower that returns is not flooded", { rules }, () => {
     checkCatchUp(absence, withAbsentN3)
   })
 
-  test("11g.49", rules, "a new leader sends a follower little more than it lacks", () => {
+  test("11g.49", "a new leader sends a follower little more than it lacks", { rules }, () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = withAbsentN3(chapters)
       cluster.elect("n2")
@@ -77,7 +77,7 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
     })
   })
 
-  test("11g.50", rules, "a long conflict is repaired with little more than the new entries", () => {
+  test("11g.50", "a long conflict is repaired with little more than the new entries", { rules }, () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = withSharedLog(chapters)
       cluster.write("n1", commands(200, 10), ["n1"])
@@ -94,7 +94,7 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
     })
   })
 
-  test("11g.51", rules, "a new member is sent the log about once", () => {
+  test("11g.51", "a new member is sent the log about once", { rules }, () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = new SlowLinks([...chapters, "membership"], 4, servers(3))
       cluster.write("n1", commands(60))
@@ -106,7 +106,7 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
     checkCatchUp("n4 is added, and starts two seconds later", prepare, { id: "n4" })
   })
 
-  test("11g.52", rules, "replies that are duplicated or late waste little", () => {
+  test("11g.52", "replies that are duplicated or late waste little", { rules }, () => {
     for (const [description, deliveryDelays] of Object.entries(unreliableReplies())) {
       checkCatchUp(`${absence}; ${description}`, (chapters) => withAbsentN3(chapters, commands(12, 100_000)), {
         deliveryDelays,

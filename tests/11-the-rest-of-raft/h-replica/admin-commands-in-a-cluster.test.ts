@@ -4,7 +4,7 @@
  *
  * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
-import { test, group, holds, same, show } from "#suite"
+import { test, group, assertTrue, assertEqual, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { plain } from "../../10-the-system/support/project.ts"
 import { servers } from "../../support/raft/build.ts"
@@ -71,20 +71,20 @@ class ReplicaCluster {
 
     const replies = server.replies.slice(length).map(({ reply }) => reply)
     const [reply] = replies
-    same(replies.length, 1, `RAFT ${line}, then 20 heartbeats: the number of replies`)
+    assertEqual(replies.length, 1, `RAFT ${line}, then 20 heartbeats: the number of replies`)
     if (reply?.type === "bulk") return reply.value
     return reply?.type === "error" ? "ERR" : show(reply)
   }
 
   refuses(line: string, scenario: string, server = this.n1): void {
     const { log, role } = this.n1.node
-    same(this.adminCommand(line, server), "ERR", `${scenario}; RAFT ${line}: the reply`)
-    same([this.n1.node.log, this.n1.node.role], [log, role], `${scenario}; RAFT ${line}: n1's log and role`)
+    assertEqual(this.adminCommand(line, server), "ERR", `${scenario}; RAFT ${line}: the reply`)
+    assertEqual([this.n1.node.log, this.n1.node.role], [log, role], `${scenario}; RAFT ${line}: n1's log and role`)
   }
 
   accepts(line: string, scenario: string): string {
     const reply = this.adminCommand(line)
-    holds(reply !== "ERR", `${scenario}; RAFT ${line}`, "a bulk string", "an error")
+    assertTrue(reply !== "ERR", { scenario: `${scenario}; RAFT ${line}`, expected: "a bulk string", got: "an error" })
     return reply
   }
 
@@ -94,25 +94,25 @@ class ReplicaCluster {
 }
 
 group("11h", "Admin commands", () => {
-  test("11h.67", [67], "an admin command that can succeed is carried out", () => {
+  test("11h.67", "an admin command that can succeed is carried out", { rules: [67] }, () => {
     const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.accepts("members n1 n3", "n2 is down")
-    same(cluster.n1.node.voters, ["n1", "n3"], "n2 is down; RAFT members n1 n3: the voters")
+    assertEqual(cluster.n1.node.voters, ["n1", "n3"], "n2 is down; RAFT members n1 n3: the voters")
 
     cluster.start("n4", { voters: [] })
     cluster.start("n5", { voters: [] })
     cluster.accepts("members n1 n4 n5", "n1 and n3 are the voters, and n4 and n5 are new")
-    same(cluster.n1.node.voters, ["n1", "n4", "n5"], "then RAFT members n1 n4 n5, two new servers: the voters")
+    assertEqual(cluster.n1.node.voters, ["n1", "n4", "n5"], "then RAFT members n1 n4 n5, two new servers: the voters")
 
     cluster.accepts("transfer n4", "n1, n4 and n5 are the voters")
-    same(cluster.leaders, ["n4"], "then RAFT transfer n4: the leaders")
+    assertEqual(cluster.leaders, ["n4"], "then RAFT transfer n4: the leaders")
   })
 
   test(
     "11h.68",
-    [67],
     "an admin command that Raft would decline, or that names an unknown server, is refused in its reply",
+    { rules: [67] },
     () => {
       const cluster = new ReplicaCluster(3)
       for (const line of [
@@ -128,33 +128,47 @@ group("11h", "Admin commands", () => {
     },
   )
 
-  test("11h.69", [67], "an admin command is refused if it needs a server that has just stopped responding", () => {
-    for (const line of ["members n1 n2", "members n2 n3", "members n2", "transfer n2"]) {
+  test(
+    "11h.69",
+    "an admin command is refused if it needs a server that has just stopped responding",
+    { rules: [67] },
+    () => {
+      for (const line of ["members n1 n2", "members n2 n3", "members n2", "transfer n2"]) {
+        const cluster = new ReplicaCluster(3)
+        cluster.up.delete("n2")
+        cluster.refuses(line, "n1 leads three servers, and n2 has just stopped")
+      }
+
+      const five = new ReplicaCluster(5)
+      five.up.delete("n4")
+      five.up.delete("n5")
+      five.refuses("members n1 n2 n4 n5", "n1 leads five servers, and n4 and n5 have just stopped")
+      five.accepts("members n1 n2 n4", "n1 leads five servers, and n4 and n5 have stopped")
+    },
+  )
+
+  test(
+    "11h.70",
+    "every admin command gets one reply, even if two wait or the operator gives up",
+    { rules: [58, 67] },
+    () => {
       const cluster = new ReplicaCluster(3)
       cluster.up.delete("n2")
-      cluster.refuses(line, "n1 leads three servers, and n2 has just stopped")
-    }
+      cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
+      cluster.heartbeatRounds(30)
+      assertEqual(
+        cluster.n1.replyTexts.toSorted(),
+        ["a ERR", "b ERR"],
+        "n2 is down; two operators send RAFT transfer n2",
+      )
 
-    const five = new ReplicaCluster(5)
-    five.up.delete("n4")
-    five.up.delete("n5")
-    five.refuses("members n1 n2 n4 n5", "n1 leads five servers, and n4 and n5 have just stopped")
-    five.accepts("members n1 n2 n4", "n1 leads five servers, and n4 and n5 have stopped")
-  })
+      cluster.n1.handleText(["c: RAFT transfer n2", "c gives up"])
+      cluster.heartbeatRounds(20)
+      assertEqual(cluster.n1.replyTexts.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
+    },
+  )
 
-  test("11h.70", [58, 67], "every admin command gets one reply, even if two wait or the operator gives up", () => {
-    const cluster = new ReplicaCluster(3)
-    cluster.up.delete("n2")
-    cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
-    cluster.heartbeatRounds(30)
-    same(cluster.n1.replyTexts.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
-
-    cluster.n1.handleText(["c: RAFT transfer n2", "c gives up"])
-    cluster.heartbeatRounds(20)
-    same(cluster.n1.replyTexts.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
-  })
-
-  test("11h.71", [68], "a leader that is not on the list first hands over to a server that responds", () => {
+  test("11h.71", "a leader that is not on the list first hands over to a server that responds", { rules: [68] }, () => {
     const cases = [
       { down: "n2", next: "n3" },
       { down: "n3", next: "n2" },
@@ -167,38 +181,47 @@ group("11h", "Admin commands", () => {
 
       const [leader = "", ...more] = cluster.leaders
       const scenario = `n1 leads four servers, and ${down} has just stopped; RAFT members n2 n3 n4`
-      holds([next, "n4"].includes(leader) && more.length === 0, scenario, `${next} or n4 leads`, show(cluster.leaders))
-      holds(reply.includes(leader), scenario, `a reply that names ${leader}`, show(reply))
-      same(cluster.n1.node.voters, servers(4), `${scenario}: the voters`)
+      assertTrue([next, "n4"].includes(leader) && more.length === 0, {
+        scenario,
+        expected: `${next} or n4 leads`,
+        got: show(cluster.leaders),
+      })
+      assertTrue(reply.includes(leader), { scenario, expected: `a reply that names ${leader}`, got: show(reply) })
+      assertEqual(cluster.n1.node.voters, servers(4), `${scenario}: the voters`)
 
       cluster.n1.handleText(["a: SET k v"])
       const moved = `a MOVED 0 10.0.0.${leader.slice(1)}:800${leader.slice(1)}`
-      same(cluster.n1.replyTexts.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
+      assertEqual(cluster.n1.replyTexts.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
     }
   })
 })
 
 group("11h", "Followers that are behind", () => {
-  test("11h.13", [59], "a follower that comes back with less than it acknowledged gets the entries again", () => {
-    const cases = [
-      { more: 0, compactAt: 1_000 },
-      { more: 3, compactAt: 1_000 },
-      { more: 0, compactAt: 4 },
-    ] as const
+  test(
+    "11h.13",
+    "a follower that comes back with less than it acknowledged gets the entries again",
+    { rules: [59] },
+    () => {
+      const cases = [
+        { more: 0, compactAt: 1_000 },
+        { more: 3, compactAt: 1_000 },
+        { more: 0, compactAt: 4 },
+      ] as const
 
-    for (const { more, compactAt } of cases) {
-      const cluster = new ReplicaCluster(3, { compactAt })
-      for (let i = 0; i < 5; i++) cluster.n1.request("a", plain("INCR n"))
-      cluster.heartbeatRounds(3)
+      for (const { more, compactAt } of cases) {
+        const cluster = new ReplicaCluster(3, { compactAt })
+        for (let i = 0; i < 5; i++) cluster.n1.request("a", plain("INCR n"))
+        cluster.heartbeatRounds(3)
 
-      const n2 = cluster.start("n2")
-      for (let i = 0; i < more; i++) cluster.n1.request("a", plain("INCR n"))
-      cluster.heartbeatRounds(20)
+        const n2 = cluster.start("n2")
+        for (let i = 0; i < more; i++) cluster.n1.request("a", plain("INCR n"))
+        cluster.heartbeatRounds(20)
 
-      const scenario = `compactAt ${compactAt}; n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
-      same(lastIndex(n2.node.log), lastIndex(cluster.n1.node.log), `${scenario}: where n2's log ends`)
-    }
-  })
+        const scenario = `compactAt ${compactAt}; n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
+        assertEqual(lastIndex(n2.node.log), lastIndex(cluster.n1.node.log), `${scenario}: where n2's log ends`)
+      }
+    },
+  )
 
   /** n1 leads three servers with a snapshot of about six chunks. n3 is down and lacks it. */
   function withLongSnapshot(): ReplicaCluster {
@@ -212,30 +235,43 @@ group("11h", "Followers that are behind", () => {
     return cluster
   }
 
-  test("11h.87", [65], "a follower receives a long snapshot although requests keep arriving", { timeFactor: 3 }, () => {
-    const cluster = withLongSnapshot()
-    const n3 = cluster.start("n3")
+  test(
+    "11h.87",
+    "a follower receives a long snapshot although requests keep arriving",
+    { rules: [65], timeFactor: 3 },
+    () => {
+      const cluster = withLongSnapshot()
+      const n3 = cluster.start("n3")
 
-    // Rule 65 lets the leader stop waiting for n3 at ten times `compactAt`, or 80 applied entries. A student who sends
-    // smaller chunks may get there first, so the test ends just before that, at 76.
-    const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
-    for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
-      if (hasWaitedEnough()) return
+      // Rule 65 lets the leader stop waiting for n3 at ten times `compactAt`, or 80 applied entries. A student who sends
+      // smaller chunks may get there first, so the test ends just before that, at 76.
+      const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
+      for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
+        if (hasWaitedEnough()) return
 
-      const inputs = ["a: INCR n", "b: INCR n"]
-      if (round % 4 === 0) inputs.push("heartbeatTimeout")
-      cluster.n1.handleText(inputs)
-      cluster.deliver()
-    }
+        const inputs = ["a: INCR n", "b: INCR n"]
+        if (round % 4 === 0) inputs.push("heartbeatTimeout")
+        cluster.n1.handleText(inputs)
+        cluster.deliver()
+      }
 
-    const scenario =
-      "compactAt 8; n3 needs a snapshot of seven chunks; four requests arrive while each chunk is in flight"
-    holds(n3.node.lastApplied > 0, scenario, "n3 installs a snapshot", "it has none after 30 chunks")
-  })
+      const scenario =
+        "compactAt 8; n3 needs a snapshot of seven chunks; four requests arrive while each chunk is in flight"
+      assertTrue(n3.node.lastApplied > 0, {
+        scenario,
+        expected: "n3 installs a snapshot",
+        got: "it has none after 30 chunks",
+      })
+    },
+  )
 
-  test("11h.52", [62, 65], "a follower that is down does not stop compaction", () => {
+  test("11h.52", "a follower that is down does not stop compaction", { rules: [62, 65] }, () => {
     const cluster = withLongSnapshot()
     const kept = cluster.n1.node.lastApplied - cluster.n1.node.log.base.index
-    holds(kept <= 10, "compactAt 8; n3 has been down for 60 heartbeats; 20 requests", "about 8 entries", `${kept}`)
+    assertTrue(kept <= 10, {
+      scenario: "compactAt 8; n3 has been down for 60 heartbeats; 20 requests",
+      expected: "about 8 entries",
+      got: `${kept}`,
+    })
   })
 })

@@ -4,7 +4,7 @@
  *
  * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
-import { test, forSeeds, group, holds, same, show } from "#suite"
+import { test, forSeeds, group, assertTrue, assertEqual, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { addresses } from "../../10-the-system/support/project.ts"
 import { servers } from "../../support/raft/build.ts"
@@ -59,19 +59,23 @@ class Leader {
     const newReplies = all.slice(this.#checkedReplies).map((replyText) => replyText.slice("o ".length))
     const kinds = newReplies.map((reply) => (reply.startsWith('"') ? "a bulk string" : reply))
     this.#checkedReplies = all.length
-    same(kinds.join(", ") || "not yet", expected, `${this.scenario}\nthe reply to the operator`)
+    assertEqual(kinds.join(", ") || "not yet", expected, `${this.scenario}\nthe reply to the operator`)
     return this
   }
 
   /** Checks that n1 has sent TimeoutNow to exactly these servers. */
   sentTimeoutNowTo(...ids: readonly string[]): this {
     const notified = this.n1.sent.filter(({ type }) => type === "TimeoutNow").map(({ to }) => to)
-    same(notified, ids, `${this.scenario}\nthe servers that were sent TimeoutNow`)
+    assertEqual(notified, ids, `${this.scenario}\nthe servers that were sent TimeoutNow`)
     return this
   }
 
   hasConfigurations(count: number): this {
-    same(configurationsIn(this.n1.node).length, count, `${this.scenario}\nthe number of configurations in the log`)
+    assertEqual(
+      configurationsIn(this.n1.node).length,
+      count,
+      `${this.scenario}\nthe number of configurations in the log`,
+    )
     return this
   }
 
@@ -81,45 +85,55 @@ class Leader {
 }
 
 group("11h", "Admin commands", () => {
-  test("11h.72", [67], "an admin command waits ten heartbeats for the servers that it needs, and no longer", () => {
-    const waiting = () =>
-      new Leader().heartbeats(12, "n2 n3").adminCommand("transfer n3").heartbeats(9, "n2").expectReply("not yet")
-    waiting()
-      .receives("p: RAFT transfer n3")
-      .heartbeats(2, "n2")
-      .expectReply("ERR")
-      .heartbeats(1, "n2")
-      .sentTimeoutNowTo()
-    waiting()
-      .receivesTimes(2, "heartbeatTimeout", "heartbeatTimeout", "heartbeatTimeout")
-      .expectReply("ERR")
-      .heartbeats(2, "n2 n3")
-      .sentTimeoutNowTo()
-    waiting().receives("success all, from n3").heartbeats(2, "n2").expectReply("a bulk string").sentTimeoutNowTo("n3")
-    for (const message of ["success false", "ConfirmResponse", "received 10"]) {
-      waiting().receives(`${message}, from n3`).heartbeats(2, "n2").expectReply("a bulk string")
-    }
-    waiting().receivesTimes(5, "minimumElectionTimeout", "electionTimeout", "success all").expectReply("not yet")
+  test(
+    "11h.72",
+    "an admin command waits ten heartbeats for the servers that it needs, and no longer",
+    { rules: [67] },
+    () => {
+      const waiting = () =>
+        new Leader().heartbeats(12, "n2 n3").adminCommand("transfer n3").heartbeats(9, "n2").expectReply("not yet")
+      waiting()
+        .receives("p: RAFT transfer n3")
+        .heartbeats(2, "n2")
+        .expectReply("ERR")
+        .heartbeats(1, "n2")
+        .sentTimeoutNowTo()
+      waiting()
+        .receivesTimes(2, "heartbeatTimeout", "heartbeatTimeout", "heartbeatTimeout")
+        .expectReply("ERR")
+        .heartbeats(2, "n2 n3")
+        .sentTimeoutNowTo()
+      waiting().receives("success all, from n3").heartbeats(2, "n2").expectReply("a bulk string").sentTimeoutNowTo("n3")
+      for (const message of ["success false", "ConfirmResponse", "received 10"]) {
+        waiting().receives(`${message}, from n3`).heartbeats(2, "n2").expectReply("a bulk string")
+      }
+      waiting().receivesTimes(5, "minimumElectionTimeout", "electionTimeout", "success all").expectReply("not yet")
 
-    const change = () => new Leader().adminCommand("members n1 n3").heartbeats(8, "n2").expectReply("not yet")
-    change().heartbeats(3, "n2").expectReply("ERR").hasConfigurations(0)
+      const change = () => new Leader().adminCommand("members n1 n3").heartbeats(8, "n2").expectReply("not yet")
+      change().heartbeats(3, "n2").expectReply("ERR").hasConfigurations(0)
 
-    const five = new Leader(5)
-      .adminCommand("members n1 n2 n3 n4 n5")
-      .heartbeats(1, "n4")
-      .receivesTimes(3, "heartbeatTimeout")
-    five.expectReply("not yet").heartbeats(2, "n5").expectReply("a bulk string")
+      const five = new Leader(5)
+        .adminCommand("members n1 n2 n3 n4 n5")
+        .heartbeats(1, "n4")
+        .receivesTimes(3, "heartbeatTimeout")
+      five.expectReply("not yet").heartbeats(2, "n5").expectReply("a bulk string")
 
-    new Leader().adminCommand("members n1 n3 n4").heartbeats(2, "n2").expectReply("a bulk string")
-    change().heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
-  })
+      new Leader().adminCommand("members n1 n3 n4").heartbeats(2, "n2").expectReply("a bulk string")
+      change().heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
+    },
+  )
 
-  test("11h.73", [67], "a message that arrives just before an admin command does not count as a response", () => {
-    const n1 = new Leader().receives("heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
-    n1.heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
-  })
+  test(
+    "11h.73",
+    "a message that arrives just before an admin command does not count as a response",
+    { rules: [67] },
+    () => {
+      const n1 = new Leader().receives("heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
+      n1.heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
+    },
+  )
 
-  test("11h.84", [67], "a server that only sends requests does not count as responding", () => {
+  test("11h.84", "a server that only sends requests does not count as responding", { rules: [67] }, () => {
     for (const request of ["PreVote, from n3, term 1", "RequestVote, from n3, term 1"]) {
       new Leader()
         .adminCommand("members n1 n3")
@@ -128,40 +142,53 @@ group("11h", "Admin commands", () => {
     }
   })
 
-  test("11h.74", [67], "an admin command is refused if Raft would decline it by the time it can be carried out", () => {
-    for (const line of ["members", "members n2 n2"]) {
-      new Leader().adminCommand(line).heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo()
-    }
+  test(
+    "11h.74",
+    "an admin command is refused if Raft would decline it by the time it can be carried out",
+    { rules: [67] },
+    () => {
+      for (const line of ["members", "members n2 n2"]) {
+        new Leader().adminCommand(line).heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo()
+      }
 
-    const deposed = new Leader()
-      .adminCommand("transfer n3")
-      .receives("heartbeatTimeout", "success false, from n3, term 2")
-    deposed.receivesTimes(12, "heartbeatTimeout").expectReply("ERR")
+      const deposed = new Leader()
+        .adminCommand("transfer n3")
+        .receives("heartbeatTimeout", "success false, from n3, term 2")
+      deposed.receivesTimes(12, "heartbeatTimeout").expectReply("ERR")
 
-    const transfers = new Leader().adminCommand("transfer n3").heartbeats(2, "n2 n3").expectReply("a bulk string")
-    transfers.adminCommand("transfer n2").heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo("n3")
+      const transfers = new Leader().adminCommand("transfer n3").heartbeats(2, "n2 n3").expectReply("a bulk string")
+      transfers.adminCommand("transfer n2").heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo("n3")
 
-    const changes = new Leader().receives("changeMembership n1 n3").adminCommand("members n1 n2")
-    changes.heartbeats(12, "n2").expectReply("ERR").hasConfigurations(1)
+      const changes = new Leader().receives("changeMembership n1 n3").adminCommand("members n1 n2")
+      changes.heartbeats(12, "n2").expectReply("ERR").hasConfigurations(1)
 
-    const uncommitted = new Leader()
-      .receives("changeMembership n1 n2 n3")
-      .receives("success 2")
-      .adminCommand("members n1 n2")
-    uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").expectReply("ERR").hasConfigurations(2)
-  })
+      const uncommitted = new Leader()
+        .receives("changeMembership n1 n2 n3")
+        .receives("success 2")
+        .adminCommand("members n1 n2")
+      uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").expectReply("ERR").hasConfigurations(2)
+    },
+  )
 
-  test("11h.75", [58, 67], "a change that replaces one whose new server never catches up is not refused", () => {
-    const leader = new Leader().adminCommand("members n1 n2 n3 n4").heartbeats(3, "n2 n3").expectReply("a bulk string")
-    leader.adminCommand("members n1 n2").heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
-    same(
-      leader.n1.operatorTexts.length,
-      1,
-      `${leader.scenario}\nthe number of \`tell\`s, for the change that was replaced`,
-    )
-  })
+  test(
+    "11h.75",
+    "a change that replaces one whose new server never catches up is not refused",
+    { rules: [58, 67] },
+    () => {
+      const leader = new Leader()
+        .adminCommand("members n1 n2 n3 n4")
+        .heartbeats(3, "n2 n3")
+        .expectReply("a bulk string")
+      leader.adminCommand("members n1 n2").heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
+      assertEqual(
+        leader.n1.operatorTexts.length,
+        1,
+        `${leader.scenario}\nthe number of \`tell\`s, for the change that was replaced`,
+      )
+    },
+  )
 
-  test("11h.85", [67], "a server that has acknowledged entries for an earlier change must respond", () => {
+  test("11h.85", "a server that has acknowledged entries for an earlier change must respond", { rules: [67] }, () => {
     const adding = () =>
       new Leader().adminCommand("members n1 n4 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
     adding()
@@ -174,19 +201,24 @@ group("11h", "Admin commands", () => {
     adding().heartbeats(2, "n2 n4").adminCommand("members n1 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
   })
 
-  test("11h.76", [58, 67], "clients are served while an admin command waits, and can give up without ending it", () => {
-    const leader = new Leader()
-      .adminCommand("transfer n3")
-      .receives("a: INCR n", "b: INCR n", "b gives up")
-      .heartbeats(1, "n2")
-    same(leader.n1.replyTexts, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
-    leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
-  })
+  test(
+    "11h.76",
+    "clients are served while an admin command waits, and can give up without ending it",
+    { rules: [58, 67] },
+    () => {
+      const leader = new Leader()
+        .adminCommand("transfer n3")
+        .receives("a: INCR n", "b: INCR n", "b gives up")
+        .heartbeats(1, "n2")
+      assertEqual(leader.n1.replyTexts, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
+      leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
+    },
+  )
 
   test(
     "11h.83",
-    [60, 67],
     "other requests on its connection do not put an admin command into the log, or the reverse",
+    { rules: [60, 67] },
     () => {
       const cases = [
         { inputs: ["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], count: 1 },
@@ -197,17 +229,22 @@ group("11h", "Admin commands", () => {
         const leader = new Leader()
         const before = lastIndex(leader.n1.node.log)
         leader.receives(...inputs).heartbeats(4, "n2 n3")
-        same(lastIndex(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
+        assertEqual(lastIndex(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
         leader.expectReply("a bulk string")
       }
     },
   )
 
-  test("11h.77", [67], "`constructor`, which every JavaScript object inherits, is not a server in `cluster`", () => {
-    new Leader().adminCommand("members n1 n2 n3 constructor").heartbeats(12, "n2 n3").expectReply("ERR")
-  })
+  test(
+    "11h.77",
+    "`constructor`, which every JavaScript object inherits, is not a server in `cluster`",
+    { rules: [67] },
+    () => {
+      new Leader().adminCommand("members n1 n2 n3 constructor").heartbeats(12, "n2 n3").expectReply("ERR")
+    },
+  )
 
-  test("11h.78", [68], "the successor is the voter on the new list that has the most of the log", () => {
+  test("11h.78", "the successor is the voter on the new list that has the most of the log", { rules: [68] }, () => {
     // n3 must be chosen. n5 has more of the log than n3, but is not on the first list, and with the second list it has
     // stopped responding.
     for (const list of ["n2 n3 n4", "n2 n3 n4 n5"]) {
@@ -221,11 +258,15 @@ group("11h", "Admin commands", () => {
       leader.expectReply("a bulk string").heartbeats(2, "n2 n3 n4 n5").sentTimeoutNowTo("n3").hasConfigurations(0)
 
       const reply = leader.n1.replyTexts.find((replyText) => replyText.startsWith("o ")) ?? ""
-      holds(reply.includes("n3"), leader.scenario, "a reply that names n3", show(reply))
+      assertTrue(reply.includes("n3"), {
+        scenario: leader.scenario,
+        expected: "a reply that names n3",
+        got: show(reply),
+      })
     }
   })
 
-  test("11h.79", [67, 68], "a server that is not a voter yet cannot be the successor", () => {
+  test("11h.79", "a server that is not a voter yet cannot be the successor", { rules: [67, 68] }, () => {
     new Leader()
       .adminCommand("members n4 n3 n5")
       .heartbeats(3, "n2 n3")
@@ -246,53 +287,69 @@ group("11h", "Admin commands", () => {
 
   test(
     "11h.80",
-    [57, 67, 68],
     "random admin commands, while some servers are silent or another admin command is carried out",
+    { rules: [57, 67, 68] },
     () => {
-      forSeeds(1, 60, (seed) => runAdminCommand(new Random(seed)))
+      forSeeds({ first: 1, count: 60 }, (seed) => runAdminCommand(new Random(seed)))
     },
   )
 
-  test("11h.81", [58, 60, 61, 64, 67], "whatever deposes a leader, each waiting request gets one reply", () => {
-    const snapshot = snapshotOf(compactedAfter(sessionRequests).snapshotSource, 2)
-    const end = snapshot.lastIncludedIndex
-    const first = ["a: INCR n (on 1)", "b: GET n (on 1)", "c: GET n (on 2)", "d: GET n", "e: GET n", "f: GET n"]
-    const second = ["g: INCR n (on 2)", "o: RAFT transfer n3", "p: RAFT members n1 n3"]
+  test(
+    "11h.81",
+    "whatever deposes a leader, each waiting request gets one reply",
+    { rules: [58, 60, 61, 64, 67] },
+    () => {
+      const snapshot = snapshotOf(compactedAfter(sessionRequests).snapshotSource, 2)
+      const end = snapshot.lastIncludedIndex
+      const first = ["a: INCR n (on 1)", "b: GET n (on 1)", "c: GET n (on 2)", "d: GET n", "e: GET n", "f: GET n"]
+      const second = ["g: INCR n (on 2)", "o: RAFT transfer n3", "p: RAFT members n1 n3"]
 
-    const cases = [
-      { between: "heartbeatTimeout", hasSnapshot: true },
-      { between: "transferLeadership to n3", hasSnapshot: false },
-    ] as const
+      const cases = [
+        { between: "heartbeatTimeout", hasSnapshot: true },
+        { between: "transferLeadership to n3", hasSnapshot: false },
+      ] as const
 
-    for (const { between, hasSnapshot } of cases) {
-      const n1 = leaderOfThree({ chapters: ["snapshots", "membership", "reads", "transfer"] })
-      for (const inputs of [["success all"], first, [between], second]) n1.handleText(inputs)
+      for (const { between, hasSnapshot } of cases) {
+        const n1 = leaderOfThree({ chapters: ["snapshots", "membership", "reads", "transfer"] })
+        for (const inputs of [["success all"], first, [between], second]) n1.handleText(inputs)
 
-      if (hasSnapshot) n1.handle(snapshot)
-      const commit = hasSnapshot ? `commit ${end + 1}, after ${end}/2` : "commit 3, after 1/1"
-      n1.handleText([`n2 leads 2: open; open (${commit})`])
-      for (let i = 0; i < 12; i++) n1.handleText(["heartbeatTimeout"])
+        if (hasSnapshot) n1.handle(snapshot)
+        const commit = hasSnapshot ? `commit ${end + 1}, after ${end}/2` : "commit 3, after 1/1"
+        n1.handleText([`n2 leads 2: open; open (${commit})`])
+        for (let i = 0; i < 12; i++) n1.handleText(["heartbeatTimeout"])
 
-      const deposed = `n2 sends ${hasSnapshot ? "a snapshot and " : ""}committed entries in term 2`
-      const scenario = ["n1 leads", ...first, between, ...second, deposed, "12 heartbeats: the replies"].join("\n")
-      const expected = [...first, ...second].map((request) => `${request[0]} error`)
-      same(n1.replies.map(({ client, reply }) => `${client} ${reply.type}`).toSorted(), expected, scenario)
-    }
-  })
+        const deposed = `n2 sends ${hasSnapshot ? "a snapshot and " : ""}committed entries in term 2`
+        const scenario = ["n1 leads", ...first, between, ...second, deposed, "12 heartbeats: the replies"].join("\n")
+        const expected = [...first, ...second].map((request) => `${request[0]} error`)
+        assertEqual(n1.replies.map(({ client, reply }) => `${client} ${reply.type}`).toSorted(), expected, scenario)
+      }
+    },
+  )
 
-  test("11h.43", [58, 60], "clients are redirected to a leader even if it is not one of the voters", () => {
+  test("11h.43", "clients are redirected to a leader even if it is not one of the voters", { rules: [58, 60] }, () => {
     const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
     n1.handleText(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
     const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
-    same(n1.replyTexts, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
+    assertEqual(
+      n1.replyTexts,
+      expected,
+      "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies",
+    )
   })
 
-  test("11h.82", [58, 67], "an admin command's effects are passed on: a transfer restarts the election timer", () => {
-    const { n1, scenario } = new Leader()
-    const inputs = ["o: RAFT transfer n3", "heartbeatTimeout", "success all, from n3", "heartbeatTimeout"]
-    const isReset = inputs.flatMap((input) => n1.handleText([input])).some(({ type }) => type === "resetElectionTimer")
-    same(isReset, true, `${scenario}\n${inputs.join("\n")}\nwhether the timer is restarted`)
-  })
+  test(
+    "11h.82",
+    "an admin command's effects are passed on: a transfer restarts the election timer",
+    { rules: [58, 67] },
+    () => {
+      const { n1, scenario } = new Leader()
+      const inputs = ["o: RAFT transfer n3", "heartbeatTimeout", "success all, from n3", "heartbeatTimeout"]
+      const isReset = inputs
+        .flatMap((input) => n1.handleText([input]))
+        .some(({ type }) => type === "resetElectionTimer")
+      assertEqual(isReset, true, `${scenario}\n${inputs.join("\n")}\nwhether the timer is restarted`)
+    },
+  )
 })
 
 const randomServers = (random: Random, chance: number) => servers(5).filter(() => random.chance(chance))
@@ -383,7 +440,7 @@ function runAdminCommand(random: Random): void {
   leader.heartbeats(isChanging ? 5 : 2, "n2 n3 n4 n5")
   const votersWithoutAdminCommand = state === "adding" ? servers(5) : voters
   const expected = isAccepted && !handsOver ? named : votersWithoutAdminCommand
-  same(leader.n1.node.voters.toSorted(), expected.toSorted(), `${leader.scenario}\nthe voters`)
+  assertEqual(leader.n1.node.voters.toSorted(), expected.toSorted(), `${leader.scenario}\nthe voters`)
 
   if (state === "transfer") leader.sentTimeoutNowTo("n2")
   else if (isAccepted && handsOver) requireHandover(leader, successors, isTransfer)
@@ -392,8 +449,17 @@ function runAdminCommand(random: Random): void {
 
 function requireHandover(leader: Leader, successors: readonly string[], isTransfer: boolean): void {
   const notified = leader.n1.sent.find(({ type }) => type === "TimeoutNow")?.to ?? "nobody"
-  holds(successors.includes(notified), leader.scenario, `TimeoutNow to ${successors.join(" or ")}`, notified)
+  assertTrue(successors.includes(notified), {
+    scenario: leader.scenario,
+    expected: `TimeoutNow to ${successors.join(" or ")}`,
+    got: notified,
+  })
 
   const reply = leader.n1.replyTexts[0] ?? ""
-  if (!isTransfer) holds(reply.includes(notified), leader.scenario, `a reply that names ${notified}`, show(reply))
+  if (!isTransfer)
+    assertTrue(reply.includes(notified), {
+      scenario: leader.scenario,
+      expected: `a reply that names ${notified}`,
+      got: show(reply),
+    })
 }

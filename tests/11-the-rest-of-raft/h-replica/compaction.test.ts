@@ -4,7 +4,7 @@
  *
  * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
-import { test, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, assertTrue, assertEqual } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -81,45 +81,47 @@ class CompactionChecker {
     )
     const scenario = this.#trace.join("\n")
     if (log.base.index === before) {
-      return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")
+      return assertTrue(!wasDue, { scenario, expected: "compaction, immediately or with the next inputs", got: "none" })
     }
 
     this.#compare(snapshot.data, log.base.index, "the machine in the snapshot")
     this.#compare(JSON.stringify(server.machine), lastApplied, "the machine")
     if (inputs.some((input) => input.type === "InstallSnapshot" && input.done)) return
 
-    holds(
-      appliedInLog(server) >= this.#compactAt / 4,
+    assertTrue(appliedInLog(server) >= this.#compactAt / 4, {
       scenario,
-      "at least compactAt / 4 applied entries kept",
-      `${appliedInLog(server)}`,
-    )
+      expected: "at least compactAt / 4 applied entries kept",
+      got: `${appliedInLog(server)}`,
+    })
     const appliedBefore = lastApplied - before
-    holds(
-      appliedBefore >= this.#compactAt / 2,
+    assertTrue(appliedBefore >= this.#compactAt / 2, {
       scenario,
-      "no compaction before compactAt / 2 applied entries",
-      `one at ${appliedBefore}`,
-    )
+      expected: "no compaction before compactAt / 2 applied entries",
+      got: `one at ${appliedBefore}`,
+    })
   }
 
   #compare(json: string, index: number, description: string): void {
     const expected = JSON.stringify(this.machines[index])
     const scenario = `${this.#trace.join("\n")}\n${description}, compared with that of a server that has applied ${index} entries`
-    if (json !== expected) same(JSON.parse(json), JSON.parse(expected), scenario) // texts are much faster to compare
+    if (json !== expected) assertEqual(JSON.parse(json), JSON.parse(expected), scenario) // texts are much faster to compare
   }
 
   /** Gives the server inputs that apply nothing. */
   idle(server: Server): void {
     for (let i = 0; i < 2; i++) this.handle(server, "heartbeatTimeout", [{ type: "heartbeatTimeout" }])
     const expected = "fewer than compactAt applied entries in the log"
-    holds(appliedInLog(server) < this.#compactAt, this.#trace.join("\n"), expected, `${appliedInLog(server)}`)
+    assertTrue(appliedInLog(server) < this.#compactAt, {
+      scenario: this.#trace.join("\n"),
+      expected,
+      got: `${appliedInLog(server)}`,
+    })
   }
 }
 
 group("11h", "Compaction", () => {
-  test("11h.62", [62, 63, 66], "a leader compacts its log, however many requests arrive at once", () => {
-    forSeeds(1, 2, (seed) => {
+  test("11h.62", "a leader compacts its log, however many requests arrive at once", { rules: [62, 63, 66] }, () => {
+    forSeeds({ first: 1, count: 2 }, (seed) => {
       const random = new Random(seed)
       const compactAt = seed % 2 === 0 ? 8 : 21
       const requests = randomRequests(random, 6 * compactAt).map(parseRequest)
@@ -138,10 +140,10 @@ group("11h", "Compaction", () => {
 
   test(
     "11h.63",
-    [56, 58, 62, 63, 64, 66],
     "a follower compacts its log, even if it restarts and receives snapshots",
+    { rules: [56, 58, 62, 63, 64, 66] },
     () => {
-      forSeeds(1, 2, (seed) => runFollower(new Random(seed), seed % 2 === 0 ? 7 : 12))
+      forSeeds({ first: 1, count: 2 }, (seed) => runFollower(new Random(seed), seed % 2 === 0 ? 7 : 12))
     },
   )
 })
@@ -261,24 +263,28 @@ class Leader {
     const match = matchIndex["n3"] ?? 0
     const expected = `n1 keeps the entries after ${match}`
     const got = `its log starts after ${log.base.index}`
-    holds(log.base.index <= match, this.#trace.join("\n"), expected, got)
+    assertTrue(log.base.index <= match, { scenario: this.#trace.join("\n"), expected, got })
     return this
   }
 
   hasResetMatchIndexOfN3(): this {
-    same(this.#n1.node.matchIndex["n3"], 0, `${this.#trace.join("\n")}\nn3's matchIndex`)
+    assertEqual(this.#n1.node.matchIndex["n3"], 0, `${this.#trace.join("\n")}\nn3's matchIndex`)
     return this
   }
 
   hasCompacted(expected: boolean): this {
     this.receives("heartbeatTimeout")
-    same(this.#n1.node.log.base.index > 10, expected, `${this.#trace.join("\n")}\nwhether n1 has compacted its log`)
+    assertEqual(
+      this.#n1.node.log.base.index > 10,
+      expected,
+      `${this.#trace.join("\n")}\nwhether n1 has compacted its log`,
+    )
     return this
   }
 }
 
 group("11h", "Followers that are behind", () => {
-  test("11h.53", [65], "compaction waits until the follower has been silent for 40 heartbeats", () => {
+  test("11h.53", "compaction waits until the follower has been silent for 40 heartbeats", { rules: [65] }, () => {
     const n1 = new Leader()
       .n3NeedsSnapshot()
       .receivesTimes(50, "heartbeatTimeout")
@@ -288,15 +294,15 @@ group("11h", "Followers that are behind", () => {
     n1.receivesTimes(37, "heartbeatTimeout").hasCompacted(false).receivesTimes(4, "heartbeatTimeout").hasCompacted(true)
   })
 
-  test("11h.54", [65], "compaction waits until the log holds ten times `compactAt` applied entries", () => {
+  test("11h.54", "compaction waits until the log holds ten times `compactAt` applied entries", { rules: [65] }, () => {
     const n1 = new Leader().n3NeedsSnapshot().applies(78).receivesTimes(3, "a: INCR n")
     n1.hasCompacted(false).applies(1).hasCompacted(true)
   })
 
   test(
     "11h.55",
-    [65],
     "compaction also waits for a follower that is catching up from the log, until it has caught up",
+    { rules: [65] },
     () => {
       const n1 = new Leader().receives("success 10, from n3").receives("a: DEL long").applies(12).hasCompacted(false)
       n1.n3Lacks(2).hasCompacted(true)
@@ -306,7 +312,7 @@ group("11h", "Followers that are behind", () => {
     },
   )
 
-  test("11h.57", [59, 62, 65], "a server that is joining or leaving is a follower like any other", () => {
+  test("11h.57", "a server that is joining or leaving is a follower like any other", { rules: [59, 62, 65] }, () => {
     for (const roleOfN3 of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
       const n1 = new Leader(maxChunk + 1, roleOfN3, ["flow"]).receives("success 10, from n3")
       n1.receives(...Array.from({ length: 12 }, () => "a: INCR n"))
@@ -317,7 +323,7 @@ group("11h", "Followers that are behind", () => {
     }
   })
 
-  test("11h.56", [62, 65], "compaction waits for nothing else", () => {
+  test("11h.56", "compaction waits for nothing else", { rules: [62, 65] }, () => {
     new Leader(maxChunk).n3NeedsSnapshot().applies(12).hasCompacted(true)
 
     const busy = new Leader(maxChunk / 2, "a voter", ["reads", "transfer"]).receives("r: GET n", "o: RAFT transfer n3")

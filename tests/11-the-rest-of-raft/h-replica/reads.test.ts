@@ -3,7 +3,7 @@
  *
  * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
  */
-import { test, group, holds, show } from "#suite"
+import { test, group, assertTrue, show } from "#suite"
 import { replicaRows } from "../../support/tables/replica-rows.ts"
 import { leaderOfThree, startWith } from "../support/replica/rows.ts"
 
@@ -65,18 +65,17 @@ group("11h", "Reads", () => {
                        | r: GET k (at 1) and success all and s: GET k (at 2) | r null, w OK, s "v"
   `)
 
-  test("11h.26", [60], "when a leader steps down, its pending reads are treated as refused requests", () => {
+  test("11h.26", "when a leader steps down, its pending reads are treated as refused requests", { rules: [60] }, () => {
     const n1 = leaderOfThree({ chapters: ["reads"] })
     n1.handleText(["a: GET k", "b: GET k"])
     n1.handleText(["n2 leads 2:"])
 
     const isRefused =
       n1.replyTexts.length === 2 && n1.replyTexts.every((replyText) => /^[ab] (MOVED|CLUSTERDOWN)/.test(replyText))
-    holds(
-      isRefused,
-      "clients a and b are waiting for their reads; n2 is the leader in term 2",
-      "exactly one MOVED or CLUSTERDOWN reply for each client",
-      show(n1.replyTexts),
-    )
+    assertTrue(isRefused, {
+      scenario: "clients a and b are waiting for their reads; n2 is the leader in term 2",
+      expected: "exactly one MOVED or CLUSTERDOWN reply for each client",
+      got: show(n1.replyTexts),
+    })
   })
 })

@@ -4,7 +4,7 @@
  *
  * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
  */
-import { test, group, holds, matches, same, show } from "#suite"
+import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, plain } from "../../10-the-system/support/project.ts"
 import { replicaRows } from "../../support/tables/replica-rows.ts"
@@ -14,7 +14,7 @@ import { project } from "../support/project.ts"
 import { soleLeader, Server } from "../support/replica/replicas.ts"
 
 group("11h", "The replica", () => {
-  test("11h.1", [56], "a replica starts with nothing applied and no waiting clients", () => {
+  test("11h.1", "a replica starts with nothing applied and no waiting clients", { rules: [56] }, () => {
     const node = project.startNode("n2", {
       ...project.firstSaved(servers(3)),
       currentTerm: 4,
@@ -22,19 +22,27 @@ group("11h", "The replica", () => {
     })
     const replica = project.startFullReplica<string>(node)
 
-    same(replica.node, node, "startFullReplica: the node")
-    same(replica.service.waiting, [], "startFullReplica: the waiting clients")
-    same(Object.keys(replica.reads), [], "startFullReplica: the waiting reads")
+    assertEqual(replica.node, node, "startFullReplica: the node")
+    assertEqual(replica.service.waiting, [], "startFullReplica: the waiting clients")
+    assertEqual(Object.keys(replica.reads), [], "startFullReplica: the waiting reads")
 
     const { applied, opened, sessions } = replica.service.machine
-    same({ applied, opened, sessions: Object.keys(sessions) }, { applied: 0, opened: 0, sessions: [] }, "the machine")
+    assertEqual(
+      { applied, opened, sessions: Object.keys(sessions) },
+      { applied: 0, opened: 0, sessions: [] },
+      "the machine",
+    )
   })
 
-  test("11h.44", [56, 63], "a replica restores its machine from the snapshot at startup", () => {
+  test("11h.44", "a replica restores its machine from the snapshot at startup", { rules: [56, 63] }, () => {
     const { snapshotSource, machine } = compactedAfter(sessionRequests)
     const replica = project.startFullReplica<string>(project.startNode("n1", snapshotSource.saved))
-    same(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
-    same(machine.sessions["1"]?.sequence, 1, "the last command number in the snapshot, for a session with one command")
+    assertEqual(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
+    assertEqual(
+      machine.sessions["1"]?.sequence,
+      1,
+      "the last command number in the snapshot, for a session with one command",
+    )
   })
 
   replicaRows(startWith([]))(`
@@ -95,7 +103,7 @@ group("11h", "The replica", () => {
             | b gives up and d gives up                         | no replies
   `)
 
-  test("11h.6", [57, 58], "messages are sent in the same order as the inputs", () => {
+  test("11h.6", "messages are sent in the same order as the inputs", { rules: [57, 58] }, () => {
     const n1 = new Server("n1")
     const outputs = n1.handle(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
     const types = outputs.map(({ type }) => type)
@@ -104,13 +112,17 @@ group("11h", "The replica", () => {
       return `${message.to} ${message.term} ${isGranted}`
     })
 
-    same(votes, ["n2 1 true", "n3 2 true", "n2 3 true"], "vote requests for terms 1, 2, 3 in one batch: the replies")
-    same(types.filter((type) => type === "save").length, 1, "the number of saves")
-    same([n1.node.currentTerm, n1.node.votedFor], [3, "n2"], "its term and its vote")
-    same(types.includes("resetElectionTimer"), true, "whether the timer is restarted")
+    assertEqual(
+      votes,
+      ["n2 1 true", "n3 2 true", "n2 3 true"],
+      "vote requests for terms 1, 2, 3 in one batch: the replies",
+    )
+    assertEqual(types.filter((type) => type === "save").length, 1, "the number of saves")
+    assertEqual([n1.node.currentTerm, n1.node.votedFor], [3, "n2"], "its term and its vote")
+    assertEqual(types.includes("resetElectionTimer"), true, "whether the timer is restarted")
   })
 
-  test("11h.10", [58], "followers apply the same entries and do not reply to clients", () => {
+  test("11h.10", "followers apply the same entries and do not reply to clients", { rules: [58] }, () => {
     const requests = ["open", "1.1 INCR n", "1.1 INCR n", "SET k v"]
     const leads = soleLeader()
     for (const request of requests) leads.handleText([`a: ${request}`])
@@ -118,23 +130,27 @@ group("11h", "The replica", () => {
     const follower = new Server("n1")
     follower.handleText(["n2 leads 1: open; 1.1 INCR n (commit 1)", `n2 leads 1: ${requests.join("; ")} (commit 4)`])
 
-    same(follower.machine, leads.machine, "both servers' machines after `open`, a repeated INCR and a SET")
-    same(follower.machine.applied, 4, "how many entries are applied")
-    same(follower.replies, [], "the follower's replies")
+    assertEqual(follower.machine, leads.machine, "both servers' machines after `open`, a repeated INCR and a SET")
+    assertEqual(follower.machine.applied, 4, "how many entries are applied")
+    assertEqual(follower.replies, [], "the follower's replies")
   })
 
-  test("11h.11", [58], "entries that are not requests do not change the machine", () => {
+  test("11h.11", "entries that are not requests do not change the machine", { rules: [58] }, () => {
     const n1 = soleLeader({ chapters: ["membership"] })
     n1.request("a", plain("INCR n"))
     const { machine, node } = n1
 
     n1.handle({ type: "changeMembership", voters: ["n1"] })
     const more = n1.node.log.entries.length - node.log.entries.length
-    holds(more > 0 && n1.node.lastApplied > node.lastApplied, "the membership changes", "new entries", String(more))
-    same(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
+    assertTrue(more > 0 && n1.node.lastApplied > node.lastApplied, {
+      scenario: "the membership changes",
+      expected: "new entries",
+      got: String(more),
+    })
+    assertEqual(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
 
     n1.request("b", plain("INCR n"))
-    matches(
+    assertMatches(
       n1.replies,
       [
         { client: "a", reply: integer(1) },
@@ -142,16 +158,24 @@ group("11h", "The replica", () => {
       ],
       "INCR, a membership change, INCR: the replies",
     )
-    same(n1.machine.applied, 2, "`applied` after two requests, the leader's no-op entry and a configuration entry")
+    assertEqual(
+      n1.machine.applied,
+      2,
+      "`applied` after two requests, the leader's no-op entry and a configuration entry",
+    )
   })
 
-  test("11h.12", [58], "the operator is notified when a request is declined", () => {
+  test("11h.12", "the operator is notified when a request is declined", { rules: [58] }, () => {
     const n1 = new Server("n1", { chapters: ["membership", "transfer"] })
     n1.handle({ type: "changeMembership", voters: ["n1"] })
-    same(n1.operatorTexts.length, 1, "a follower is asked to change the membership: the number of operator messages")
+    assertEqual(
+      n1.operatorTexts.length,
+      1,
+      "a follower is asked to change the membership: the number of operator messages",
+    )
 
     n1.handle({ type: "transferLeadership", to: "n2" })
-    same(n1.operatorTexts.length, 2, "then it is asked to transfer leadership: the number of operator messages")
+    assertEqual(n1.operatorTexts.length, 2, "then it is asked to transfer leadership: the number of operator messages")
 
     const why = "because the suite says so"
     const step: FullStep = (node) => {
@@ -159,11 +183,10 @@ group("11h", "The replica", () => {
     }
     const declines = new Server("n1", { step })
     declines.handle({ type: "heartbeatTimeout" })
-    holds(
-      declines.operatorTexts.join().includes(why),
-      "a request is declined with a reason",
-      `a message containing "${why}"`,
-      show(declines.operatorTexts),
-    )
+    assertTrue(declines.operatorTexts.join().includes(why), {
+      scenario: "a request is declined with a reason",
+      expected: `a message containing "${why}"`,
+      got: show(declines.operatorTexts),
+    })
   })
 })

@@ -4,7 +4,7 @@
  *
  * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
  */
-import { test, group, holds, matches, same, show } from "#suite"
+import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { mixedTexts } from "../../support/mixed-sizes.ts"
@@ -78,15 +78,15 @@ group("11h", "Requests, as in project 10", () => {
 
   test(
     "11h.16",
-    [58],
     "a request gets TRYAGAIN if a leader's no-op entry or a configuration replaces its entry",
+    { rules: [58] },
     () => {
       for (const command of [null, { type: "configuration", voters: [...servers(3)], oldVoters: [] }]) {
         const n1 = leaderOfThree()
         n1.handleText(["a: SET k v"])
         const log = { ...logOf(), entries: [{ term: 2, command }] }
         n1.handle(appendEntries(leader("n2", { currentTerm: 2, log, commitIndex: 1 }), "n1", 0))
-        same(
+        assertEqual(
           n1.replyTexts,
           ["a TRYAGAIN"],
           `a's entry is replaced by a committed one with the command ${show(command)}`,
@@ -95,15 +95,19 @@ group("11h", "Requests, as in project 10", () => {
     },
   )
 
-  test("11h.37", [58, 60], "a redirect puts a host with colons in brackets", () => {
+  test("11h.37", "a redirect puts a host with colons in brackets", { rules: [58, 60] }, () => {
     const n2 = { raft: { host: "::2", port: 7002 }, client: { host: "fe80::2", port: 8002 } }
     const n1 = new Server("n1", { chapters: ["reads"], cluster: { ...addresses, n2 } })
     n1.handleText(["n2 leads 1:", "a: SET k v", "b: GET k"])
     const expected = ["a MOVED 0 [fe80::2]:8002", "b MOVED 0 [fe80::2]:8002"]
-    same(n1.replyTexts, expected, "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1")
+    assertEqual(
+      n1.replyTexts,
+      expected,
+      "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1",
+    )
   })
 
-  test("11h.17", [58], "an entry's command is the request, with nothing added or changed", () => {
+  test("11h.17", "an entry's command is the request, with nothing added or changed", { rules: [58] }, () => {
     const command = { name: "set", args: ["", "Zoë \r\n☃"] }
     const requests: readonly Request[] = [
       { type: "plain", command },
@@ -115,79 +119,93 @@ group("11h", "Requests, as in project 10", () => {
     const n1 = leaderOfThree()
     n1.handle(...requests.map((request) => ({ type: "request" as const, client: "a", request, connection: 7, now: 9 })))
     const commands = n1.node.log.entries.map((entry) => entry.command)
-    same(commands, requests, "four requests arrive with a connection and a time: the commands in the log")
+    assertEqual(commands, requests, "four requests arrive with a connection and a time: the commands in the log")
   })
 
-  test("11h.38", [58, 60], "any value can identify a client, and two that look alike are different clients", () => {
-    const clients: readonly unknown[] = [0, "", false, "0", { id: 1 }, { id: 1 }, () => 1]
-    const options = { ...generousLimits, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
+  test(
+    "11h.38",
+    "any value can identify a client, and two that look alike are different clients",
+    { rules: [58, 60] },
+    () => {
+      const clients: readonly unknown[] = [0, "", false, "0", { id: 1 }, { id: 1 }, () => 1]
+      const options = { ...generousLimits, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
 
-    for (const line of ["INCR n", "GET n"]) {
-      for (const gone of [0, 4]) {
-        const inputs: readonly FullInput<unknown>[] = [
-          ...clients.map((client) => ({ type: "request" as const, client, request: plain(line) })),
-          { type: "giveUp", client: clients[gone] },
-          { type: "heartbeatTimeout" },
-        ]
-        const start = project.startFullReplica<unknown>(leaderOfThree(options).node)
-        const first = project.handleAll(options, start, inputs)
+      for (const line of ["INCR n", "GET n"]) {
+        for (const gone of [0, 4]) {
+          const inputs: readonly FullInput<unknown>[] = [
+            ...clients.map((client) => ({ type: "request" as const, client, request: plain(line) })),
+            { type: "giveUp", client: clients[gone] },
+            { type: "heartbeatTimeout" },
+          ]
+          const start = project.startFullReplica<unknown>(leaderOfThree(options).node)
+          const first = project.handleAll(options, start, inputs)
 
-        const messages = first.outputs.filter((output) => output.type === "send").map(({ message }) => message)
-        const confirms = messages.filter((message) => message.type === "Confirm")
-        const second = project.handleAll(options, first.replica, [
-          successReply("n2", "n1", 1, first.replica.node.log.entries.length),
-          ...confirms.map((confirm) => ({ ...confirm, type: "ConfirmResponse" as const, from: confirm.to, to: "n1" })),
-          { ...successReply("n2", "n1", 2, 0), success: false },
-        ])
+          const messages = first.outputs.filter((output) => output.type === "send").map(({ message }) => message)
+          const confirms = messages.filter((message) => message.type === "Confirm")
+          const second = project.handleAll(options, first.replica, [
+            successReply("n2", "n1", 1, first.replica.node.log.entries.length),
+            ...confirms.map((confirm) => ({
+              ...confirm,
+              type: "ConfirmResponse" as const,
+              from: confirm.to,
+              to: "n1",
+            })),
+            { ...successReply("n2", "n1", 2, 0), success: false },
+          ])
 
-        const answeredIndexes = ({ outputs }: typeof first) => {
-          const replies = outputs.filter((output) => output.type === "reply")
-          return replies.map(({ client }) => clients.indexOf(client)).toSorted()
+          const answeredIndexes = ({ outputs }: typeof first) => {
+            const replies = outputs.filter((output) => output.type === "reply")
+            return replies.map(({ client }) => clients.indexOf(client)).toSorted()
+          }
+          const scenario = `the clients ${show(clients)} send ${line}, and the one at position ${gone} gives up`
+          assertEqual(answeredIndexes(first), [gone], `${scenario}: the positions of those that get a reply`)
+          const rest = [...clients.keys()].filter((i) => i !== gone)
+          assertEqual(
+            answeredIndexes(second),
+            rest,
+            `${scenario}; the others reply, and n1 steps down: those that get a reply now`,
+          )
         }
-        const scenario = `the clients ${show(clients)} send ${line}, and the one at position ${gone} gives up`
-        same(answeredIndexes(first), [gone], `${scenario}: the positions of those that get a reply`)
-        const rest = [...clients.keys()].filter((i) => i !== gone)
-        same(
-          answeredIndexes(second),
-          rest,
-          `${scenario}; the others reply, and n1 steps down: those that get a reply now`,
-        )
       }
-    }
-  })
+    },
+  )
 
-  test("11h.88", [57, 58, 60], "more than a thousand requests can arrive and wait together", { timeFactor: 3 }, () => {
-    // `#` stands for the client's number.
-    const cases = [
-      { line: "INCR n", batches: 1, size: 1_100 },
-      { line: "ECHO #", batches: 1, size: 1_100 },
-      { line: "ECHO #", batches: 150, size: 1 },
-    ] as const
+  test(
+    "11h.88",
+    "more than a thousand requests can arrive and wait together",
+    { rules: [57, 58, 60], timeFactor: 3 },
+    () => {
+      // `#` stands for the client's number.
+      const cases = [
+        { line: "INCR n", batches: 1, size: 1_100 },
+        { line: "ECHO #", batches: 1, size: 1_100 },
+        { line: "ECHO #", batches: 150, size: 1 },
+      ] as const
 
-    for (const { line, batches, size } of cases) {
+      for (const { line, batches, size } of cases) {
+        const n1 = leaderOfThree({ chapters: ["reads"] })
+        const numbers = Array.from({ length: batches * size }, (_, i) => String(i + 1))
+        const inputs = numbers.map((number) => requestInput(number, plain(line.replace("#", number))))
+        for (let i = 0; i < batches; i++) n1.handle(...inputs.slice(i * size, (i + 1) * size))
+        n1.handleText(["n2 follows"])
+
+        const right = n1.replies.filter(({ client, reply }) => "value" in reply && String(reply.value) === client)
+        const scenario = `${numbers.length} clients send ${line.replace("#", "with their number")}, ${size} at a time; then n2 replies`
+        assertTrue(right.length === numbers.length, {
+          scenario,
+          expected: "each gets its number",
+          got: `${right.length} do: ${show(n1.replyTexts.slice(-3))}`,
+        })
+      }
+
       const n1 = leaderOfThree({ chapters: ["reads"] })
-      const numbers = Array.from({ length: batches * size }, (_, i) => String(i + 1))
-      const inputs = numbers.map((number) => requestInput(number, plain(line.replace("#", number))))
-      for (let i = 0; i < batches; i++) n1.handle(...inputs.slice(i * size, (i + 1) * size))
-      n1.handleText(["n2 follows"])
+      const writes = mixedTexts(1_000_000).map((value) => plain(`SET k ${value}`))
+      const oldLength = n1.node.log.entries.length
+      n1.handle(...writes.map((request, i) => requestInput(String(i), request)))
 
-      const right = n1.replies.filter(({ client, reply }) => "value" in reply && String(reply.value) === client)
-      const scenario = `${numbers.length} clients send ${line.replace("#", "with their number")}, ${size} at a time; then n2 replies`
-      holds(
-        right.length === numbers.length,
-        scenario,
-        "each gets its number",
-        `${right.length} do: ${show(n1.replyTexts.slice(-3))}`,
-      )
-    }
-
-    const n1 = leaderOfThree({ chapters: ["reads"] })
-    const writes = mixedTexts(1_000_000).map((value) => plain(`SET k ${value}`))
-    const oldLength = n1.node.log.entries.length
-    n1.handle(...writes.map((request, i) => requestInput(String(i), request)))
-
-    const appended = n1.node.log.entries.slice(oldLength).map(({ command }) => command)
-    const scenario = "SETs of 1 to 1,000,000 bytes arrive together, short and long ones in turn"
-    matches(appended, writes, `${scenario}: the new commands in the log`)
-  })
+      const appended = n1.node.log.entries.slice(oldLength).map(({ command }) => command)
+      const scenario = "SETs of 1 to 1,000,000 bytes arrive together, short and long ones in turn"
+      assertMatches(appended, writes, `${scenario}: the new commands in the log`)
+    },
+  )
 })

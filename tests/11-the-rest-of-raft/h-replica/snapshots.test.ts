@@ -4,7 +4,7 @@
  *
  * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
-import { test, forSeeds, group, holds, matches, same } from "#suite"
+import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { once, open, plain } from "../../10-the-system/support/project.ts"
 import { sent, servers } from "../../support/raft/build.ts"
@@ -14,60 +14,81 @@ import { project, stepWith } from "../support/project.ts"
 import { soleLeader, requestInput, Server } from "../support/replica/replicas.ts"
 
 group("11h", "The replica", () => {
-  test("11h.45", [62], "the log is compacted at `compactAt` entries, not much earlier; some entries remain", () => {
-    for (const compactAt of [4, 7, 8, 20]) {
-      const n1 = soleLeader({ chapters: ["snapshots"], compactAt })
-      let base = 0
-      for (let i = 1; i <= 4 * compactAt; i++) {
-        const appliedBefore = n1.node.lastApplied - base + 1
-        n1.request(String(i), plain("INCR n"))
+  test(
+    "11h.45",
+    "the log is compacted at `compactAt` entries, not much earlier; some entries remain",
+    { rules: [62] },
+    () => {
+      for (const compactAt of [4, 7, 8, 20]) {
+        const n1 = soleLeader({ chapters: ["snapshots"], compactAt })
+        let base = 0
+        for (let i = 1; i <= 4 * compactAt; i++) {
+          const appliedBefore = n1.node.lastApplied - base + 1
+          n1.request(String(i), plain("INCR n"))
 
-        const { log, lastApplied, snapshot } = n1.node
-        const left = lastApplied - log.base.index
-        const label = `compactAt ${compactAt}, ${i} requests`
-        same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
-        // Allow exactly `compactAt` entries, because a replica may put off compaction until its next inputs.
-        holds(left <= compactAt, label, `at most ${compactAt} applied entries in the log`, String(left))
-        if (log.base.index === base) continue
+          const { log, lastApplied, snapshot } = n1.node
+          const left = lastApplied - log.base.index
+          const label = `compactAt ${compactAt}, ${i} requests`
+          assertEqual(
+            snapshot.lastIncludedIndex,
+            log.base.index,
+            `${label}: where the snapshot ends and the log starts`,
+          )
+          // Allow exactly `compactAt` entries, because a replica may put off compaction until its next inputs.
+          assertTrue(left <= compactAt, {
+            scenario: label,
+            expected: `at most ${compactAt} applied entries in the log`,
+            got: String(left),
+          })
+          if (log.base.index === base) continue
 
-        holds(left >= compactAt / 4, `${label}: compacted`, "at least compactAt / 4 entries left", String(left))
-        const expected = "at least compactAt / 2 entries before compaction"
-        holds(appliedBefore >= compactAt / 2, `${label}: compacted`, expected, `${appliedBefore} entries`)
-        base = log.base.index
+          assertTrue(left >= compactAt / 4, {
+            scenario: `${label}: compacted`,
+            expected: "at least compactAt / 4 entries left",
+            got: String(left),
+          })
+          const expected = "at least compactAt / 2 entries before compaction"
+          assertTrue(appliedBefore >= compactAt / 2, {
+            scenario: `${label}: compacted`,
+            expected,
+            got: `${appliedBefore} entries`,
+          })
+          base = log.base.index
+        }
+
+        const scenario = `compactAt ${compactAt}, four times as many requests`
+        assertTrue(base >= 2 * compactAt, { scenario, expected: "repeated compaction", got: String(base) })
       }
+    },
+  )
 
-      const scenario = `compactAt ${compactAt}, four times as many requests`
-      holds(base >= 2 * compactAt, scenario, "repeated compaction", String(base))
-    }
-  })
-
-  test("11h.46", [62], "followers also compact their logs but keep unapplied entries", () => {
+  test("11h.46", "followers also compact their logs but keep unapplied entries", { rules: [62] }, () => {
     const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++) {
       follower.handleText([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
       if (commit === 3) {
-        same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
+        assertEqual(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
       }
     }
 
     const { log, lastApplied } = follower.node
     const left = lastApplied - log.base.index
     const scenario = "40 entries, 34 committed one by one, compactAt 8"
-    holds(left >= 2 && left <= 8, scenario, "2 to 8 applied entries left", String(left))
-    same(log.base.index + log.entries.length, 40, "where its log ends")
+    assertTrue(left >= 2 && left <= 8, { scenario, expected: "2 to 8 applied entries left", got: String(left) })
+    assertEqual(log.base.index + log.entries.length, 40, "where its log ends")
   })
 
-  test("11h.47", [63], "a command repeated after a snapshot is not executed again", () => {
+  test("11h.47", "a command repeated after a snapshot is not executed again", { rules: [63] }, () => {
     const { snapshotSource } = compactedAfter(sessionRequests)
     const again = soleLeader({ chapters: ["snapshots"], saved: snapshotSource.saved })
     again.handleText(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
     const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
-    same(again.replyTexts, ["a 1", "b 2", 'c "2"'], scenario)
+    assertEqual(again.replyTexts, ["a 1", "b 2", 'c "2"'], scenario)
   })
 
-  test("11h.48", [63], "the machine is exactly the same with and without snapshots", () => {
-    forSeeds(1, 1, (seed) => {
+  test("11h.48", "the machine is exactly the same with and without snapshots", { rules: [63] }, () => {
+    forSeeds({ first: 1, count: 1 }, (seed) => {
       const random = new Random(seed)
       const withoutSnapshots = soleLeader()
       let n1 = soleLeader({ chapters: ["snapshots"], compactAt: 4 + random.below(6) })
@@ -82,22 +103,22 @@ group("11h", "The replica", () => {
 
       n1.request("last", open)
       withoutSnapshots.request("last", open)
-      same(
+      assertEqual(
         n1.replyTexts.at(-1),
         withoutSnapshots.replyTexts.at(-1),
         "`open` after 50 requests with compactions and restarts",
       )
-      same(n1.machine, withoutSnapshots.machine, "the machine after 50 requests with compactions and restarts")
+      assertEqual(n1.machine, withoutSnapshots.machine, "the machine after 50 requests with compactions and restarts")
     })
   })
 
-  test("11h.49", [64], "the machine is restored from a snapshot sent by the leader", () => {
+  test("11h.49", "the machine is restored from a snapshot sent by the leader", { rules: [64] }, () => {
     const { snapshotSource, machine } = compactedAfter(sessionRequests)
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     n1.handleText(["n2 leads 1: SET gone 1; open; open (commit 3)"])
     n1.handle(snapshotOf(snapshotSource, 1))
-    same(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
-    same(n1.node.lastApplied, snapshotSource.node.snapshot.lastIncludedIndex, "lastApplied")
+    assertEqual(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
+    assertEqual(n1.node.lastApplied, snapshotSource.node.snapshot.lastIncludedIndex, "lastApplied")
 
     const from = n1.node.lastApplied
     for (let i = from; i < from + 30; i++) {
@@ -107,71 +128,89 @@ group("11h", "The replica", () => {
 
     const { snapshot } = n1.node
     const upTo = snapshot.lastIncludedIndex
-    holds(upTo > from, "30 more entries, compactAt 8", "another compaction", String(upTo))
+    assertTrue(upTo > from, {
+      scenario: "30 more entries, compactAt 8",
+      expected: "another compaction",
+      got: String(upTo),
+    })
     const restarted = project.startFullReplica<string>(project.startNode("n1", n1.saved))
     const counted = restarted.service.machine.applied
-    same(counted, machine.applied + upTo - from, "the `applied` count in the server's own snapshot")
+    assertEqual(counted, machine.applied + upTo - from, "the `applied` count in the server's own snapshot")
   })
 
-  test("11h.50", [64], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
-    const { snapshotSource } = compactedAfter(sessionRequests)
-    const index = snapshotSource.node.snapshot.lastIncludedIndex
-    const next = String(index + 1)
-    const clients = Array.from({ length: index + 2 }, (_, i) => String(i + 1))
+  test(
+    "11h.50",
+    "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting",
+    { rules: [64] },
+    () => {
+      const { snapshotSource } = compactedAfter(sessionRequests)
+      const index = snapshotSource.node.snapshot.lastIncludedIndex
+      const next = String(index + 1)
+      const clients = Array.from({ length: index + 2 }, (_, i) => String(i + 1))
 
-    // A snapshot that ends in term 2 conflicts with the log, so later entries are gone. In term 1, they are kept.
-    const gone = leaderOfThree({ chapters: ["snapshots"] })
-    const kept = leaderOfThree({ chapters: ["snapshots"] })
-    for (const server of [gone, kept]) server.handleText(clients.map((client) => `${client}: INCR other`))
+      // A snapshot that ends in term 2 conflicts with the log, so later entries are gone. In term 1, they are kept.
+      const gone = leaderOfThree({ chapters: ["snapshots"] })
+      const kept = leaderOfThree({ chapters: ["snapshots"] })
+      for (const server of [gone, kept]) server.handleText(clients.map((client) => `${client}: INCR other`))
 
-    gone.handle(snapshotOf(snapshotSource, 2))
-    const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
-    same(
-      gone.replyTexts.toSorted(),
-      unknown.toSorted(),
-      `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
-    )
+      gone.handle(snapshotOf(snapshotSource, 2))
+      const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
+      assertEqual(
+        gone.replyTexts.toSorted(),
+        unknown.toSorted(),
+        `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
+      )
 
-    same(gone.handleText(["1 gives up"]), [], "the first client then gives up: the outputs")
-    gone.handleText([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
-    same(gone.replyTexts[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
+      assertEqual(gone.handleText(["1 gives up"]), [], "the first client then gives up: the outputs")
+      gone.handleText([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
+      assertEqual(gone.replyTexts[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
 
-    kept.handle(snapshotOf(snapshotSource, 1))
-    kept.handleText([`n2 leads 2: (commit ${next}, after ${next}/1)`])
-    const last = kept.replies.at(-1)
-    matches(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
-  })
+      kept.handle(snapshotOf(snapshotSource, 1))
+      kept.handleText([`n2 leads 2: (commit ${next}, after ${next}/1)`])
+      const last = kept.replies.at(-1)
+      assertMatches(
+        last,
+        { client: next, reply: { type: "integer" } },
+        "the entries after the snapshot are kept and committed",
+      )
+    },
+  )
 
-  test("11h.51", [64], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
-    const { snapshotSource } = compactedAfter(sessionRequests)
-    const index = snapshotSource.node.snapshot.lastIncludedIndex
-    const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
-    const covered = clients.slice(0, index)
-    const unknown = covered.map((client) => `${client} UNKNOWN`)
+  test(
+    "11h.51",
+    "with many clients, exactly those whose entries are in the snapshot get UNKNOWN",
+    { rules: [64] },
+    () => {
+      const { snapshotSource } = compactedAfter(sessionRequests)
+      const index = snapshotSource.node.snapshot.lastIncludedIndex
+      const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
+      const covered = clients.slice(0, index)
+      const unknown = covered.map((client) => `${client} UNKNOWN`)
 
-    const allCovered = leaderOfThree({ chapters: ["snapshots"] })
-    allCovered.handleText(covered.map((client) => `${client}: INCR n`))
-    allCovered.handle(snapshotOf(snapshotSource, 1))
-    same(
-      allCovered.replyTexts.toSorted(),
-      unknown.toSorted(),
-      `${index} clients are waiting, and a snapshot covering all their entries arrives`,
-    )
+      const allCovered = leaderOfThree({ chapters: ["snapshots"] })
+      allCovered.handleText(covered.map((client) => `${client}: INCR n`))
+      allCovered.handle(snapshotOf(snapshotSource, 1))
+      assertEqual(
+        allCovered.replyTexts.toSorted(),
+        unknown.toSorted(),
+        `${index} clients are waiting, and a snapshot covering all their entries arrives`,
+      )
 
-    const noneCovered = leaderOfThree({ chapters: ["snapshots"] })
-    noneCovered.handleText(clients.map((client) => `${client}: INCR n`))
-    noneCovered.handleText(covered.map((client) => `${client} gives up`))
-    noneCovered.handle(snapshotOf(snapshotSource, 1))
-    const end = String(index + 3)
-    noneCovered.handleText([`n2 leads 2: (commit ${end}, after ${end}/1)`])
+      const noneCovered = leaderOfThree({ chapters: ["snapshots"] })
+      noneCovered.handleText(clients.map((client) => `${client}: INCR n`))
+      noneCovered.handleText(covered.map((client) => `${client} gives up`))
+      noneCovered.handle(snapshotOf(snapshotSource, 1))
+      const end = String(index + 3)
+      noneCovered.handleText([`n2 leads 2: (commit ${end}, after ${end}/1)`])
 
-    const replyTexts = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
-    const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
-    same(replyTexts, expected, "three clients are waiting for entries after the snapshot: their replies")
-  })
+      const replyTexts = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
+      const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
+      assertEqual(replyTexts, expected, "three clients are waiting for entries after the snapshot: their replies")
+    },
+  )
 
-  test("11h.86", [57, 58, 60], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {
-    forSeeds(1, 4, (seed) => {
+  test("11h.86", "a batch gives the same result as one input at a time", { rules: [57, 58, 60], timeFactor: 3 }, () => {
+    forSeeds({ first: 1, count: 4 }, (seed) => {
       compareBatchedWithUnbatched(new Random(seed))
     })
   })
@@ -206,14 +245,14 @@ function compareBatchedWithUnbatched(random: Random): void {
     inFlight = [...inFlight, ...sent(together)]
 
     const label = `${i} batches so far; the last one, at ${id}: ${inputs.map(({ type }) => type).join(", ")}`
-    matches(
+    assertMatches(
       batched.saved,
       single.saved,
       `${label}\nits saved state, compared with that of a server that received the inputs one by one`,
     )
-    same(batched.machine, single.machine, `${label}\nthe machine, compared with handling them one by one`)
-    same(batched.replies, single.replies, `${label}\nthe replies, compared with handling them one by one`)
-    same(
+    assertEqual(batched.machine, single.machine, `${label}\nthe machine, compared with handling them one by one`)
+    assertEqual(batched.replies, single.replies, `${label}\nthe replies, compared with handling them one by one`)
+    assertEqual(
       restartsTimer(together),
       restartsTimer(apart),
       `${label}\nwhether the timer is restarted, compared with handling them one by one`,
@@ -222,7 +261,7 @@ function compareBatchedWithUnbatched(random: Random): void {
     // Do not compare AppendEntries, since a batch may divide the entries differently among the messages.
     const others = (outputs: readonly FullOutput<string>[]) =>
       sent(outputs).filter(({ type }) => type !== "AppendEntries")
-    matches(
+    assertMatches(
       others(together),
       others(apart),
       `${label}\nmessages other than AppendEntries, compared with handling them one by one`,
@@ -242,8 +281,8 @@ function handleLikeStep(server: Server, step: FullStep, input: FullInput<string>
 
   const { effects } = step(node, input)
   const scenario = `${node.id}, a ${node.role}, receives ${input.type}`
-  same(sent(outputs), sent(effects), `${scenario}: the messages, compared with those from \`step\``)
-  same(restartsTimer(outputs), restartsTimer(effects), `${scenario}: whether the timer is restarted`)
+  assertEqual(sent(outputs), sent(effects), `${scenario}: the messages, compared with those from \`step\``)
+  assertEqual(restartsTimer(outputs), restartsTimer(effects), `${scenario}: whether the timer is restarted`)
   return outputs
 }
 

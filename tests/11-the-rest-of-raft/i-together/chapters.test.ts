@@ -20,8 +20,8 @@ group("11i", "Everything at once", () => {
       131-145 | voters 2, spare 1, steps 250
   `)
 
-  test("11i.8", [69], "random combinations of chapters", { timeFactor: 5 }, () => {
-    forSeeds(201, 80, (seed) => {
+  test("11i.8", "random combinations of chapters", { rules: [69], timeFactor: 5 }, () => {
+    forSeeds({ first: 201, count: 80 }, (seed) => {
       runFullSchedule({ seed, voters: 3, spare: 1, steps: 200, chapters: randomChapters(new Random(seed)) })
     })
   })

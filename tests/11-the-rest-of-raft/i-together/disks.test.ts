@@ -2,7 +2,7 @@
  * Tests the replica and the storage together: a server must not lose anything that it has acknowledged, whenever it
  * crashes (rule 70).
  */
-import { test, forSeeds, group, holds, matches, same } from "#suite"
+import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, once, open, plain } from "../../10-the-system/support/project.ts"
 import { appendEntries, leader, logOf, requestVote, servers } from "../../support/raft/build.ts"
@@ -22,15 +22,20 @@ const threeVoters: DiskClusterOptions = { chapters: [], voters: servers(3) }
 const checkEveryCrash = (...batch: readonly FullMessage[]) => Array.from(everyCrash(threeVoters, [], batch))
 
 group("11i", "Everything at once", () => {
-  test("11i.1", [70], "after any crash, a server remembers every vote it has sent", () => {
+  test("11i.1", "after any crash, a server remembers every vote it has sent", { rules: [70] }, () => {
     checkEveryCrash(requestVote("n2", "n1", 1))
   })
 
-  test("11i.2", [70], "after any crash, a server remembers the newest term and the last vote it sent", () => {
-    checkEveryCrash(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
-  })
+  test(
+    "11i.2",
+    "after any crash, a server remembers the newest term and the last vote it sent",
+    { rules: [70] },
+    () => {
+      checkEveryCrash(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
+    },
+  )
 
-  test("11i.3", [70], "acknowledged entries survive any crash", () => {
+  test("11i.3", "acknowledged entries survive any crash", { rules: [70] }, () => {
     const n2 = leader("n2", { log: logOf(1, 1, 1) })
     const earlier = [[appendEntries(n2, "n1", 0, 1)]]
     const batch = [appendEntries(n2, "n1", 1, 1), appendEntries(n2, "n1", 2, 1)]
@@ -39,11 +44,11 @@ group("11i", "Everything at once", () => {
       const acknowledged = Math.max(1, ...sent.map((message) => ("matchIndex" in message ? message.matchIndex : 0)))
       const end = lastIndex(node.log)
       const expected = `the entries up to ${acknowledged}, which n1 has acknowledged`
-      holds(end >= acknowledged, description, expected, String(end))
+      assertTrue(end >= acknowledged, { scenario: description, expected, got: String(end) })
     }
   })
 
-  test("11i.4", [70], "acknowledged commands survive any crash, even on a single server", () => {
+  test("11i.4", "acknowledged commands survive any crash, even on a single server", { rules: [70] }, () => {
     const soleVoter: DiskClusterOptions = { chapters: [], voters: ["n1"] }
     const earlier = [[{ type: "electionTimeout" as const }], [requestInput("a", open)]]
     const batch = [requestInput("b", once("1", 1, "INCR n")), requestInput("c", plain("INCR n"))]
@@ -57,11 +62,11 @@ group("11i", "Everything at once", () => {
       cluster.handle("n1", { type: "electionTimeout" }, requestInput("d", plain("INCR n")))
 
       const scenario = `two INCRs are sent, ${done} acknowledged; ${description}\nthen one more INCR is sent`
-      holds(value > done && value <= 3, scenario, `more than ${done}`, String(value))
+      assertTrue(value > done && value <= 3, { scenario, expected: `more than ${done}`, got: String(value) })
     }
   })
 
-  test("11i.5", [70], "an installed snapshot survives any crash, along with its sessions", () => {
+  test("11i.5", "an installed snapshot survives any crash, along with its sessions", { rules: [70] }, () => {
     const { snapshotSource } = compactedAfter(sessionRequests)
     const { lastIncludedIndex, lastIncludedTerm } = snapshotSource.node.snapshot
     const batch = [snapshotOf(snapshotSource, lastIncludedTerm)]
@@ -71,24 +76,38 @@ group("11i", "Everything at once", () => {
       const isInstalled = sent.some((message) => message.type === "InstallSnapshotResponse" && message.installed)
       const restoredIndex = node.snapshot.lastIncludedIndex
       const isAllowed = restoredIndex === lastIncludedIndex || (!isInstalled && restoredIndex === 0)
-      holds(isAllowed, description, "the snapshot, if n1 has acknowledged it", String(restoredIndex))
-      same(node.log.base.index, restoredIndex, `${description}\nwhere the log starts`)
+      assertTrue(isAllowed, {
+        scenario: description,
+        expected: "the snapshot, if n1 has acknowledged it",
+        got: String(restoredIndex),
+      })
+      assertEqual(node.log.base.index, restoredIndex, `${description}\nwhere the log starts`)
       if (restoredIndex === 0) continue
 
       const { machine } = cluster.process("n1").replica.service
-      matches(machine.sessions["1"]?.reply, integer(1), `${description}\nthe session's stored reply`)
+      assertMatches(machine.sessions["1"]?.reply, integer(1), `${description}\nthe session's stored reply`)
     }
   })
 
-  test("11i.9", [70], "random schedules: three servers with disks, and a shared counter", { timeFactor: 5 }, () => {
-    forSeeds(1, 6, (seed) => {
-      runOnDisks(seed, { voters: 3, spare: 0, steps: 200 })
-    })
-  })
+  test(
+    "11i.9",
+    "random schedules: three servers with disks, and a shared counter",
+    { rules: [70], timeFactor: 5 },
+    () => {
+      forSeeds({ first: 1, count: 6 }, (seed) => {
+        runOnDisks(seed, { voters: 3, spare: 0, steps: 200 })
+      })
+    },
+  )
 
-  test("11i.10", [70], "random schedules with membership changes and leadership transfers", { timeFactor: 5 }, () => {
-    forSeeds(1_001, 6, (seed) => {
-      runOnDisks(seed, { voters: 3, spare: 1, steps: 200 })
-    })
-  })
+  test(
+    "11i.10",
+    "random schedules with membership changes and leadership transfers",
+    { rules: [70], timeFactor: 5 },
+    () => {
+      forSeeds({ first: 1_001, count: 6 }, (seed) => {
+        runOnDisks(seed, { voters: 3, spare: 1, steps: 200 })
+      })
+    },
+  )
 })

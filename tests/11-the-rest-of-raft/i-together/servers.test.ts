@@ -3,7 +3,7 @@ import { once } from "node:events"
 import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs"
 import { createConnection } from "node:net"
 import { join } from "node:path"
-import { awaiting, test, group, holds, same, rejects, show, type After } from "#suite"
+import { awaiting, test, group, assertTrue, assertEqual, assertRejects, show, type After } from "#suite"
 import { fullCodec } from "../../../projects/11-the-rest-of-raft/given/internal/server/codec.ts"
 import { readIdentity } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 import { logEndName } from "../../../projects/11-the-rest-of-raft/given/internal/folder/log-end.ts"
@@ -22,29 +22,38 @@ function startCluster(after: After, more: Partial<FullServerOptions> = {}, count
 const statusOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
-  test("11i.12", [71], "a server that was down for a long time catches up from a snapshot", async ({ after }) => {
-    const cluster = await startCluster(after, { compactAt: 40 })
-    const leader = await cluster.leader()
-    const away = cluster.ids.find((id) => id !== leader) ?? ""
-    await cluster.stop(away)
+  test(
+    "11i.12",
+    "a server that was down for a long time catches up from a snapshot",
+    { rules: [71] },
+    async ({ after }) => {
+      const cluster = await startCluster(after, { compactAt: 40 })
+      const leader = await cluster.leader()
+      const away = cluster.ids.find((id) => id !== leader) ?? ""
+      await cluster.stop(away)
 
-    const clients = startLoad(after, cluster)
-    const before = (await statusOf(cluster, leader))?.lastIndex ?? 0
-    await clients.waitForReplies(200)
+      const clients = startLoad(after, cluster)
+      const before = (await statusOf(cluster, leader))?.lastIndex ?? 0
+      await clients.waitForReplies(200)
 
-    await cluster.start(away)
-    await pollUntil(`${away} to catch up`, async () => {
-      const state = await statusOf(cluster, away)
-      return state !== null && state.lastApplied > before + 100
-    })
+      await cluster.start(away)
+      await pollUntil(`${away} to catch up`, async () => {
+        const state = await statusOf(cluster, away)
+        return state !== null && state.lastApplied > before + 100
+      })
 
-    const text = await cluster.console(away, "snapshot")
-    const scenario = `${away} was down while clients received 200 replies, and was then restarted`
-    holds(!text.startsWith("up to entry 0 "), `${scenario}: its snapshot`, "a non-empty snapshot", show(text))
-    await clients.stopAndCheck(scenario)
-  })
+      const text = await cluster.console(away, "snapshot")
+      const scenario = `${away} was down while clients received 200 replies, and was then restarted`
+      assertTrue(!text.startsWith("up to entry 0 "), {
+        scenario: `${scenario}: its snapshot`,
+        expected: "a non-empty snapshot",
+        got: show(text),
+      })
+      await clients.stopAndCheck(scenario)
+    },
+  )
 
-  test("11i.13", [71], "a cluster moves to other servers under load", async ({ after }) => {
+  test("11i.13", "a cluster moves to other servers under load", { rules: [71] }, async ({ after }) => {
     const cluster = await startCluster(after, { compactAt: 60, voters: ["n1", "n2", "n3"] }, 5)
     const clients = startLoad(after, cluster)
     await clients.waitForReplies(40)
@@ -60,7 +69,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await cluster.stop("n3")
     await clients.waitForReplies(40)
     const isNew = ["n4", "n5"].includes(await cluster.leader())
-    same(isNew, true, "n1 and n2 are removed, and n3 is stopped: whether n4 or n5 is the leader")
+    assertEqual(isNew, true, "n1 and n2 are removed, and n3 is stopped: whether n4 or n5 is the leader")
 
     await cluster.start("n3")
     await clients.stopAndCheck(
@@ -68,7 +77,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     )
   })
 
-  test("11i.14", [72], "with a secret, servers accept messages only from each other", async ({ after }) => {
+  test("11i.14", "with a secret, servers accept messages only from each other", { rules: [72] }, async ({ after }) => {
     const cluster = await startCluster(after, { secret: "a secret of this cluster" })
     const leader = await cluster.leader()
     const other = cluster.ids.find((id) => id !== leader) ?? ""
@@ -90,68 +99,85 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     }
 
     const state = await statusOf(cluster, leader)
-    holds(
-      state !== null && state.currentTerm < 99,
-      "the leader's status after outsiders send it forged messages with term 99",
-      "it still responds, and its term is below 99",
-      show(state),
-    )
+    assertTrue(state !== null && state.currentTerm < 99, {
+      scenario: "the leader's status after outsiders send it forged messages with term 99",
+      expected: "it still responds, and its term is below 99",
+      got: show(state),
+    })
 
     const clients = startLoad(after, cluster)
     await clients.waitForReplies(20)
     await clients.stopAndCheck("outsiders send forged messages to the leader")
   })
 
-  test("11i.15", [73], "a server that lost its folder cannot start but can be added back", async ({ after }) => {
-    const cluster = await startCluster(after, { compactAt: 40 })
-    const clients = startLoad(after, cluster)
-    await clients.waitForReplies(60)
+  test(
+    "11i.15",
+    "a server that lost its folder cannot start but can be added back",
+    { rules: [73] },
+    async ({ after }) => {
+      const cluster = await startCluster(after, { compactAt: 40 })
+      const clients = startLoad(after, cluster)
+      await clients.waitForReplies(60)
 
-    const leader = await cluster.leader()
-    const [lost = "", other = ""] = cluster.ids.filter((id) => id !== leader)
-    await cluster.stop(lost)
-    rmSync(join(cluster.data, lost), { recursive: true })
-    const output = await cluster.start(lost).then(() => "it starts", String)
-    const scenario = `${lost} loses its folder and is restarted`
-    holds(output.includes("is empty"), scenario, "an error saying why it cannot start", show(output))
+      const leader = await cluster.leader()
+      const [lost = "", other = ""] = cluster.ids.filter((id) => id !== leader)
+      await cluster.stop(lost)
+      rmSync(join(cluster.data, lost), { recursive: true })
+      const output = await cluster.start(lost).then(() => "it starts", String)
+      const scenario = `${lost} loses its folder and is restarted`
+      assertTrue(output.includes("is empty"), {
+        scenario,
+        expected: "an error saying why it cannot start",
+        got: show(output),
+      })
 
-    await changeMembers(cluster, ...cluster.ids.filter((id) => id !== lost))
-    await cluster.start(lost, { voters: [] })
-    await changeMembers(cluster, ...cluster.ids)
-    await clients.waitForReplies(20)
+      await changeMembers(cluster, ...cluster.ids.filter((id) => id !== lost))
+      await cluster.start(lost, { voters: [] })
+      await changeMembers(cluster, ...cluster.ids)
+      await clients.waitForReplies(20)
 
-    await cluster.stop(other)
-    await clients.waitForReplies(40)
-    await clients.stopAndCheck(`${lost} loses its folder and is added as a new member; then ${other} stops`)
-  })
+      await cluster.stop(other)
+      await clients.waitForReplies(40)
+      await clients.stopAndCheck(`${lost} loses its folder and is added as a new member; then ${other} stops`)
+    },
+  )
 
-  test("11i.18", [73], "a server does not start on a folder without a log, or on another's", async ({ after }) => {
-    const cluster = await startCluster(after, {}, 2)
-    await cluster.stopAll()
-    const n1 = join(cluster.data, "n1")
-    const n2 = join(cluster.data, "n2")
+  test(
+    "11i.18",
+    "a server does not start on a folder without a log, or on another's",
+    { rules: [73] },
+    async ({ after }) => {
+      const cluster = await startCluster(after, {}, 2)
+      await cluster.stopAll()
+      const n1 = join(cluster.data, "n1")
+      const n2 = join(cluster.data, "n2")
 
-    const files = project.openFolder(n1)
-    for (const name of files.list()) files.remove(name)
-    await rejects(cluster.start("n1"), "Error", [n1, "--join"], "n1's log is deleted, but not its folder")
+      const files = project.openFolder(n1)
+      for (const name of files.list()) files.remove(name)
+      await assertRejects(cluster.start("n1"), { mentions: [n1, "--join"] }, "n1's log is deleted, but not its folder")
 
-    for (const name of readdirSync(n1)) rmSync(join(n1, name))
-    mkdirSync(join(n1, "lost+found"))
-    await rejects(cluster.start("n1"), "Error", [n1, "--join"], "n1's folder holds only lost+found")
+      for (const name of readdirSync(n1)) rmSync(join(n1, name))
+      mkdirSync(join(n1, "lost+found"))
+      await assertRejects(cluster.start("n1"), { mentions: [n1, "--join"] }, "n1's folder holds only lost+found")
 
-    rmSync(n1, { recursive: true })
-    renameSync(n2, n1)
-    await rejects(cluster.start("n1"), "Error", [n1, "n2"], "n1 is started on n2's folder")
-  })
+      rmSync(n1, { recursive: true })
+      renameSync(n2, n1)
+      await assertRejects(cluster.start("n1"), { mentions: [n1, "n2"] }, "n1 is started on n2's folder")
+    },
+  )
 
-  test("11i.19", [74], "a second server does not start on a folder that is in use", async ({ after }) => {
+  test("11i.19", "a second server does not start on a folder that is in use", { rules: [74] }, async ({ after }) => {
     const { data } = await startCluster(after, {}, 1)
     const second = project.startFullServer({ cluster: await freeAddresses(1), id: "n1", data })
     after(() => second.then((server) => server.close(), String))
-    await rejects(second, "Error", ["in use"], "n1 is running; another n1 starts on its folder, with other ports")
+    await assertRejects(
+      second,
+      { mentions: ["in use"] },
+      "n1 is running; another n1 starts on its folder, with other ports",
+    )
   })
 
-  test("11i.20", [75], "a server says what it drops from the end of its log", async ({ after }) => {
+  test("11i.20", "a server says what it drops from the end of its log", { rules: [75] }, async ({ after }) => {
     const lines: string[] = []
     const cluster = await startCluster(after, { log: (line) => lines.push(line) }, 1)
     const set = async (value: string) => {
@@ -175,51 +201,64 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await cluster.start("n1")
     await cluster.leader()
     const output = lines.filter((line) => line.includes("dropped"))
-    holds(output.length > 0, "a server starts with three bytes of its last save", "a line with `dropped`", show(lines))
-  })
-
-  test("11i.16", [68], "a leader being removed hands over first and redirects its clients", async ({ after }) => {
-    const cluster = await startCluster(after)
-    const first = await cluster.leader()
-    const others = cluster.ids.filter((id) => id !== first)
-    await changeMembers(cluster, ...others)
-
-    const wire = await cluster.connect(first)
-    const moved = await pollFor(`${first} to know the new leader`, async () => {
-      const reply = await wire.command("SET", "k", "v")
-      return reply.startsWith("-MOVED") ? reply : undefined
+    assertTrue(output.length > 0, {
+      scenario: "a server starts with three bytes of its last save",
+      expected: "a line with `dropped`",
+      got: show(lines),
     })
-
-    const port = cluster.port(await cluster.leader())
-    same(
-      moved.replace(/MOVED \d+/, "MOVED"),
-      `-MOVED 127.0.0.1:${port}\r\n`,
-      `SET k v at ${first}, the former leader, after its removal`,
-    )
   })
 
-  test("11i.17", [68], "a leader being removed does not hand over to a server that is down", async ({ after }) => {
-    const cluster = await startCluster(after, {}, 4)
-    const first = await cluster.leader()
-    const gone = cluster.ids.find((id) => id !== first) ?? ""
-    await cluster.stop(gone)
+  test(
+    "11i.16",
+    "a leader being removed hands over first and redirects its clients",
+    { rules: [68] },
+    async ({ after }) => {
+      const cluster = await startCluster(after)
+      const first = await cluster.leader()
+      const others = cluster.ids.filter((id) => id !== first)
+      await changeMembers(cluster, ...others)
 
-    await pollUntil(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
-      // On a busy machine, the leader may change on its own.
-      const leader = await cluster.leader()
-      const running = cluster.ids.filter((id) => id !== leader)
-      const output = await cluster.console(leader, "members", gone, ...running)
-      if (output.startsWith("refused")) return false
+      const wire = await cluster.connect(first)
+      const moved = await pollFor(`${first} to know the new leader`, async () => {
+        const reply = await wire.command("SET", "k", "v")
+        return reply.startsWith("-MOVED") ? reply : undefined
+      })
 
-      holds(
-        running.some((id) => output.includes(id)) && !output.includes(gone),
-        `${leader} is the leader, and ${gone} is stopped; RAFT members ${gone} ${running.join(" ")}`,
-        `${running.join(" or ")} to take over`,
-        show(output),
+      const port = cluster.port(await cluster.leader())
+      assertEqual(
+        moved.replace(/MOVED \d+/, "MOVED"),
+        `-MOVED 127.0.0.1:${port}\r\n`,
+        `SET k v at ${first}, the former leader, after its removal`,
       )
-      return true
-    })
-  })
+    },
+  )
+
+  test(
+    "11i.17",
+    "a leader being removed does not hand over to a server that is down",
+    { rules: [68] },
+    async ({ after }) => {
+      const cluster = await startCluster(after, {}, 4)
+      const first = await cluster.leader()
+      const gone = cluster.ids.find((id) => id !== first) ?? ""
+      await cluster.stop(gone)
+
+      await pollUntil(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
+        // On a busy machine, the leader may change on its own.
+        const leader = await cluster.leader()
+        const running = cluster.ids.filter((id) => id !== leader)
+        const output = await cluster.console(leader, "members", gone, ...running)
+        if (output.startsWith("refused")) return false
+
+        assertTrue(running.some((id) => output.includes(id)) && !output.includes(gone), {
+          scenario: `${leader} is the leader, and ${gone} is stopped; RAFT members ${gone} ${running.join(" ")}`,
+          expected: `${running.join(" or ")} to take over`,
+          got: show(output),
+        })
+        return true
+      })
+    },
+  )
 })
 
 /** Sends `bytes` to a port and waits until the server closes the connection. */

@@ -2,7 +2,7 @@
  * The crash scenarios that the tests of the journal (project 10) and of the storage (project 11) share. "The store" is
  * whichever of the two is under test. Saves are numbered from 1: save 3 writes `states[3]`.
  */
-import { describeDifference, holds, rethrowInStep, show } from "#suite"
+import { describeDifference, assertTrue, rethrowInStep, show } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"
 import { changedFields } from "../raft/changes.ts"
 import { Disk, type Files, type CrashOutcome } from "./disk.ts"
@@ -57,7 +57,7 @@ export class Crashes<S extends TermAndVote> {
     )
     const expected = differences.map(([expectedText]) => expectedText).join("\nor ")
     const [, gotText = show(comparedFieldsOf(got))] = differences[0] ?? []
-    holds(false, scenario, expected, gotText)
+    assertTrue(false, { scenario, expected, got: gotText })
   }
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */

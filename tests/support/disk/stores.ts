@@ -1,5 +1,5 @@
 /** What the tests of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
-import { holds } from "#suite"
+import { assertTrue } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
 import type { Disk, CrashEffects } from "./disk.ts"
 
@@ -113,8 +113,12 @@ export function checkCost<S extends { readonly log: Log }>(
   opened.save(before, after)
 
   const bytes = disk.written + disk.bytesRead - start
-  holds(bytes < 1_000, scenario, "less than 1,000 bytes written or read", `${bytes} bytes`)
-  holds(entryReads() < 100, scenario, "a look at only the last few entries", `${entryReads()} looks at entries`)
+  assertTrue(bytes < 1_000, { scenario, expected: "less than 1,000 bytes written or read", got: `${bytes} bytes` })
+  assertTrue(entryReads() < 100, {
+    scenario,
+    expected: "a look at only the last few entries",
+    got: `${entryReads()} looks at entries`,
+  })
 }
 
 /** Returns equal states whose logs count how often an entry is looked at. A log that they share stays shared. */

@@ -68,7 +68,7 @@ interface AnyStepOptions {
 export function tryAnyStep(project: Stepper, { firstSeed, seedCount, only }: AnyStepOptions): void {
   const hasElections = settings().stage === 7
 
-  forSeeds(firstSeed, seedCount, (seed) => {
+  forSeeds({ first: firstSeed, count: seedCount }, (seed) => {
     const next = random(seed)
     const { server, events } = someSituation(next)
     // Skip a state in which a trigger would still fire, since no step ends in one. Candidates begin with project 7.

@@ -101,7 +101,7 @@ export function defineSafetyTests<T extends Observation>(
     // The first test makes the runs. The others follow it in the same process, so that they can reuse the results.
     const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...testOptions }
 
-    test(id, rules, title, options, () => {
+    test(id, title, { rules, ...options }, () => {
       const { exercised, firstError } = sharedRuns().runAll()
       const unsafeRun = sharedRuns().simplestFailingRun(id)
       const violation = unsafeRun?.violations.get(id)

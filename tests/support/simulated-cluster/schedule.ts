@@ -1,5 +1,5 @@
 /** Drives a cluster through random events and faults, and checks that it recovers afterwards. */
-import { fail, forSeeds, holds, settings, show } from "#suite"
+import { fail, forSeeds, assertTrue, settings, show } from "#suite"
 import type { Envelope, Json, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { leader, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex, termAt } from "../reference.ts"
@@ -84,7 +84,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
 /** Runs one random schedule for each seed, cycling through the given cluster sizes. */
 export function runSchedules(project: Stepper, { sizes, seeds, steps, elections }: Schedules): void {
   const firstSeed = 1000 * sizes[0]
-  forSeeds(firstSeed, seeds, (seed) => {
+  forSeeds({ first: firstSeed, count: seeds }, (seed) => {
     const size = sizes[seed % sizes.length] ?? sizes[0]
     runSchedule(project, { seed, servers: size, steps, elections })
   })
@@ -147,12 +147,11 @@ export function makeLogsEqual(cluster: Cluster): void {
   for (let round = 0; round < rounds && !cluster.hasEqualLogs(); round++) cluster.heartbeatRounds("n1", 1)
 
   const terms = cluster.node("n1").log.entries.map(({ term }) => term)
-  holds(
-    cluster.hasEqualLogs(),
-    `one command and ${rounds} heartbeats, with no messages lost\n${cluster.trace()}`,
-    `the leader's log on every server: ${show(terms)}`,
-    cluster.format(),
-  )
+  assertTrue(cluster.hasEqualLogs(), {
+    scenario: `one command and ${rounds} heartbeats, with no messages lost\n${cluster.trace()}`,
+    expected: `the leader's log on every server: ${show(terms)}`,
+    got: cluster.format(),
+  })
 }
 
 /** Commands that schedules use repeatedly, including values that are easily confused with one another. */

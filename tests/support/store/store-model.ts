@@ -1,5 +1,5 @@
 /** A model of the key-value store. Tests compare its replies with those of the state machines of projects 1 and 10. */
-import { holds, matches, show } from "#suite"
+import { assertTrue, assertMatches, show } from "#suite"
 import type { Command, RespValue } from "../../../projects/01-kv-server/contract.ts"
 import { array, bulk, integer, nothing, simple } from "../../01-kv-server/support/project.ts"
 
@@ -8,9 +8,9 @@ export const error = (start: string): RespValue => ({ type: "error", value: star
 
 /** Fails unless the reply is the expected one. An error reply only has to start with the expected text. */
 export function requireReply(got: RespValue, expected: RespValue, scenario: string): void {
-  if (expected.type !== "error") return matches(got, expected, scenario)
+  if (expected.type !== "error") return assertMatches(got, expected, scenario)
   if (got.type === "error" && got.value.startsWith(expected.value)) return
-  holds(false, scenario, `an error reply starting with ${show(expected.value)}`, show(got))
+  assertTrue(false, { scenario, expected: `an error reply starting with ${show(expected.value)}`, got: show(got) })
 }
 
 /** A simple store. It assumes the right number of arguments, small integers, and no pattern but `*`. */

@@ -7,7 +7,7 @@
  * A bulk string is in quotes, an array is in brackets, and simple strings and integers are bare. For an error, only the
  * start needs to be given. A request without ` = ` may get any reply.
  */
-import { same } from "#suite"
+import { assertEqual } from "#suite"
 import type { RespValue } from "../../../projects/01-kv-server/contract.ts"
 import { testsOf, withCells } from "./rows.ts"
 
@@ -33,7 +33,7 @@ export function machineRow(start: StartMachine) {
 
       const got = formatValue(reply)
       const isExpectedError = reply.type === "error" && got.startsWith(expected)
-      if (!isExpectedError) same(got, expected, machine.scenario?.() ?? requests.join("; "))
+      if (!isExpectedError) assertEqual(got, expected, machine.scenario?.() ?? requests.join("; "))
     }
   })
 }

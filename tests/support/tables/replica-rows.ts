@@ -26,7 +26,7 @@
  *     appended SET k v; open        the new commands in the log
  *     same machine                  the state machine has not changed
  */
-import { exactly, matches, same } from "#suite"
+import { exactly, assertMatches, assertEqual } from "#suite"
 import type { Json, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { appendEntries, leader } from "../raft/build.ts"
@@ -138,7 +138,7 @@ function checkResult(result: CellResult, expected: string): void {
   const got = result.replies.map(formatReply)
   const isOrdered = phrases.includes("in order")
   if (answers.length > 0 || phrases.includes("no replies")) {
-    same(isOrdered ? got : got.toSorted(), isOrdered ? answers : answers.toSorted(), "the replies")
+    assertEqual(isOrdered ? got : got.toSorted(), isOrdered ? answers : answers.toSorted(), "the replies")
   }
 
   for (const phrase of phrases) if (!answers.includes(phrase)) checkPhrase(result, phrase)
@@ -153,19 +153,19 @@ function checkPhrase({ server, old, batches }: CellResult, phrase: string): void
     for (const batch of batches) requireSaved(batch)
   } else if (phrase === "not saved") {
     const zeros = batches.map(() => 0)
-    same(batches.map(savesIn), zeros, "the number of saves")
+    assertEqual(batches.map(savesIn), zeros, "the number of saves")
   } else if (phrase === "same machine") {
-    same(server.machine, old.machine, "the machine")
+    assertEqual(server.machine, old.machine, "the machine")
   } else if (name === "appended") {
     const appended = state.log.entries.slice(old.node.log.entries.length).map(({ command }) => command)
-    matches(appended, words.join(" ").split("; ").map(parseRequest), "the new commands in the log")
+    assertMatches(appended, words.join(" ").split("; ").map(parseRequest), "the new commands in the log")
   } else if (words[0] === "waits") {
     const replies = server.replies.filter(({ client }) => client === name)
-    same(replies, [], `the replies to ${name}`)
+    assertEqual(replies, [], `the replies to ${name}`)
   } else {
     for (const field of phrasesOf(phrase)) {
       const { label, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [] })
-      matches(got, wanted, label)
+      assertMatches(got, wanted, label)
     }
   }
 }
@@ -175,8 +175,8 @@ const savesIn = ({ outputs }: Batch): number => outputs.filter(({ type }) => typ
 function requireSaved(batch: Batch): void {
   const { before, after, outputs } = batch
   const types = outputs.map(({ type }) => type).join(", ") || "none"
-  same(savesIn(batch), 1, `the number of saves among the outputs (${types})`)
-  matches(
+  assertEqual(savesIn(batch), 1, `the number of saves among the outputs (${types})`)
+  assertMatches(
     outputs[0],
     { type: "save", before: exactly(before), after: exactly(after) },
     `the first of the outputs (${types})`,

@@ -65,7 +65,7 @@
  * A row may continue with more cells: events and results alternate. A line that starts with `|` continues the row
  * above; `"` repeats the cell above it.
  */
-import { test, resetCallTrace, lastCall, matches, settings, type TestOptions } from "#suite"
+import { test, resetCallTrace, lastCall, assertMatches, settings, type TestOptions } from "#suite"
 import type { Change, Effect, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Failure, CallTrace } from "../../../workshop/test-runner/suite/protocol.ts"
 import { currentRun } from "../../../workshop/test-runner/suite/runs.ts"
@@ -102,7 +102,7 @@ export function testsOf(checkRow: (text: string, rules: readonly number[]) => vo
     const sections = text.trim().replaceAll(continuationLine, " |").split(breakBeforeHeading)
     for (const section of sections) {
       const { id, rules, title, rows } = parseTest(section)
-      test(id, rules, title, options, () => {
+      test(id, title, { rules, ...options }, () => {
         for (const row of rows) checkRow(row, rules)
       })
     }
@@ -196,7 +196,7 @@ function playCells(project: Project, start: CellOutcome, cells: readonly string[
     for (const phrase of phrasesOf(expected)) {
       const { label, got, expected: wanted } = claimOf(phrase, outcome)
       try {
-        matches(got, wanted, label)
+        assertMatches(got, wanted, label)
       } catch (failure) {
         const advice = describeNewFields(outcome) ?? findLogHint(phrase.name, outcome)
         const location = locateFailure(outcome, phrase.name, rules)

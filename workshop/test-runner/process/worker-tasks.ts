@@ -1,7 +1,7 @@
 /** The two tasks of a suite's process: to load a project, and to run a test. They are the same in a web worker. */
 import { format } from "#host/values"
 import type { Location } from "../../lib/location.ts"
-import { same } from "../suite/assert.ts"
+import { assertEqual } from "../suite/assert.ts"
 import { partsThatActed, probesThatRan } from "../suite/call-trace.ts"
 import { running } from "../suite/calls.ts"
 import { toTestFailure } from "../suite/failure.ts"
@@ -66,7 +66,9 @@ async function run(id: string): Promise<Failure | undefined> {
   try {
     // The grader's test for tampering: this comparison throws, unless the project has disabled `same`.
     if (id === mustFail.id) {
-      await withBuildFor(id, () => same([{ is: ["what"] }], [{ is: ["something else"] }], "a test that must fail"))
+      await withBuildFor(id, () =>
+        assertEqual([{ is: ["what"] }], [{ is: ["something else"] }], "a test that must fail"),
+      )
     }
 
     const test = tests.find(({ info }) => info.id === id)

@@ -1,6 +1,8 @@
 /**
- * The assertions that the suites use: `same`, `matches`, `holds`, `refuses` and `rejects`. Each takes a scenario, which
- * is a description of what the test did, and shows it to the student if the assertion fails.
+ * The assertions that the suites use. Each takes a scenario, which is a description of what the test did, and shows it
+ * to the student if the assertion fails.
+ *
+ * No compiler checks an instructor's private tests, so the assertions check their own arguments.
  */
 import { clip } from "../../lib/text/style.ts"
 import { isEqual, isMatch, rejectEmptyPattern } from "./values/compare.ts"
@@ -10,6 +12,7 @@ import type { Failure } from "./protocol.ts"
 import { show } from "./values/show.ts"
 import { awaiting } from "./waiting.ts"
 import { strictFields } from "../../course/contract-fields.ts"
+import { hasOnlyFields, requireUsage } from "./slips.ts"
 
 /** Whether an error, or a class it derives from, has the given name. A bundler may add a number to a class's name. */
 function isNamed(error: Error, name: string): boolean {
@@ -21,23 +24,36 @@ function isNamed(error: Error, name: string): boolean {
 }
 
 /** Fails unless `got` and `expected` are deeply equal. `scenario` describes what the test did, in plain language. */
-export function same(got: unknown, expected: unknown, scenario: string): void {
+export function assertEqual(got: unknown, expected: unknown, scenario: string): void {
+  requireUsage(typeof scenario === "string", 'assertEqual(got, expected, "what the test did")')
   if (!isEqual(got, expected)) failOnValues(scenario, ...describeDifference(got, expected, false))
 }
 
 /**
- * Like `same`, but an object may have more fields than the pattern, as the contracts' types allow. Arrays, commands,
+ * Like `assertEqual`, but an object may have more fields than the pattern, as the contracts' types allow. Arrays, commands,
  * records such as `nextIndex`, and parts marked with `exactly` may have nothing more. A pattern must not contain `{}`
  * anywhere else.
  */
-export function matches(got: unknown, pattern: unknown, scenario: string): void {
+export function assertMatches(got: unknown, pattern: unknown, scenario: string): void {
+  requireUsage(typeof scenario === "string", 'assertMatches(got, pattern, "what the test did")')
   rejectEmptyPattern(pattern, strictFields)
   if (!isMatch(got, pattern, strictFields)) failOnValues(scenario, ...describeDifference(got, pattern, true))
 }
 
-/** Fails unless `condition` holds; `expected` and `got` are descriptions. */
-export function holds(condition: boolean, scenario: string, expected: string, got: string): void {
-  if (!condition) failComparison(scenario, expected, got)
+/** What a failure tells the student, in plain language. */
+interface Explanation {
+  readonly scenario: string
+  readonly expected: string
+  readonly got: string
+}
+
+/** Fails unless `condition` is true. */
+export function assertTrue(condition: boolean, explanation: Explanation): void {
+  const usage = "assertTrue(condition, { scenario, expected, got }), with a condition that is true or false"
+  requireUsage(typeof explanation?.scenario === "string", usage)
+
+  if (!condition) failComparison(explanation.scenario, explanation.expected, explanation.got)
+  requireUsage(typeof condition === "boolean", usage) // a function or a promise would always pass
 }
 
 const withArticle = (error = "Error"): string => (error === "Error" ? "an error" : `a ${error}`)
@@ -69,43 +85,57 @@ function failComparison(
   })
 }
 
-/**
- * Fails unless `call` throws an error named `error` whose message contains all of `mentions`, ignoring case. Returns
- * the error.
- */
-export function refuses(call: () => unknown, error: string, mentions: readonly string[], scenario: string): Error {
+interface ExpectedError {
+  /** The name of its class, or of a class that it derives from. Default: `Error`. */
+  readonly name?: string | undefined
+  /** Words that its message must contain, in any case. */
+  readonly mentions?: readonly string[]
+}
+
+function isExpectedError(value: ExpectedError): boolean {
+  return hasOnlyFields(value, ["name", "mentions"]) && Array.isArray(value.mentions ?? [])
+}
+
+/** Fails unless `call` throws the expected error, and returns that error. */
+export function assertThrows(call: () => unknown, expected: ExpectedError, scenario: string): Error {
+  const isUsable = typeof call === "function" && isExpectedError(expected) && typeof scenario === "string"
+  requireUsage(isUsable, 'assertThrows(() => …, { name: "RangeError", mentions: ["a word"] }, "what the test did")')
+
   let returnValue: unknown
   try {
     returnValue = call()
   } catch (thrown) {
-    return checkRefusal(thrown, error, mentions, scenario)
+    return checkError(thrown, expected, scenario)
   }
-  return failComparison(scenario, withArticle(error), show(returnValue), "a result: ")
+  return failComparison(scenario, withArticle(expected.name), show(returnValue), "a result: ")
 }
 
-/** Like `refuses`, but for a promise. If `error` is undefined, the error may have any name. */
-export async function rejects(
+/** Like `assertThrows`, but for a promise. */
+export async function assertRejects(
   promise: Promise<unknown>,
-  error: string | undefined,
-  mentions: readonly string[],
+  expected: ExpectedError,
   scenario: string,
 ): Promise<Error> {
+  const isUsable = typeof promise !== "function" && isExpectedError(expected) && typeof scenario === "string"
+  requireUsage(isUsable, 'assertRejects(promise, { name: "RangeError", mentions: ["a word"] }, "what the test did")')
+
+  const { name = "Error" } = expected
   let returnValue: unknown
   try {
-    returnValue = await awaiting(`${error ?? "an error"}: ${scenario}`, promise)
+    returnValue = await awaiting(`${withArticle(name)}: ${scenario}`, promise)
   } catch (thrown) {
-    return checkRefusal(thrown, error, mentions, scenario)
+    return checkError(thrown, expected, scenario)
   }
 
-  const expected = error === undefined ? "a rejection" : `a rejection with ${error}`
-  return failComparison(scenario, expected, show(returnValue), "a result: ")
+  const rejection = name === "Error" ? "a rejection" : `a rejection with ${name}`
+  return failComparison(scenario, rejection, show(returnValue), "a result: ")
 }
 
 /**
  * Returns the error that the student's code threw, if it has the expected name and mentions the expected words.
  * Otherwise, fails the test.
  */
-function checkRefusal(thrown: unknown, name: string | undefined, mentions: readonly string[], scenario: string): Error {
+function checkError(thrown: unknown, { name, mentions = [] }: ExpectedError, scenario: string): Error {
   // The wrapper in `subject.ts` throws for a result of the wrong shape, but the student's function did return.
   if (thrown instanceof TestFailure && thrown.failure.kind === "type-mismatch") {
     return failComparison(scenario, withArticle(name), `a result: ${thrown.failure.summary}`)

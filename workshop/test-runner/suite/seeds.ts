@@ -7,15 +7,23 @@ import { settings } from "./settings.ts"
 import { currentCallTrace, resetCallTrace } from "./call-trace.ts"
 import { keepAlive } from "./keep-alive.ts"
 import { show } from "./values/show.ts"
+import { hasOnlyFields, requireNoVerdict, requireUsage } from "./slips.ts"
 
 /** Whether to print scenarios in full. True only if the student selected one seed or one test. */
 export const inFull = (): boolean => settings().inFull
+
+export interface Seeds {
+  readonly first: number
+  readonly count: number
+}
 
 /**
  * Runs `body` with `count` seeds starting at `first`, or only with the one from `--seed`. A failure includes the
  * command to rerun it.
  */
-export function forSeeds(first: number, count: number, body: (seed: number) => void): void {
+export function forSeeds({ first, count }: Seeds, body: (seed: number) => void): void {
+  requireUsage(Number.isInteger(first) && count > 0, "forSeeds({ first: 1, count: 20 }, (seed) => …)")
+
   const { seed: chosenSeed, seedShift, stage, thoroughness, options } = settings()
   const length = Math.ceil(count * thoroughness)
   const seeds = chosenSeed === null ? Array.from({ length }, (_, i) => first + seedShift + i) : [chosenSeed]
@@ -25,7 +33,7 @@ export function forSeeds(first: number, count: number, body: (seed: number) => v
     resetCallTrace()
     beginExample(seed)
     try {
-      body(seed)
+      requireNoVerdict(body(seed))
     } catch (thrown) {
       const failure = withCallAsScenario(toTestFailure(thrown, undefined))
       const command = `npx workshop test ${stage}${options} --test ${running.test.id} --seed ${seed}`
@@ -37,13 +45,18 @@ export function forSeeds(first: number, count: number, body: (seed: number) => v
 /** The seed for random examples. It is an arbitrary constant, so that a failure is reproducible on every machine. */
 const seed = (): number => 20261123 + settings().seedShift
 
-/** Runs `body` on random examples and reports the smallest one that fails, described by `scenario`. */
-export function forAll<T>(
-  examples: fc.Arbitrary<T>,
-  body: (example: T) => void,
-  scenario: (example: T) => string = show,
-  runs = 200,
-): void {
+export interface ForAllOptions<T> {
+  /** Describes an example for a failure. By default, it is shown as code. */
+  readonly scenario?: ((example: T) => string) | undefined
+  /** The number of examples. Default: 200. */
+  readonly runs?: number | undefined
+}
+
+/** Runs `body` on random examples, and reports the smallest one on which an assertion fails. */
+export function forAll<T>(examples: fc.Arbitrary<T>, body: (example: T) => void, options: ForAllOptions<T> = {}): void {
+  const { scenario = show, runs = 200 } = options
+  requireUsage(hasOnlyFields(options, ["scenario", "runs"]) && runs > 0, "forAll(examples, body, { scenario, runs })")
+
   let lastThrown: unknown
   let callTrace = currentCallTrace()
   let failedRun = currentRun()
@@ -51,7 +64,7 @@ export function forAll<T>(
     resetCallTrace()
     beginExample(null)
     try {
-      body(example)
+      requireNoVerdict(body(example))
       return true
     } catch (thrown) {
       lastThrown = thrown // the error is kept from fast-check, which takes some errors as a request to skip the example

@@ -14,6 +14,7 @@ import { currentRun, forgetRuns } from "./runs.ts"
 import { settings } from "./settings.ts"
 import { cancelPendingWaits, neverAborted, turn, withDeadline } from "./waiting.ts"
 import { keepAlive } from "./keep-alive.ts"
+import { requireNoVerdict } from "./slips.ts"
 
 export interface Test {
   readonly info: TestInfo
@@ -38,7 +39,7 @@ interface Tools {
   readonly after: After
 }
 
-type Body = (tools: Tools) => void | Promise<void>
+export type Body = (tools: Tools) => void | Promise<void>
 
 /** How a test runs, and what it is worth. */
 export type TestOptions = Partial<Omit<TestInfo, "id" | "title" | "group" | "rules">>
@@ -61,32 +62,32 @@ export function group(
   currentGroup = outer
 }
 
+/** The options of one test, with the numbers of the spec's rules that it checks. */
+export type RulesAndOptions = Pick<TestInfo, "rules"> & TestOptions
+
 /**
  * Defines one test in a suite.
  * @param id     `4a.1`: project, group, number; never changes, since results are stored under it
- * @param rules  numbers of the spec's rules that it checks
  * @param title  the required behaviour, as a sentence
- * @param options  before the body, as in Vitest:
+ * @param rulesAndOptions  `rules`, and any of these:
  * - `timeFactor`: a multiplier for the time limits, for tests that run many random schedules or start real processes
  * - `weight`: its running time, as a multiple of an ordinary test's. Set it only if the estimate in
- * `test-runner/run/batches.ts` is
- *   far off
+ *   `test-runner/run/batches.ts` is far off
  * - `expensive`: whether it is so slow that `verify` runs it on correct variants only with --full
  * - `afterPrevious`: whether it runs in the same process as the previous test and uses its results
  * - `startsPrograms`: whether it starts the project's programs. If so, only trusted submissions are graded with it
  */
-export function test(
-  id: string,
-  rules: readonly number[],
-  title: string,
-  ...rest: [Body] | [options: TestOptions, body: Body]
-): void {
-  const [overrides, body] = rest.length === 1 ? [{}, rest[0]] : rest
-  if (typeof body !== "function") throw new Error(`test ${id}: options must come before the body, not after it`)
+export function test(id: string, title: string, rulesAndOptions: RulesAndOptions, body: Body): void {
+  if (typeof title !== "string" || !Array.isArray(rulesAndOptions?.rules) || typeof body !== "function") {
+    throw new Error(
+      `test ${id}: expected test("4a.1", "a title", { rules: [1] }, () => …), with all options before the body`,
+    )
+  }
   if (tests.some(({ info }) => info.id === id)) {
     throw new Error(`two tests have the id ${id}; choose a number or a group letter that is not in use`)
   }
 
+  const { rules, ...overrides } = rulesAndOptions
   const options = { ...currentGroup.options, ...overrides }
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(defaultTestOptions, name))
   if (unknown !== undefined) {
@@ -129,7 +130,7 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
 
   try {
     const work = withTimeLimit(start, timeFactor)
-    await withDeadline(Promise.resolve(work), uncaught.error, timeFactor)
+    requireNoVerdict(await withDeadline(Promise.resolve(work), uncaught.error, timeFactor))
     // An unhandled rejection is reported only on the next turn of the event loop.
     await Promise.race([turn(), uncaught.error])
   } catch (thrown) {

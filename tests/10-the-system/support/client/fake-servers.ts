@@ -1,5 +1,5 @@
 /** What the tests of the client share: clients, and fake servers that fail in every way that the rules mention. */
-import { awaiting, TestFailure, holds, type After } from "#suite"
+import { awaiting, TestFailure, assertTrue, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../../projects/10-the-system/contract.ts"
 import { project } from "../project.ts"
 import { ScriptedServer, type Script } from "./resp.ts"
@@ -27,7 +27,7 @@ export const sampleCommands = [
 export const increment = (client: ClusterClient) => awaiting("the reply to INCR n", client.command("INCR", "n"))
 
 /**
- * The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's
+ * The name of the error that a command has rejected with. Like `assertRejects`, it also accepts the name of the error's
  * class.
  */
 export function errorNameOf(error: unknown): string {
@@ -107,7 +107,11 @@ export async function withLongEnoughTimeout(
     const elapsedMs = performance.now() - begin
     const wasHeldUp = tickedMs + 100 < 0.7 * elapsedMs
     const maxTimeoutMs = wasHeldUp ? 6_400 : 1_600
-    holds(timeoutMs < maxTimeoutMs, `${scenario}; \`timeoutMs\` is ${timeoutMs} ms`, expected, instead)
+    assertTrue(timeoutMs < maxTimeoutMs, {
+      scenario: `${scenario}; \`timeoutMs\` is ${timeoutMs} ms`,
+      expected,
+      got: instead,
+    })
   }
 }
 

@@ -1,4 +1,4 @@
-import { same, show } from "#suite"
+import { assertEqual, show } from "#suite"
 import type { Request } from "../../../../projects/10-the-system/contract.ts"
 import { Machine } from "../project.ts"
 
@@ -8,6 +8,6 @@ export function requireEachCounted(requests: readonly Request[]): void {
   for (const [i, request] of requests.entries()) {
     machine.apply(request)
     const scenario = `after ${i + 1} requests, ending with ${show(request)}: \`applied\``
-    same(machine.state.applied, i + 1, scenario)
+    assertEqual(machine.state.applied, i + 1, scenario)
   }
 }

@@ -1,5 +1,5 @@
 /** A model of the replica, which predicts the outputs and the state after each input. The random tests use it. */
-import { citing, exactly, holds, lastCall, matches, rethrowInStep, same } from "#suite"
+import { citing, exactly, assertTrue, lastCall, assertMatches, rethrowInStep, assertEqual } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, RespValue } from "../../../../projects/10-the-system/contract.ts"
 import { figure2, findBreach, lastIndex } from "../../../support/reference.ts"
@@ -47,8 +47,8 @@ export class ModelledReplica {
     if (input.type === "giveUp") {
       const others = outputs.filter(({ type }) => type !== "reply")
       citing([12], () => {
-        same(replica.node, before, "the node, which must not change")
-        same(others, [], "the outputs that are not replies")
+        assertEqual(replica.node, before, "the node, which must not change")
+        assertEqual(others, [], "the outputs that are not replies")
       })
     } else {
       citing(input.type === "request" ? [4, 7] : [7], () => requireStep(before, input, handled))
@@ -57,11 +57,13 @@ export class ModelledReplica {
     const due = [...this.#immediateReplies(input, before), ...this.#apply(before, replica.node)]
     const waiting = replica.service.waiting.map(({ proposal }) => proposal)
     citing(rulesForReplies(input, before), () => {
-      same(repliesIn(outputs), due.map(formatReply).toSorted(), "the replies")
-      same(waiting.toSorted(), [...this.#waiting.keys()].toSorted(), "the clients that are still waiting")
+      assertEqual(repliesIn(outputs), due.map(formatReply).toSorted(), "the replies")
+      assertEqual(waiting.toSorted(), [...this.#waiting.keys()].toSorted(), "the clients that are still waiting")
     })
 
-    citing([6], () => same(replica.service.machine, this.#machine.state, "the machine, after all committed entries"))
+    citing([6], () =>
+      assertEqual(replica.service.machine, this.#machine.state, "the machine, after all committed entries"),
+    )
   }
 
   /** Returns the reply that a client's input gets at once, if any. */
@@ -152,13 +154,17 @@ export function requireSave(before: RaftNode, { replica, outputs }: Handled<stri
   const types = `outputs: ${outputs.map(({ type }) => type).join(", ")}`
   const label = scenario === undefined ? types : `${scenario}\n${types}`
   const saves = outputs.filter(({ type }) => type === "save").length
-  same(
+  assertEqual(
     saves,
     hasChanged ? 1 : 0,
     `${label}\nthe number of saves; the term, vote or log has ${hasChanged ? "" : "not "}changed`,
   )
   if (hasChanged) {
-    matches(outputs[0], { type: "save", before: exactly(before), after: exactly(after) }, `${label}\nthe first output`)
+    assertMatches(
+      outputs[0],
+      { type: "save", before: exactly(before), after: exactly(after) },
+      `${label}\nthe first output`,
+    )
   }
 }
 
@@ -186,6 +192,10 @@ function requireStep(
     breach = breachFrom({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
   }
   if (breach !== null) {
-    holds(false, "the node and the outputs, with those of one step of Raft", breach.expected, breach.got)
+    assertTrue(false, {
+      scenario: "the node and the outputs, with those of one step of Raft",
+      expected: breach.expected,
+      got: breach.got,
+    })
   }
 }

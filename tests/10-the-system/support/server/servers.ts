@@ -1,5 +1,5 @@
 /** Helpers for the tests that start a single real server. */
-import { holds, same, show, type After } from "#suite"
+import { assertTrue, assertEqual, show, type After } from "#suite"
 import type { Cluster, Folder, RaftServer, ServerOptions } from "../../../../projects/10-the-system/contract.ts"
 import { isFree } from "../../../../workshop/lib/ports.ts"
 import type { Status } from "../../../../workshop/raft/cluster/status.ts"
@@ -8,7 +8,11 @@ import { project } from "../project.ts"
 
 /** Fails unless `reply` starts with `beginning`. */
 export function requirePrefix(reply: string, beginning: string, scenario: string): void {
-  holds(reply.startsWith(beginning), scenario, `a reply starting with ${beginning}`, show(reply.slice(0, 200)))
+  assertTrue(reply.startsWith(beginning), {
+    scenario,
+    expected: `a reply starting with ${beginning}`,
+    got: show(reply.slice(0, 200)),
+  })
 }
 
 export async function fetchStatus(testCluster: TestCluster, id: string): Promise<Status> {
@@ -43,5 +47,5 @@ export async function startAndClose(after: After, options: Partial<ServerOptions
 /** Fails unless both of n1's ports are free. */
 export async function requireFreePorts({ n1 }: Cluster, scenario: string): Promise<void> {
   const [raft, client] = await Promise.all([isFree(n1?.raft.port ?? 0), isFree(n1?.client.port ?? 0)])
-  same({ raft, client }, { raft: true, client: true }, `${scenario}: whether its ports are free`)
+  assertEqual({ raft, client }, { raft: true, client: true }, `${scenario}: whether its ports are free`)
 }

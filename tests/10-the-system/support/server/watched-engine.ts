@@ -11,7 +11,7 @@
  *     restart electionTimeout   it restarts that timer
  */
 import { setTimeout as wait } from "node:timers/promises"
-import { citing, holds, same, turn, type After } from "#suite"
+import { citing, assertTrue, assertEqual, turn, type After } from "#suite"
 import type {
   ClientInput,
   Output,
@@ -209,18 +209,21 @@ export class WatchedEngine {
     const { scenario } = this
     this.#checkTimers()
     const problem = this.#problem
-    if (problem) citing([problem.rule], () => holds(false, problem.scenario, problem.expected, problem.got))
+    if (problem)
+      citing([problem.rule], () =>
+        assertTrue(false, { scenario: problem.scenario, expected: problem.expected, got: problem.got }),
+      )
 
     const isRunning = this.#state === "running"
     const overdue = this.#queuedRaftInputs.map(({ name }) => name)
     if (!this.isBusy) overdue.push(...this.#queuedRequests)
-    if (isRunning) same(overdue, [], `${scenario}\nthe inputs that have not reached handleAll`)
+    if (isRunning) assertEqual(overdue, [], `${scenario}\nthe inputs that have not reached handleAll`)
 
     for (const [name, { due, got, times }] of this.#replies) {
       const isAnswered = isRunning && !name.startsWith("slow") && !this.#queuedRequests.includes(name)
       const expected = due ?? (isAnswered ? "OK" : null)
       const expectedReplies = expected === null ? [] : Array<string>(times).fill(expected)
-      same(got, expectedReplies, `${scenario}\nthe replies to request ${name}`)
+      assertEqual(got, expectedReplies, `${scenario}\nthe replies to request ${name}`)
     }
   }
 

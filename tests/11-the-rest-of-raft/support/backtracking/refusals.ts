@@ -1,5 +1,5 @@
 /** Measures how quickly a leader finds the first entry at which a follower's log differs. */
-import { holds, matches, rethrow, same } from "#suite"
+import { assertTrue, assertMatches, rethrow, assertEqual } from "#suite"
 import type { AppendEntries, Conflict, Term } from "../../../../projects/03-planning/contract.ts"
 import { logOf, vote } from "../../../support/raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
@@ -34,15 +34,19 @@ export function countRefusals(leaderTerms: readonly Term[], followerTerms: reado
     const lastOfTerm = conflict.term === null ? 0 : leaderTerms.lastIndexOf(conflict.term) + 1
     const expectedPrevLogIndex = lastOfTerm > 0 ? lastOfTerm : conflict.index - 1
     try {
-      matches(reply.conflict, conflict, "the conflict in n2's last refusal")
+      assertMatches(reply.conflict, conflict, "the conflict in n2's last refusal")
       const [next] = attemptsIn(cluster) // a trigger of project 5 may send more
-      same(next?.prevLogIndex, expectedPrevLogIndex, "prevLogIndex in n1's attempt after that refusal")
+      assertEqual(next?.prevLogIndex, expectedPrevLogIndex, "prevLogIndex in n1's attempt after that refusal")
     } catch (failure) {
       rethrow(failure, cluster.trace())
     }
   }
 
-  holds(false, cluster.trace(), "the leader to retry until n2 accepts", "no further attempt")
+  assertTrue(false, {
+    scenario: cluster.trace(),
+    expected: "the leader to retry until n2 accepts",
+    got: "no further attempt",
+  })
   return Number.POSITIVE_INFINITY
 }
 

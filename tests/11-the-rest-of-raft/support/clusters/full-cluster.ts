@@ -1,5 +1,5 @@
 /** The simulated cluster that the rows and random schedules of chapters 2 to 7 run on. */
-import { fail, lastCall, same } from "#suite"
+import { fail, lastCall, assertEqual } from "#suite"
 import type { Index, Json, RaftEvent, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type {
   FullEffect,
@@ -160,11 +160,11 @@ type MonitorEffect = Stepped["effects"][number]
  */
 function checkProposalReplies(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
   const replies = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
-  same(replies.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
+  assertEqual(replies.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
 
   for (const reply of replies) {
     if (event.type === "propose" && reply.type === "accepted") {
-      same(entryAt(log, reply.index)?.command, event.command, `entry ${reply.index}, which was accepted`)
+      assertEqual(entryAt(log, reply.index)?.command, event.command, `entry ${reply.index}, which was accepted`)
     }
   }
 }

@@ -62,7 +62,7 @@ export const schedules = testsOf(
       chapters,
       snapshotLength: valuesOf.has("snapshotLength") ? numberOf("snapshotLength") : undefined,
     }
-    forSeeds(first, last - first + 1, (seed) => runFullSchedule({ seed, ...schedule }))
+    forSeeds({ first, count: last - first + 1 }, (seed) => runFullSchedule({ seed, ...schedule }))
   }),
   { timeFactor: 5 },
 )

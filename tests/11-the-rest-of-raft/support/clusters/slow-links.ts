@@ -1,5 +1,5 @@
 /** A simulated cluster whose network has limited bandwidth, for tests that measure wasted time and traffic. */
-import { holds } from "#suite"
+import { assertTrue } from "#suite"
 import type { Entry, Json, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type {
   Chapter,
@@ -122,13 +122,16 @@ export class SlowLinks {
     for (let i = 0; i < 10 && isWithinBudget(); i++) this.run(heartbeatMs)
 
     const trace = `${scenario}\n${id} lacks ${formatSize(missingLength)}, and its link carries ${formatSize(this.speed)} a second`
-    holds(isWithinBudget(), trace, `it is sent at most ${formatSize(budget)}`, `${formatSize(link.sent)} so far`)
-    holds(
-      isInTime,
-      trace,
-      `it catches up within ${seconds} simulated seconds`,
-      `it has not, after ${formatSize(link.sent)}`,
-    )
+    assertTrue(isWithinBudget(), {
+      scenario: trace,
+      expected: `it is sent at most ${formatSize(budget)}`,
+      got: `${formatSize(link.sent)} so far`,
+    })
+    assertTrue(isInTime, {
+      scenario: trace,
+      expected: `it catches up within ${seconds} simulated seconds`,
+      got: `it has not, after ${formatSize(link.sent)}`,
+    })
   }
 
   #linkTo(id: ServerId): Link {

@@ -1,5 +1,5 @@
 /** Helpers that corrupt a storage's files, and check how the storage reacts when it is opened on them. */
-import { TestFailure, fail, same } from "#suite"
+import { TestFailure, fail, assertEqual } from "#suite"
 import type { Saved } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { Disk, type Files } from "../../../support/disk/disk.ts"
 import { crashes, openOn, folderName } from "./saved-states.ts"
@@ -35,7 +35,11 @@ export function checkDamaged(files: Files, allowed: readonly Saved[], file: stri
       })
     }
 
-    same(differingFiles(disk.files, files), [], `${scenario}\nthe files that have changed, although opening them fails`)
+    assertEqual(
+      differingFiles(disk.files, files),
+      [],
+      `${scenario}\nthe files that have changed, although opening them fails`,
+    )
     return message
   }
 }

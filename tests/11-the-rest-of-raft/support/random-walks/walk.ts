@@ -334,8 +334,7 @@ export function runRandomWalks({
         walk.rethrow(failure)
       }
     },
-    () => `one server with the chapters ${show(chapters)}${leaseText}`,
-    count,
+    { scenario: () => `one server with the chapters ${show(chapters)}${leaseText}`, runs: count },
   )
 }
 

@@ -3,7 +3,7 @@
  * increment one counter, so each reply shows when its request took effect. `./rows.ts` explains the notation of the
  * inputs.
  */
-import { holds } from "#suite"
+import { assertTrue } from "#suite"
 import type { Random } from "../../../../workshop/lib/random.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import { stepWith } from "../project.ts"
@@ -149,7 +149,7 @@ class Pipelines {
   }
 
   #require(isTrue: boolean, expected: string, got: string): void {
-    if (!isTrue) holds(false, this.#trace.join("\n"), expected, got)
+    if (!isTrue) assertTrue(false, { scenario: this.#trace.join("\n"), expected, got })
   }
 }
 

@@ -1,5 +1,5 @@
 /** `Server`, a wrapper with which the tests give inputs to the student's replica and collect its outputs. */
-import { holds, same } from "#suite"
+import { assertTrue, assertEqual } from "#suite"
 import type { Cluster, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../../projects/10-the-system/contract.ts"
 import type {
@@ -147,14 +147,18 @@ function requireSave(
   // The quick comparison by identity has failed. The save may hold copies of the states, so compare their contents.
   const scenario = `${before.id} handles a batch: ${formatTypes(inputs)}`
   if (saves === 0) {
-    return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 57 this is unchanged`)
+    return assertEqual(
+      savedOf(after),
+      savedOf(before),
+      `${scenario}\nthere is no save, so by rule 57 this is unchanged`,
+    )
   }
 
   const expected = isUnchanged ? "no save, as nothing has changed (rule 57)" : "one save, as the first output (rule 57)"
-  if (isUnchanged || !save) return holds(false, scenario, expected, formatTypes(outputs))
+  if (isUnchanged || !save) return assertTrue(false, { scenario, expected, got: formatTypes(outputs) })
 
-  same(savedOf(save.before), savedOf(before), `${scenario}\n\`before\` in the save (rule 57)`)
-  same(savedOf(save.after), savedOf(after), `${scenario}\n\`after\` in the save (rule 57)`)
+  assertEqual(savedOf(save.before), savedOf(before), `${scenario}\n\`before\` in the save (rule 57)`)
+  assertEqual(savedOf(save.after), savedOf(after), `${scenario}\n\`after\` in the save (rule 57)`)
 }
 
 function formatTypes(items: readonly { readonly type: string }[]): string {

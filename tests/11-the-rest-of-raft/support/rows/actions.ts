@@ -2,7 +2,7 @@
  * Plays the events of a row, and defines the actions that a row can name. An action, such as `partition` or `elect`, is
  * something that the test does to the cluster, beyond delivering one event. `rows.ts` explains the notation.
  */
-import { fail, resetCallTrace, same } from "#suite"
+import { fail, resetCallTrace, assertEqual } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type {
   FullEffect,
@@ -221,7 +221,7 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
   for (let chunks = 0; chunks < 40; chunks++) {
     const message = chunkInFlight(cluster, id)
     if (!message) break
-    same(message.offset, end, `${cluster.trace()}\nwhere the next chunk for ${id} starts`)
+    assertEqual(message.offset, end, `${cluster.trace()}\nwhere the next chunk for ${id} starts`)
     if (message.done) return []
 
     end += message.data.length

@@ -2,7 +2,7 @@
  * The phrases that project 11 adds to the results of a row. Each phrase stands for an assertion, here called a claim.
  * `rows.ts` explains the notation.
  */
-import { exactly, matches } from "#suite"
+import { exactly, assertMatches } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { requestVote, sent, sentOfType } from "../../../support/raft/build.ts"
@@ -48,7 +48,7 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
     const { label, got, expected } = claimOn({ ...row, id, state, stateBefore }, phrase)
 
     try {
-      matches(got, expected, `${id}: ${label}`)
+      assertMatches(got, expected, `${id}: ${label}`)
     } catch (failure) {
       cluster.history.rethrowAboutOutcome(id, row.stepsBefore, failure)
     }

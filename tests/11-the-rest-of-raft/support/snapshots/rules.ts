@@ -2,7 +2,7 @@
  * Checks single steps against the rules of chapter 3 (snapshots). Every row, random schedule and random walk that
  * includes the chapter calls `checkSnapshots` after each step.
  */
-import { isEqual, same } from "#suite"
+import { isEqual, assertEqual } from "#suite"
 import type { Index, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
 import type { FullNode, InstallSnapshot } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { sentOfType } from "../../../support/raft/build.ts"
@@ -53,21 +53,25 @@ export function checkSnapshots(step: ObservedStep): void {
 
 function checkCompaction({ before, event, after }: ObservedStep, index: Index): void {
   if (index <= before.log.base.index || index > before.lastApplied) {
-    same([after.log, after.snapshot], [before.log, before.snapshot], "the log and the snapshot (rule 12)")
+    assertEqual([after.log, after.snapshot], [before.log, before.snapshot], "the log and the snapshot (rule 12)")
     return
   }
 
   const { lastIncludedIndex, lastIncludedTerm, configuration, data } = after.snapshot
   const { voters, oldVoters } = configuration
   const label = `${after.id}'s new snapshot`
-  same(
+  assertEqual(
     [lastIncludedIndex, lastIncludedTerm],
     [index, termAt(before.log, index)],
     `the index and term of the last entry in ${label} (rule 11)`,
   )
-  same({ voters, oldVoters }, configurationUpTo(before, index).configuration, `the configuration in ${label} (rule 11)`)
-  same(data, "data" in event && event.data, `the data in ${label} (rule 11)`)
-  same(lastIndex(after.log), lastIndex(before.log), "the end of the log after compacting (rule 11)")
+  assertEqual(
+    { voters, oldVoters },
+    configurationUpTo(before, index).configuration,
+    `the configuration in ${label} (rule 11)`,
+  )
+  assertEqual(data, "data" in event && event.data, `the data in ${label} (rule 11)`)
+  assertEqual(lastIndex(after.log), lastIndex(before.log), "the end of the log after compacting (rule 11)")
 }
 
 /** Checks how a server handles a chunk. Returns the partial snapshots that the server may be holding afterwards. */
@@ -92,7 +96,11 @@ function checkReceiver(
   const isCommitted = lastIncludedIndex <= before.commitIndex
   const isReset = effects.some(({ type }) => type === "resetElectionTimer")
   const expected = hasStaleTerm ? [before.role, before.leader, false] : ["follower", from, true]
-  same([after.role, after.leader, isReset], expected, "its role, its leader, and whether its timer restarts (rule 14)")
+  assertEqual(
+    [after.role, after.leader, isReset],
+    expected,
+    "its role, its leader, and whether its timer restarts (rule 14)",
+  )
 
   if (hasStaleTerm || isCommitted || !reply.installed) {
     const isRestored = effects.some(({ type }) => type === "restore")
@@ -104,7 +112,7 @@ function checkReceiver(
     return checkCollecting(step, chunk, reply.installed ? "installed" : reply.received, previous)
   }
 
-  same(reply.installed, !hasStaleTerm, "whether the reply says `installed` (rules 14 and 17)")
+  assertEqual(reply.installed, !hasStaleTerm, "whether the reply says `installed` (rules 14 and 17)")
   return hasStaleTerm ? previous : [...new Set([...previous, null])]
 }
 
@@ -170,24 +178,24 @@ function outcomesOf(chunk: InstallSnapshot, collected: PartialSnapshot | null): 
 function checkInstalled({ before, after, effects }: ObservedStep, chunk: InstallSnapshot, data?: string): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term, configuration } = after.snapshot
   const label = `${after.id}'s new snapshot`
-  same(
+  assertEqual(
     [index, term],
     [chunk.lastIncludedIndex, chunk.lastIncludedTerm],
     `the index and term of the last entry in ${label} (rule 13)`,
   )
-  same(
+  assertEqual(
     [configuration.voters, configuration.oldVoters],
     [chunk.configuration.voters, chunk.configuration.oldVoters],
     `the lists in ${label} (rule 13)`,
   )
-  same(after.snapshot.data, data, `the data in ${label} (rules 13 and 18)`)
+  assertEqual(after.snapshot.data, data, `the data in ${label} (rules 13 and 18)`)
 
   const restored = effects.filter((effect) => effect.type === "restore").map(({ snapshot }) => snapshot)
-  same(restored, [after.snapshot], "the snapshots in `restore` effects (rule 13)")
-  same([after.commitIndex, after.lastApplied], [index, index], "commitIndex and lastApplied (rule 13)")
+  assertEqual(restored, [after.snapshot], "the snapshots in `restore` effects (rule 13)")
+  assertEqual([after.commitIndex, after.lastApplied], [index, index], "commitIndex and lastApplied (rule 13)")
 
   const end = termAt(before.log, index) === term ? lastIndex(before.log) : index
-  same(lastIndex(after.log), end, "the end of the log after installing a snapshot (rule 16)")
+  assertEqual(lastIndex(after.log), end, "the end of the log after installing a snapshot (rule 16)")
 }
 
 /**

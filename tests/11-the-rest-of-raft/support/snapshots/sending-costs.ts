@@ -1,5 +1,5 @@
 /** Counts the chunks that a leader needs to send one long snapshot. */
-import { same } from "#suite"
+import { assertEqual } from "#suite"
 import { compacted, vote } from "../../../support/raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { maxChunk } from "../clusters/machines.ts"
@@ -38,6 +38,6 @@ export function measureSending(): { scenario: string; offsets: readonly number[]
   // Check that n2 has installed the snapshot, unless the leader has repeated more than one chunk per heartbeat. In that
   // case, the caller reports the repeats, which is the more helpful failure.
   const isRepeating = offsets.length > new Set(offsets).size + heartbeats
-  if (!isRepeating) same(cluster.node("n2").log.base.index, 5, `${scenario}\nwhere n2's log starts`)
+  if (!isRepeating) assertEqual(cluster.node("n2").log.base.index, 5, `${scenario}\nwhere n2's log starts`)
   return { scenario, offsets, heartbeats }
 }

@@ -1,5 +1,5 @@
 /** Random schedules for whole servers, with clients, simulated disks and power failures. */
-import { same } from "#suite"
+import { assertEqual } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullInput } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../../support/raft/build.ts"
@@ -142,7 +142,7 @@ function finish(cluster: DiskCluster, counting: CountingClients): boolean {
     cluster.heartbeatRounds(leader.id, 3)
     if (counting.hasPending(finalReader)) continue
 
-    same(counting.seen, counting.begun, `${cluster.trace()}\nthe final count, once every request has a reply`)
+    assertEqual(counting.seen, counting.begun, `${cluster.trace()}\nthe final count, once every request has a reply`)
     return true
   }
   return false

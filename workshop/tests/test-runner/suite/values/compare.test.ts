@@ -1,13 +1,13 @@
-/** Tests the assertions `same` and `matches`, and how their messages show a difference. */
+/** Tests the assertions `assertEqual` and `assertMatches`, and how their messages show a difference. */
 import { describe, expect, test } from "vitest"
-import { matches, same } from "../../../../test-runner/suite/assert.ts"
+import { assertMatches, assertEqual } from "../../../../test-runner/suite/assert.ts"
 import { exactly } from "../../../../test-runner/suite/values/compare.ts"
 import { describeDifference } from "../../../../test-runner/suite/values/difference.ts"
 import { TestFailure } from "../../../../test-runner/suite/failure.ts"
 import { deepFreeze } from "../../../../test-runner/suite/values/freeze.ts"
 
 /** The kind of failure that an assertion reports, or "passes". Any other error is reported as a bug in the suite. */
-function verdict(assert: typeof same, got: unknown, expected: unknown): string {
+function verdict(assert: typeof assertEqual, got: unknown, expected: unknown): string {
   try {
     assert(got, expected, "a scenario")
     return "passes"
@@ -20,7 +20,7 @@ class Point {
   x = 1
 }
 
-describe.each([same, matches])("both comparisons", (assert) => {
+describe.each([assertEqual, assertMatches])("both comparisons", (assert) => {
   test.each([
     { got: new Point(), expected: { x: 1 } },
     { got: { x: 1, y: undefined }, expected: { x: 1 } },
@@ -45,19 +45,19 @@ describe.each([same, matches])("both comparisons", (assert) => {
   })
 })
 
-test("only `matches` allows additional fields", () => {
+test("only `assertMatches` allows additional fields", () => {
   const got = [{ a: { x: 1, y: 2 } }]
   const expected = [{ a: { x: 1 } }]
 
-  expect(verdict(same, got, expected)).toBe("wrong-result")
-  expect(verdict(same, { x: 1 }, {})).toBe("wrong-result")
-  expect(verdict(matches, got, expected)).toBe("passes")
-  expect(verdict(matches, got, [{ a: exactly({ x: 1 }) }])).toBe("wrong-result")
+  expect(verdict(assertEqual, got, expected)).toBe("wrong-result")
+  expect(verdict(assertEqual, { x: 1 }, {})).toBe("wrong-result")
+  expect(verdict(assertMatches, got, expected)).toBe("passes")
+  expect(verdict(assertMatches, got, [{ a: exactly({ x: 1 }) }])).toBe("wrong-result")
 })
 
 test("an empty pattern is a bug in the suite, at any depth", () => {
-  for (const pattern of [{}, [{}], { a: { b: {} } }]) expect(verdict(matches, pattern, pattern)).toBe("harness")
-  expect(verdict(matches, { a: {} }, { a: exactly({}) })).toBe("passes")
+  for (const pattern of [{}, [{}], { a: { b: {} } }]) expect(verdict(assertMatches, pattern, pattern)).toBe("harness")
+  expect(verdict(assertMatches, { a: {} }, { a: exactly({}) })).toBe("passes")
 })
 
 test("a state that a project froze at the top is frozen all the way down", () => {
@@ -103,7 +103,7 @@ test.each([
 ])(
   "long values: the first line of each shows where they differ ($gotLine)",
   ({ gotLine, expectedLine, got, expected }) => {
-    for (const assert of [same, matches]) {
+    for (const assert of [assertEqual, assertMatches]) {
       const failure = failureOf(() => assert(got, expected, "a scenario"))
       expect(failure.got?.slice(0, firstLineLength)).toContain(gotLine)
       expect(failure.expected?.slice(0, firstLineLength)).toContain(expectedLine)
@@ -113,7 +113,7 @@ test.each([
 )
 
 test("a field that a pattern allows is not shown as the difference", () => {
-  const { summary } = failureOf(() => matches({ extra: entries, x: 1 }, { x: 2 }, "a scenario"))
+  const { summary } = failureOf(() => assertMatches({ extra: entries, x: 1 }, { x: 2 }, "a scenario"))
   expect(summary).toBe("expected x: 2, got x: 1")
 })
 
