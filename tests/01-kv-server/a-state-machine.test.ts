@@ -5,7 +5,8 @@ import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts
 import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "../support/tables/machine-rows.ts"
 import { mixedSizes } from "../support/mixed-sizes.ts"
-import { array, bulk, command, integer, nothing, project, lastResultOf } from "./support/project.ts"
+import { project, lastResultOf } from "./support/project.ts"
+import { array, bulk, command, integer, nothing } from "../support/store/values.ts"
 import { error, isBytes, requireReply, StoreModel } from "../support/store/store-model.ts"
 
 /** Starts a state machine and returns an object that runs commands on it. */

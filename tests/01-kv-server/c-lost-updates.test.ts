@@ -1,6 +1,6 @@
 /** Tests that show a lost update, and that `INCR` prevents it. */
 import { test, group, assertMatches } from "#suite"
-import { bulk } from "./support/project.ts"
+import { bulk } from "../support/store/values.ts"
 import { connect, startServer } from "./support/wire.ts"
 
 group("1c", "Lost updates", () => {

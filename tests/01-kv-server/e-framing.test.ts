@@ -5,18 +5,8 @@ import fc from "fast-check"
 import { test, forAll, group, assertTrue, assertMatches, assertThrows, assertEqual, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { mixedTexts } from "../support/mixed-sizes.ts"
-import {
-  array,
-  bulk,
-  bytes,
-  decode,
-  integer,
-  latin1,
-  nothing,
-  project,
-  simple,
-  formatChunk,
-} from "./support/project.ts"
+import { bytes, decode, latin1, project, formatChunk } from "./support/project.ts"
+import { array, bulk, integer, nothing, simple } from "../support/store/values.ts"
 
 const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
   [simple("OK"), "+OK\r\n"],

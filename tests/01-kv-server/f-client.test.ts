@@ -2,9 +2,11 @@
 import type { Socket } from "node:net"
 import { awaiting, test, group, assertMatches, assertRejects, assertEqual, turns, until } from "#suite"
 import { mixedTexts } from "../support/mixed-sizes.ts"
-import { bulk, integer, nothing, project, simple } from "./support/project.ts"
+import { project } from "./support/project.ts"
+import { bulk, integer, nothing, simple } from "../support/store/values.ts"
 import { listen, secondHost, type Listener } from "../support/sockets/sockets.ts"
-import { connect, fakeServer, request, startServer } from "./support/wire.ts"
+import { connect, fakeServer, startServer } from "./support/wire.ts"
+import { request } from "../support/sockets/wire.ts"
 
 const ok = simple("OK")
 

@@ -21,20 +21,15 @@ import { mixedSizes } from "../support/mixed-sizes.ts"
 import { project } from "./support/project.ts"
 import {
   waitForMessages,
-  clusterOf,
   codec,
   waitForConnected,
-  FrameReceiver,
-  frame,
-  headerOf,
   textFrame,
-  RawSender,
-  portOf,
   startNode,
   peerStatus,
   type TextMessage,
   type Node,
 } from "./support/wire.ts"
+import { clusterOf, FrameReceiver, frame, headerOf, RawSender, portOf } from "../support/sockets/peers.ts"
 
 /** Fails unless `node` still accepts messages on a new connection. */
 async function requireServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {

@@ -9,7 +9,7 @@ import type {
   Packet,
 } from "../../projects/03-planning/contract.ts"
 import { project } from "./support/project.ts"
-import { clusterOf } from "./support/wire.ts"
+import { clusterOf } from "../support/sockets/peers.ts"
 
 const peer = (id: string, more: Partial<PeerStatus> = {}): PeerStatus => ({
   id,

@@ -13,11 +13,11 @@ import {
   formatCall,
   formatLog,
   logOf,
-  sampledProject,
   sameObject,
   sameResult,
   withCommand,
 } from "./support/logs.ts"
+import { sampledProject } from "./support/project.ts"
 
 /** The log with these terms, after its entries up to `baseIndex` were discarded. */
 function compactedAt(baseIndex: number, terms: readonly number[]): Log {

@@ -4,7 +4,7 @@
  * The notation of the rows is explained in `tests/support/tables/machine-rows.ts`.
  */
 import { test, group } from "#suite"
-import { plain } from "./support/project.ts"
+import { plain } from "../support/store/requests.ts"
 import { requireEachCounted } from "./support/machine/counting.ts"
 import { rows } from "./support/machine/rows.ts"
 

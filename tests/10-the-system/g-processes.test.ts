@@ -11,7 +11,11 @@ import {
   start,
   startProcesses,
 } from "../support/real-cluster/processes.ts"
-import { request, Wire } from "./support/client/resp.ts"
+import { request, Wire } from "../support/sockets/wire.ts"
+import { project } from "./support/project.ts"
+import type { Connect } from "../../workshop/raft/cluster/load-generator.ts"
+
+const connect: Connect = (options) => project.connectCluster(options)
 
 group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
   test(
@@ -61,7 +65,7 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
     { rules: [40] },
     async ({ after }) => {
       const cluster = await startProcesses(after)
-      const load = new TestLoad(after, cluster.addresses)
+      const load = new TestLoad(after, cluster.addresses, connect)
       await load.waitForReplies(50)
 
       const first = await leaderOf(cluster)
@@ -82,7 +86,7 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
 
   test("10g.3", "all servers are killed at once, under load, and recover", { rules: [32, 40] }, async ({ after }) => {
     const cluster = await startProcesses(after)
-    const load = new TestLoad(after, cluster.addresses)
+    const load = new TestLoad(after, cluster.addresses, connect)
     await load.waitForReplies(60)
 
     for (const id of cluster.ids) cluster.kill(id)
@@ -93,7 +97,7 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
 
   test("10g.4", "the leader is paused for a while and then resumed", { rules: [40] }, async ({ after }) => {
     const cluster = await startProcesses(after)
-    const load = new TestLoad(after, cluster.addresses)
+    const load = new TestLoad(after, cluster.addresses, connect)
     await load.waitForReplies(30)
 
     const first = await leaderOf(cluster)
@@ -111,7 +115,7 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
     { rules: [5, 40] },
     async ({ after }) => {
       const cluster = await startProcesses(after, { canBePartitioned: true })
-      const load = new TestLoad(after, cluster.addresses)
+      const load = new TestLoad(after, cluster.addresses, connect)
       await load.waitForReplies(30)
 
       const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])

@@ -3,7 +3,7 @@
  * and is checked at run time. Additional fields are allowed.
  */
 import * as z from "zod"
-import { anything, promiseOf, returns } from "#suite"
+import { anything, promiseOf, returns, objectWith } from "#suite"
 import { effect, natural, node } from "./raft/contract-shapes.ts"
 
 export { entry, id, log, message, natural, node, stepResult } from "./raft/contract-shapes.ts"
@@ -32,3 +32,8 @@ export const service = z.object({
   machine: z.unknown(),
   waiting: z.array(z.object({ index: natural, term: natural, proposal: z.unknown() })),
 })
+
+export const commands = z.record(z.string(), z.object({ usage: z.string(), help: z.string(), run: z.function() }))
+
+/** The shape of a function that starts a server, here and in project 11. */
+export const startsServer = returns(promiseOf(objectWith("server", { commands, close, ended: promiseOf(anything) })))

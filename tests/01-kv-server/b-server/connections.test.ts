@@ -4,7 +4,8 @@ import { createConnection } from "node:net"
 import { awaiting, test, group, assertEqual } from "#suite"
 import { project } from "../support/project.ts"
 import { waitForEnd, openHalfClosable, secondHost } from "../../support/sockets/sockets.ts"
-import { request, startServer, Wire } from "../support/wire.ts"
+import { startServer } from "../support/wire.ts"
+import { request, Wire } from "../../support/sockets/wire.ts"
 
 group("1b", "The server", () => {
   test(

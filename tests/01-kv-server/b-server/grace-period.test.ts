@@ -13,7 +13,8 @@ import {
   type After,
 } from "#suite"
 import { waitForEnd, openHalfClosable } from "../../support/sockets/sockets.ts"
-import { startServer, Wire } from "../support/wire.ts"
+import { startServer } from "../support/wire.ts"
+import { Wire } from "../../support/sockets/wire.ts"
 
 /** Lines after which the server ends the connection. */
 const lastLines = ["$oops", "QUIT"]

@@ -19,7 +19,8 @@ import {
 import { mixedTexts } from "../../support/mixed-sizes.ts"
 import { project } from "../support/project.ts"
 import { openHalfClosable } from "../../support/sockets/sockets.ts"
-import { request, startServer, Wire } from "../support/wire.ts"
+import { startServer } from "../support/wire.ts"
+import { request, Wire } from "../../support/sockets/wire.ts"
 
 // Test 1b.22 measures memory, and needs to run the garbage collector first.
 setFlagsFromString("--expose-gc")

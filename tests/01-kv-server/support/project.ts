@@ -1,22 +1,9 @@
-/**
- * The tests call project 1 through the wrapper below, which checks the type of every result.
- * This file also has short ways to write RESP values.
- */
+/** The tests call project 1 through the wrapper below, which checks the type of every result. */
 import * as z from "zod"
 import { anything, classWith, objectWith, promiseOf, returns, show, subject } from "#suite"
-import type { Command, Decoded, Project, RespValue } from "../../../projects/01-kv-server/contract.ts"
+import type { Decoded, Project, RespValue } from "../../../projects/01-kv-server/contract.ts"
 import { byteArray, close, port } from "../../support/shapes.ts"
-
-export const value: z.ZodType<RespValue> = z.lazy(() =>
-  z.discriminatedUnion("type", [
-    z.object({ type: z.literal("simple"), value: z.string() }),
-    z.object({ type: z.literal("error"), value: z.string() }),
-    z.object({ type: z.literal("integer"), value: z.string() }),
-    z.object({ type: z.literal("bulk"), value: z.string() }),
-    z.object({ type: z.literal("null") }),
-    z.object({ type: z.literal("array"), items: z.array(value) }),
-  ]),
-)
+import { value, nothing, command } from "../../support/store/values.ts"
 
 export const project = subject<Project>({
   RespDecoder: classWith({ push: returns(z.object({ values: z.array(value), error: z.string().nullable() })) }),
@@ -52,19 +39,6 @@ export function decode(
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1")
 export const latin1 = (data: Uint8Array): string => Buffer.from(data).toString("latin1")
-
-export const simple = (text: string): RespValue => ({ type: "simple", value: text })
-export const bulk = (text: string): RespValue => ({ type: "bulk", value: text })
-export const integer = (n: number | bigint): RespValue => ({ type: "integer", value: String(n) })
-export const array = (...items: readonly RespValue[]): RespValue => ({ type: "array", items })
-/** RESP's null, the reply for a missing key. */
-export const nothing: RespValue = { type: "null" }
-
-/** Parses a line such as `SET k v` as a command. */
-export function command(line: string): Command {
-  const [name = "", ...args] = line.split(" ")
-  return { name, args }
-}
 
 /**
  * Applies commands in order, starting from the empty state.

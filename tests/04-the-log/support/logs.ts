@@ -12,44 +12,13 @@
  *
  * the log 1 1 2 receives prevIndex 2, prevTerm 1 and one entry with term 3, and must become the log 1 1 3.
  */
-import * as z from "zod"
-import { citing, fail, assertTrue, isEqual, muted, returns, assertEqual, subject } from "#suite"
-import type { AppendResult, Entry, Index, Log, Project, Term } from "../../../projects/04-the-log/contract.ts"
-import { loadedExports } from "../../../workshop/test-runner/suite/load-project.ts"
+import { citing, fail, assertTrue, isEqual, assertEqual } from "#suite"
+import type { AppendResult, Entry, Index, Log, Term } from "../../../projects/04-the-log/contract.ts"
 import { entries } from "../../support/raft/build.ts"
 import { lastIndex, termsOf } from "../../support/reference.ts"
-import { intercept } from "../../support/intercept.ts"
-import { entry, log } from "../../support/shapes.ts"
+import { project } from "./project.ts"
 
 export { emptyJsonValues, compacted, entries, logOf, withCommand } from "../../support/raft/build.ts"
-
-const shapes = {
-  emptyLog: log,
-  lastIndex: returns(z.number()),
-  lastTerm: returns(z.number()),
-  termAt: returns(z.number().nullable()),
-  entriesFrom: returns(z.array(entry)),
-  appendNewCommand: returns(log),
-  appendEntries: returns(z.object({ success: z.boolean(), log })),
-}
-
-/** For tests that make many thousands of calls: only some results are compared with their shapes. */
-export const sampledProject = subject<Project>(shapes, "sampled")
-
-/**
- * The project under test. Each of its functions is called a second time with unfrozen copies of its arguments, and the
- * test fails if that call modifies them.
- */
-export const project: Project = intercept(subject<Project>(shapes), (call, args, name) => {
-  const returnValue = call(...args)
-
-  const copies = structuredClone(args)
-  const unwrapped: unknown = Reflect.get(loadedExports(), name)
-  if (typeof unwrapped === "function") muted(() => void unwrapped(...copies))
-  assertEqual(copies, args, `the arguments of ${name}, after the call`)
-
-  return returnValue
-})
 
 /** Formats a log as a list of its terms, as in the paper's figures. */
 export function formatLog({ base, entries }: Log): string {
@@ -162,3 +131,5 @@ export function sameObject(got: Log, given: Log, scenario: string): void {
     got: isCopy ? "a copy of it" : formatLog(got),
   })
 }
+
+export const emptyLog = logOf()

@@ -20,7 +20,9 @@ import {
 import { serverOf } from "../../support/tables/notation.ts"
 import { serviceOf } from "../support/replica/model.ts"
 import { parseInput, jsonOf, replicaRows } from "../../support/tables/replica-rows.ts"
-import { addresses, type Machine, bulk, integer, mixedWords, plain, project } from "../support/project.ts"
+import { type Machine, mixedWords, project } from "../support/project.ts"
+import { addresses, plain } from "../../support/store/requests.ts"
+import { bulk, integer } from "../../support/store/values.ts"
 
 /** The servers that are sent at least one entry. */
 function receiversOfEntries(outputs: readonly Output<unknown>[]): readonly string[] {

@@ -1,7 +1,9 @@
 /** Tests `toRequest`, which turns a client's command into a request for the state machine. */
 import { test, group, assertTrue, assertMatches, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
-import { command, once, open, plain, project } from "../support/project.ts"
+import { project } from "../support/project.ts"
+import { once, open, plain } from "../../support/store/requests.ts"
+import { command } from "../../support/store/values.ts"
 
 group("10d", "Client sessions", () => {
   test("10d.25", "SESSION OPEN and SESSION ONCE become `open` and `once`", { rules: [44] }, () => {

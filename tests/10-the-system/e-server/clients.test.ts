@@ -2,26 +2,26 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, test, group, assertTrue, assertEqual, show, turns } from "#suite"
 import { leader } from "../../support/raft/build.ts"
+import { relaxedTiming, tempFolder, freeAddresses, pollUntil, pollFor } from "../../support/real-cluster/cluster.ts"
 import {
-  relaxedTiming,
-  tempFolder,
-  freeAddresses,
-  pollUntil,
   startOnDisks,
-  TestCluster,
-  pollFor,
-} from "../../support/real-cluster/cluster.ts"
+  requirePrefix,
+  requireFreePorts,
+  startOneServer,
+  fetchStatus,
+  startCluster,
+} from "../support/server/servers.ts"
 import { Disk } from "../../support/disk/disk.ts"
-import { addresses, project } from "../support/project.ts"
-import { requirePrefix, requireFreePorts, startOneServer, fetchStatus } from "../support/server/servers.ts"
+import { project } from "../support/project.ts"
+import { addresses } from "../../support/store/requests.ts"
 import { passesInputsTogether } from "../support/server/watched-engine.ts"
-import { request, Wire } from "../support/client/resp.ts"
+import { request, Wire } from "../../support/sockets/wire.ts"
 
 const showsLeaderChange = (reply: string): boolean => /^-(UNKNOWN|TRYAGAIN|MOVED|CLUSTERDOWN)/.test(reply)
 
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test("10e.2", "three servers elect a leader, and a client gets replies", { rules: [26] }, async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
+    const testCluster = await startCluster(after)
     const wire = await testCluster.connect(await testCluster.leader())
     assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
     assertEqual(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
@@ -45,7 +45,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "replies are in command order, however many commands are sent at once",
     { rules: [26] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 10_000 })
+      const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 10_000 } })
       const counts = Array.from({ length: 40 }, (_, i) => i + 1)
       const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
 
@@ -70,7 +70,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "a follower redirects clients to the leader and replies to PING",
     { rules: [9, 45] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after)
+      const testCluster = await startCluster(after)
       const leader = await testCluster.leader()
       const wire = await testCluster.connect(await testCluster.follower())
 
@@ -106,7 +106,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "when the leader stops, a new one is elected and no write is lost",
     { rules: [32] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after)
+      const testCluster = await startCluster(after)
       const first = await testCluster.leader()
       const wire = await testCluster.connect(first)
       assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
@@ -131,7 +131,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "after all servers restart, acknowledged writes are still there",
     { rules: [14, 32] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after)
+      const testCluster = await startCluster(after)
       const wire = await testCluster.connect(await testCluster.leader())
       for (let i = 1; i <= 20; i++) assertEqual(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
 
@@ -153,7 +153,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "a paused leader is replaced, and becomes a follower when resumed",
     { rules: [30] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after)
+      const testCluster = await startCluster(after)
       const first = await testCluster.leader()
       const before = (await fetchStatus(testCluster, first)).currentTerm
       assertEqual(await testCluster.console(first, "pause"), "paused", "RAFT pause, at the leader")
@@ -191,7 +191,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "after a stepdown, a new term starts and the service continues",
     { rules: [30] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after)
+      const testCluster = await startCluster(after)
       const first = await testCluster.leader()
       const before = (await fetchStatus(testCluster, first)).currentTerm
 
@@ -218,7 +218,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "without a majority, a client gets UNKNOWN when `timeoutMs` runs out",
     { rules: [28] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 150 })
+      const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 150 } })
       const leader = await testCluster.leader()
       const wire = await testCluster.connect(leader)
       for (const id of testCluster.ids.filter((other) => other !== leader)) await testCluster.stop(id)
@@ -242,7 +242,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "a client that does not speak RESP gets an error; others are unaffected",
     { rules: [26] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after)
+      const testCluster = await startCluster(after)
       const leader = await testCluster.leader()
 
       const invalid = await testCluster.connect(leader)
@@ -273,7 +273,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "close ends pending requests, frees both ports, and can be called twice",
     { rules: [31] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after)
+      const testCluster = await startCluster(after)
       const leader = await testCluster.leader()
       const others = testCluster.ids.filter((id) => id !== leader)
       for (const id of others) await testCluster.stop(id)
@@ -344,10 +344,13 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "a server uses the timing that it is given, and defaults for the rest",
     { rules: [26] },
     async ({ after }) => {
-      const withLongTimeout = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
-      const withWideRange = await TestCluster.start(after, 1, { election: [1, 2e9] })
-      const withDefaults = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
-      const withoutHeartbeats = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
+      const withLongTimeout = await startCluster(after, { servers: 1, timing: { election: [600_000, 700_000] } })
+      const withWideRange = await startCluster(after, { servers: 1, timing: { election: [1, 2e9] } })
+      const withDefaults = await startCluster(after, { servers: 1, timing: { timeoutMs: 30_000 } })
+      const withoutHeartbeats = await startCluster(after, {
+        servers: 2,
+        timing: { heartbeat: 600_000, election: [90, 130] },
+      })
 
       let firstLeadersTerm = Infinity
       const replaced = pollUntil(
@@ -407,7 +410,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "a leader with hundreds of pending writes answers them all",
     { rules: [26, 29] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 30_000 })
+      const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 30_000 } })
       const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
 
       let tries = 0
@@ -448,7 +451,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   })
 
   test("10e.5", "a client that half-closes its connection gets all its replies", { rules: [26] }, async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
+    const testCluster = await startCluster(after)
     const wire = await testCluster.connect(await testCluster.leader())
     wire.send(request("SET", "k", "v") + request("INCR", "n") + request("GET", "k"))
     wire.socket.end()

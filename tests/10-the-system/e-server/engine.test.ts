@@ -6,7 +6,8 @@
  */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, assertTrue, isEqual, assertMatches, assertEqual } from "#suite"
-import { mixedWords, plain } from "../support/project.ts"
+import { mixedWords } from "../support/project.ts"
+import { plain } from "../../support/store/requests.ts"
 import { performAction, sequences, trySequences, inputTypes } from "../support/server/action-sequences.ts"
 import { settle, WatchedEngine, type FakeOutput } from "../support/server/watched-engine.ts"
 

@@ -5,7 +5,7 @@
 import { test, group, assertEqual, turns, until, type After } from "#suite"
 import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
 import type { Timing } from "../../../projects/10-the-system/contract.ts"
-import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/support/wire.ts"
+import { frame, FrameReceiver, portOf, RawSender } from "../../support/sockets/peers.ts"
 import { appendEntries, leader, logOf, requestVote, vote } from "../../support/raft/build.ts"
 import { freeAddresses } from "../../support/real-cluster/cluster.ts"
 import { Disk } from "../../support/disk/disk.ts"

@@ -6,13 +6,13 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { test, group, assertTrue, assertMatches, assertRejects, assertEqual, show } from "#suite"
 import { server } from "../../support/raft/build.ts"
-import { relaxedTiming, tempFolder, freeAddresses, pollUntil, TestCluster } from "../../support/real-cluster/cluster.ts"
+import { relaxedTiming, tempFolder, freeAddresses, pollUntil } from "../../support/real-cluster/cluster.ts"
 import { Disk } from "../../support/disk/disk.ts"
 import { append, both, newTerm, openIn } from "../support/journal/journals.ts"
 import { startWithFakeParts } from "../support/server/recording-parts.ts"
 import { project } from "../support/project.ts"
-import { requirePrefix, startAndClose, startOneServer, fetchStatus } from "../support/server/servers.ts"
-import { request, Wire } from "../support/client/resp.ts"
+import { requirePrefix, startAndClose, startOneServer, fetchStatus, startCluster } from "../support/server/servers.ts"
+import { request, Wire } from "../../support/sockets/wire.ts"
 
 /** Timing for a server that starts no election, and so saves nothing, during a test. */
 const noElections = { election: [600_000, 700_000] } as const
@@ -64,7 +64,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "an oversized command is rejected, even if its arguments are empty",
     { rules: [45] },
     async ({ after }) => {
-      const testCluster = await TestCluster.start(after, 1, { ...relaxedTiming, election: [10, 20] })
+      const testCluster = await startCluster(after, { servers: 1, timing: { ...relaxedTiming, election: [10, 20] } })
       const wire = await testCluster.connect(await testCluster.leader())
       const longValue = ["SET", "k", "v".repeat(20_000)]
       const manyEmptyKeys = ["DEL", ...Array<string>(20_000).fill("")]
@@ -79,7 +79,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   )
 
   test("10e.40", "RAFT commands are handled by the console", { rules: [46] }, async ({ after }) => {
-    const testCluster = await TestCluster.start(after)
+    const testCluster = await startCluster(after)
     const leader = await testCluster.leader()
     assertEqual(await testCluster.console(leader, "leader"), leader, "RAFT leader, at the leader")
 
@@ -180,7 +180,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   )
 
   test("10e.45", "`isNew` does not erase a journal that is there", { rules: [48] }, async ({ after }) => {
-    const testCluster = await TestCluster.start(after, 1, { election: [10, 20] })
+    const testCluster = await startCluster(after, { servers: 1, timing: { election: [10, 20] } })
     for (const expected of [":1\r\n", ":2\r\n"]) {
       const wire = await testCluster.connect(await testCluster.leader())
       assertEqual(await wire.command("INCR", "n"), expected, "INCR n, before and after a restart with `isNew`")

@@ -19,7 +19,7 @@ import {
 } from "#suite"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
-import { array, nothing, simple } from "../../01-kv-server/support/project.ts"
+import { array, nothing, simple, bulk, integer, ok } from "../../support/store/values.ts"
 import { error } from "../../support/store/store-model.ts"
 import {
   connectClient,
@@ -37,7 +37,6 @@ import {
   withLongEnoughTimeout,
   withSessions,
 } from "../support/client/fake-servers.ts"
-import { bulk, integer, ok } from "../support/project.ts"
 import { ScriptedServer, type Script } from "../support/client/resp.ts"
 
 const deadAddress = async () => ({ host: "127.0.0.1", port: await freePort() })

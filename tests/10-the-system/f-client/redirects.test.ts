@@ -9,7 +9,7 @@ import { freePort } from "../../../workshop/lib/ports.ts"
 import { secondHost } from "../../support/sockets/sockets.ts"
 import { error } from "../../support/store/store-model.ts"
 import { connectClient, moved, errorNameOf, noLeader, withSessions } from "../support/client/fake-servers.ts"
-import { integer } from "../support/project.ts"
+import { integer } from "../../support/store/values.ts"
 import { ScriptedServer } from "../support/client/resp.ts"
 
 /** The leaders, one after another, and what the other two servers do meanwhile. */

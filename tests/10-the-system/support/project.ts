@@ -5,13 +5,10 @@
 import * as z from "zod"
 import { anything, classWith, assertMatches, objectWith, promiseOf, returns, subject } from "#suite"
 import { mixedTexts } from "../../support/mixed-sizes.ts"
-import { command, simple, value } from "../../01-kv-server/support/project.ts"
-import { servers } from "../../support/raft/build.ts"
-import { close, log, natural, node as wholeNode, service } from "../../support/shapes.ts"
-import type { Cluster, Json } from "../../../projects/03-planning/contract.ts"
+import { value } from "../../support/store/values.ts"
+import { close, log, natural, node as wholeNode, service, commands, startsServer } from "../../support/shapes.ts"
+import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { MachineState, Project, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
-
-export { bulk, command, integer } from "../../01-kv-server/support/project.ts"
 
 const node = z.looseObject({
   id: z.string(),
@@ -39,11 +36,7 @@ const machineState = z.object({
 
 const replica = z.object({ node, service })
 const handled = z.object({ replica, outputs: z.array(output) })
-const commands = z.record(z.string(), z.object({ usage: z.string(), help: z.string(), run: z.function() }))
 const anyFunction = returns(anything)
-
-/** The shape of a function that starts a server, here and in project 11. */
-export const startsServer = returns(promiseOf(objectWith("server", { commands, close, ended: promiseOf(anything) })))
 
 export const project = subject<Project>({
   machine: objectWith("machine", {
@@ -79,30 +72,11 @@ export const project = subject<Project>({
  */
 export const sampledProject = subject<Pick<Project, "handle">>({ handle: returns(handled, "sampled") })
 
-/** The addresses of up to five servers. */
-export const addresses: Cluster = Object.fromEntries(
-  servers(5).map((id, i) => [
-    id,
-    {
-      raft: { host: "10.0.0.1", port: 7001 + i },
-      client: { host: `10.0.0.${i + 1}`, port: 8001 + i },
-    },
-  ]),
-)
-
-export const ok = simple("OK")
-
 /** The longest word in a test's command. The listener accepts commands of up to 12,000 bytes. */
 export const longestWord = 11_900
 
 /** Words of all lengths, short and long ones in turn. Together, they are longer than any likely limit on a batch. */
 export const mixedWords = Array.from({ length: 8 }, () => mixedTexts(longestWord)).flat()
-
-export const plain = (line: string): Request => ({ type: "plain", command: command(line) })
-export const open: Request = { type: "open" }
-export const once = (session: string, sequence: number, line: string): Request => {
-  return { type: "once", session, sequence, command: command(line) }
-}
 
 /** The machine under test and its state. */
 export class Machine {
@@ -121,9 +95,4 @@ export class Machine {
   expectReply(request: Json | Request, expected: RespValue, scenario: string): void {
     assertMatches(this.apply(request), expected, scenario)
   }
-}
-
-/** Whether `reply` is an error starting with `word`. */
-export function isError(reply: RespValue | undefined, word: string): boolean {
-  return reply?.type === "error" && reply.value.split(" ")[0] === word
 }

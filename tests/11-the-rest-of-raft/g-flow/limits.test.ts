@@ -9,7 +9,6 @@ import type { AppendEntries, Index } from "../../../projects/03-planning/contrac
 import { successReply, sentOfType } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
 import { commandOfLength, handleText } from "../support/rows/notation.ts"
-import { rowsWith } from "../support/rows/rows.ts"
 import { clusterFromText } from "../support/rows/initial-states.ts"
 
 const lastIndexIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
@@ -92,12 +91,4 @@ group("11g", "Backpressure and message sizes", () => {
       assertEqual(indexes, [...new Set(indexes)], `${scenario}\nn2 repeats its last success: the entries sent to n3`)
     },
   )
-})
-
-group("11g", "Pipelining", () => {
-  rowsWith(["flow", "reads"])(`
-    11g.24 [54] reads and their rounds do not affect pipelining
-      log 1 2, voters n1 n2 n3 n4 n5, replicating n2 | read then heartbeatTimeout then ConfirmResponse, from n3 |
-                                                     | 5x propose 70000 | lastIndexSent n2 = 9, messagesWithEntries n3 = 0
-  `)
 })

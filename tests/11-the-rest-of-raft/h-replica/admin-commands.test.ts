@@ -6,7 +6,7 @@
  */
 import { test, forSeeds, group, assertTrue, assertEqual, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
-import { addresses } from "../../10-the-system/support/project.ts"
+import { addresses } from "../../support/store/requests.ts"
 import { servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
 import { configurationsIn } from "../support/rows/configurations.ts"

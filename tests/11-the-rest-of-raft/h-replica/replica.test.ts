@@ -6,7 +6,8 @@
  */
 import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { integer, plain } from "../../10-the-system/support/project.ts"
+import { plain } from "../../support/store/requests.ts"
+import { integer } from "../../support/store/values.ts"
 import { replicaRows } from "../../support/tables/replica-rows.ts"
 import { requestVote, servers } from "../../support/raft/build.ts"
 import { compactedAfter, sessionRequests, startWith } from "../support/replica/rows.ts"

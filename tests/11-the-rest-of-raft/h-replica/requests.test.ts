@@ -8,7 +8,7 @@ import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suit
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { mixedTexts } from "../../support/mixed-sizes.ts"
-import { addresses, plain } from "../../10-the-system/support/project.ts"
+import { addresses, plain } from "../../support/store/requests.ts"
 import { replicaRows } from "../../support/tables/replica-rows.ts"
 import { successReply, appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
 import { project, generousLimits, stepWith } from "../support/project.ts"

@@ -6,7 +6,7 @@
  */
 import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { once, open, plain } from "../../10-the-system/support/project.ts"
+import { once, open, plain } from "../../support/store/requests.ts"
 import { sent, servers } from "../../support/raft/build.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "../support/replica/rows.ts"

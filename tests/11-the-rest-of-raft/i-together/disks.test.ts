@@ -4,7 +4,8 @@
  */
 import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { integer, once, open, plain } from "../../10-the-system/support/project.ts"
+import { once, open, plain } from "../../support/store/requests.ts"
+import { integer } from "../../support/store/values.ts"
 import { appendEntries, leader, logOf, requestVote, servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
 import { runOnDisks } from "../support/together/disk-schedule.ts"

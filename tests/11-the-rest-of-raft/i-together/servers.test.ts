@@ -9,14 +9,14 @@ import { readIdentity } from "../../../projects/11-the-rest-of-raft/given/intern
 import { logEndName } from "../../../projects/11-the-rest-of-raft/given/internal/folder/log-end.ts"
 import type { FullServerOptions } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { askStatus, type Status } from "../../../workshop/raft/cluster/status.ts"
-import { frame } from "../../03-planning/support/wire.ts"
-import { relaxedTiming, freeAddresses, TestCluster, pollFor, pollUntil } from "../../support/real-cluster/cluster.ts"
+import { frame } from "../../support/sockets/peers.ts"
+import { freeAddresses, TestCluster, pollFor, pollUntil } from "../../support/real-cluster/cluster.ts"
 import { startLoad, changeMembers, repeatCommand } from "../support/together/operator.ts"
 import { project } from "../support/project.ts"
 
 /** Starts servers in this process, which is faster than starting separate processes. */
 function startCluster(after: After, more: Partial<FullServerOptions> = {}, count = 3): Promise<TestCluster> {
-  return TestCluster.start(after, count, relaxedTiming, (options) => project.startFullServer({ ...options, ...more }))
+  return TestCluster.start(after, { servers: count }, (options) => project.startFullServer({ ...options, ...more }))
 }
 
 const statusOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)

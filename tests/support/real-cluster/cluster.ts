@@ -5,11 +5,9 @@ import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, type After } from "#suite"
 import type { Address, Cluster, RaftServer, ServerOptions, Timing } from "../../../projects/10-the-system/contract.ts"
-import { clusterOf } from "../../03-planning/support/wire.ts"
+import { clusterOf } from "../sockets/peers.ts"
 import { servers } from "../raft/build.ts"
-import { Disk } from "../disk/disk.ts"
-import { project } from "../../10-the-system/support/project.ts"
-import { Wire } from "../../10-the-system/support/client/resp.ts"
+import { Wire } from "../sockets/wire.ts"
 
 /**
  * The folder in which temp folders are created. It is in memory (/dev/shm) if possible: saves are faster there than on
@@ -48,22 +46,15 @@ export async function pollUntil(awaited: string, condition: () => Promise<boolea
 }
 
 /** Starts one server in this process. */
-type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">>
+export type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">>
 
 /** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
 export const relaxedTiming: Partial<Timing> = { heartbeat: 40, election: [250, 500], timeoutMs: 30_000 }
 
-/** Starts three servers whose journals are on disks that the test controls. `diskOf` returns a server's disk. */
-export async function startOnDisks(after: After, timing: Partial<Timing> = relaxedTiming) {
-  const disks = new Map<string, Disk>()
-  const diskOf = (id: string): Disk => {
-    const disk = disks.get(id) ?? new Disk()
-    disks.set(id, disk)
-    return disk
-  }
-
-  const start: StartServer = (options) => project.startServer(options, diskOf(options.id).open())
-  return { testCluster: await TestCluster.start(after, 3, timing, start), diskOf }
+export interface ClusterOptions {
+  /** Default: 3. */
+  readonly servers?: number
+  readonly timing?: Partial<Timing>
 }
 
 /**
@@ -79,12 +70,10 @@ export class TestCluster {
   readonly #everStarted = new Set<string>()
   readonly #after: After
 
-  /** @param startServer  defaults to the `startServer` of the project under test */
   static async start(
     after: After,
-    count = 3,
-    timing: Partial<Timing> = relaxedTiming,
-    startServer: StartServer = (options) => project.startServer(options),
+    { servers: count = 3, timing = relaxedTiming }: ClusterOptions,
+    startServer: StartServer,
   ): Promise<TestCluster> {
     const testCluster = new TestCluster(await freeAddresses(count), tempFolder(after), timing, after, startServer)
     for (const id of Object.keys(testCluster.cluster)) await testCluster.start(id)

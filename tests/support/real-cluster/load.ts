@@ -3,7 +3,6 @@ import type { After } from "#suite"
 import type { Address } from "../../../projects/10-the-system/contract.ts"
 import { LoadGenerator, type Connect } from "../../../workshop/raft/cluster/load-generator.ts"
 import { awaitOrFail } from "./processes.ts"
-import { project } from "../../10-the-system/support/project.ts"
 
 /** The pause between a client's commands, in milliseconds: about as long as a command takes. */
 const defaultPauseMs = 50
@@ -17,13 +16,9 @@ export class TestLoad {
 
   /**
    * @param after  registers clean-up for the end of the test
-   * @param connect  creates the clients (default: the student's `connectCluster`)
+   * @param connect  creates the clients
    */
-  constructor(
-    after: After,
-    addresses: readonly Address[],
-    connect: Connect = (options) => project.connectCluster(options),
-  ) {
+  constructor(after: After, addresses: readonly Address[], connect: Connect) {
     this.#load = new LoadGenerator(after, { connect, addresses, pause: defaultPauseMs })
   }
 

@@ -1,7 +1,7 @@
 /** A model of the key-value store. Tests compare its replies with those of the state machines of projects 1 and 10. */
 import { assertTrue, assertMatches, show } from "#suite"
 import type { Command, RespValue } from "../../../projects/01-kv-server/contract.ts"
-import { array, bulk, integer, nothing, simple } from "../../01-kv-server/support/project.ts"
+import { array, bulk, integer, nothing, simple } from "./values.ts"
 
 /** An expected error reply. `start` is the text with which the real reply must begin. */
 export const error = (start: string): RespValue => ({ type: "error", value: start })

@@ -36,7 +36,7 @@ import { claimOf } from "./claims.ts"
 import { formatNode } from "../raft/format.ts"
 import { testsOf, withCells } from "./rows.ts"
 import { Trace } from "../raft/trace.ts"
-import { once, open, plain } from "../../10-the-system/support/project.ts"
+import { once, open, plain } from "../store/requests.ts"
 
 /** Returns a function that defines tests from rows. `start` creates the server in a row's first cell. */
 export const replicaRows = (start: (text: string) => RowServer) =>

@@ -5,8 +5,6 @@ import { listen, type Listener } from "../../../support/sockets/sockets.ts"
 import { replyEnd } from "../../../../workshop/lib/replies.ts"
 import { trafficOf } from "./traffic.ts"
 
-export { request, Wire } from "../../../01-kv-server/support/wire.ts"
-
 const lineBreak = "\r\n"
 
 /** The bulk strings in a command. Each is a line such as `$3`, followed by a line with that many bytes. */

@@ -6,7 +6,8 @@ import { figure2, findBreach, lastIndex } from "../../../support/reference.ts"
 import type { Reaction } from "../../../support/raft/changes.ts"
 import { describeStep } from "../../../support/raft/trace.ts"
 import { formatEvent, formatNode } from "../../../support/raft/format.ts"
-import { addresses, Machine, project, sampledProject } from "../project.ts"
+import { Machine, project, sampledProject } from "../project.ts"
+import { addresses } from "../../../support/store/requests.ts"
 import { formatReply, jsonOf, stateOf } from "../../../support/tables/replica-rows.ts"
 
 /**

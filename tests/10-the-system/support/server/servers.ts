@@ -1,10 +1,18 @@
-/** Helpers for the tests that start a single real server. */
+/** Helpers for the tests that start real servers in the test's own process. */
 import { assertTrue, assertEqual, show, type After } from "#suite"
-import type { Cluster, Folder, RaftServer, ServerOptions } from "../../../../projects/10-the-system/contract.ts"
+import type { Cluster, Folder, RaftServer, ServerOptions, Timing } from "../../../../projects/10-the-system/contract.ts"
 import { isFree } from "../../../../workshop/lib/ports.ts"
 import type { Status } from "../../../../workshop/raft/cluster/status.ts"
-import { relaxedTiming, tempFolder, freeAddresses, type TestCluster } from "../../../support/real-cluster/cluster.ts"
+import {
+  relaxedTiming,
+  tempFolder,
+  freeAddresses,
+  type TestCluster,
+  type StartServer,
+  type ClusterOptions,
+} from "../../../support/real-cluster/cluster.ts"
 import { project } from "../project.ts"
+import { Disk } from "../../../support/disk/disk.ts"
 
 /** Fails unless `reply` starts with `beginning`. */
 export function requirePrefix(reply: string, beginning: string, scenario: string): void {
@@ -48,4 +56,22 @@ export async function startAndClose(after: After, options: Partial<ServerOptions
 export async function requireFreePorts({ n1 }: Cluster, scenario: string): Promise<void> {
   const [raft, client] = await Promise.all([isFree(n1?.raft.port ?? 0), isFree(n1?.client.port ?? 0)])
   assertEqual({ raft, client }, { raft: true, client: true }, `${scenario}: whether its ports are free`)
+}
+
+/** Starts three servers whose journals are on disks that the test controls. `diskOf` returns a server's disk. */
+export async function startOnDisks(after: After, timing: Partial<Timing> = relaxedTiming) {
+  const disks = new Map<string, Disk>()
+  const diskOf = (id: string): Disk => {
+    const disk = disks.get(id) ?? new Disk()
+    disks.set(id, disk)
+    return disk
+  }
+
+  const start: StartServer = (options) => project.startServer(options, diskOf(options.id).open())
+  return { testCluster: await TestCluster.start(after, { timing }, start), diskOf }
+}
+
+/** Starts a cluster of the servers under test. */
+export function startCluster(after: After, options: ClusterOptions = {}): Promise<TestCluster> {
+  return TestCluster.start(after, options, (serverOptions) => project.startServer(serverOptions))
 }

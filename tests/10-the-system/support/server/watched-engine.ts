@@ -20,7 +20,9 @@ import type {
   WaitingClient,
 } from "../../../../projects/10-the-system/contract.ts"
 import { abridged } from "../../../support/raft/changes.ts"
-import { ok, plain, project } from "../project.ts"
+import { project } from "../project.ts"
+import { plain } from "../../../support/store/requests.ts"
+import { ok } from "../../../support/store/values.ts"
 
 /** The rule that says what an engine does in each of its states. */
 const ruleFor = { running: 26, paused: 30, closed: 31 }

@@ -14,7 +14,7 @@ import type {
   Storage,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { entriesFirst } from "../../../../projects/10-the-system/given/entries-first.ts"
-import { addresses } from "../../../10-the-system/support/project.ts"
+import { addresses } from "../../../support/store/requests.ts"
 import type { Stepped } from "../../../support/reference.ts"
 import { Network } from "../../../support/simulated-cluster/network.ts"
 import { toMonitorEffects } from "./full-cluster.ts"

@@ -14,7 +14,7 @@ import type {
   ReplicaOptions,
   Saved,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { addresses } from "../../../10-the-system/support/project.ts"
+import { addresses } from "../../../support/store/requests.ts"
 import { parseClientInput, formatReply } from "../../../support/tables/replica-rows.ts"
 import { servers, vote } from "../../../support/raft/build.ts"
 import { Machines } from "../clusters/machines.ts"

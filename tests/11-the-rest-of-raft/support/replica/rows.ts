@@ -14,7 +14,7 @@
 import { fail } from "#suite"
 import type { Request } from "../../../../projects/10-the-system/contract.ts"
 import type { Chapter, InstallSnapshot } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { once, open, plain } from "../../../10-the-system/support/project.ts"
+import { once, open, plain } from "../../../support/store/requests.ts"
 import { servers } from "../../../support/raft/build.ts"
 import { natural, phrasesOf, valuesByName } from "../../../support/tables/notation.ts"
 import { stepWith } from "../project.ts"

@@ -3,7 +3,8 @@ import { fail, show } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { isError, once, open, plain } from "../../../10-the-system/support/project.ts"
+import { once, open, plain } from "../../../support/store/requests.ts"
+import { isError } from "../../../support/store/values.ts"
 
 /** A client's current request, which it retries until it succeeds. */
 interface CurrentRequest {

@@ -26,7 +26,7 @@ const subjects: readonly (() => Promise<{ readonly project: object }>)[] = [
   () => import("../../../../tests/01-kv-server/support/project.ts"),
   () => import("../../../../tests/02-traffic-light/support/project.ts"),
   () => import("../../../../tests/03-planning/support/project.ts"),
-  () => import("../../../../tests/04-the-log/support/logs.ts"),
+  () => import("../../../../tests/04-the-log/support/project.ts"),
   () => import("../../../../tests/05-log-replication/support/project.ts"),
   () => import("../../../../tests/06-consensus/support/project.ts"),
   () => import("../../../../tests/07-leader-election/support/project.ts"),

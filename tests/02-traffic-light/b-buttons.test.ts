@@ -1,10 +1,10 @@
 /**
- * Tests of the crossing: the state machine of two traffic lights, north-south (NS) and east-west (EW). A tick is one
+ * Tests of the crossing's buttons. It has two traffic lights, north-south (NS) and east-west (EW). A tick is one
  * second. Without button presses, a cycle has 100 ticks: EW is green from 0 and yellow from 30, and NS is green from 35
  * and yellow from 95. A press can end the other direction's green after 15 ticks. Sums such as `ticks(35 + 15)` are
  * made of these numbers.
  */
-import { test, fail, group, assertTrue, assertMatches, assertEqual } from "#suite"
+import { test, fail, group, assertTrue, assertEqual } from "#suite"
 import { countStates, modelLights, expectLights, stateLimit, visitAllStates } from "./support/model.ts"
 import {
   requireShownMatches,
@@ -25,70 +25,6 @@ import {
 } from "./support/project.ts"
 
 const stepState = (state: unknown, event: (typeof allEvents)[number]) => project.step(state, event).state
-
-group("2a", "The basic cycle", () => {
-  test("2a.1", "the crossing starts with east-west green and north-south red", { rules: [1] }, () => {
-    expectLights([], ewGreen)
-  })
-
-  test("2a.2", "east-west stays green for 30 seconds", { rules: [2] }, () => {
-    expectLights(ticks(1), ewGreen)
-    expectLights(ticks(29), ewGreen)
-    expectLights(ticks(30), ewYellow)
-  })
-
-  test("2a.3", "yellow lasts 5 seconds; then the other direction is green", { rules: [2] }, () => {
-    expectLights(ticks(34), ewYellow)
-    expectLights(ticks(35), nsGreen)
-  })
-
-  test("2a.4", "north-south stays green for 60 seconds", { rules: [2] }, () => {
-    expectLights(ticks(94), nsGreen)
-    expectLights(ticks(95), nsYellow)
-    expectLights(ticks(99), nsYellow)
-  })
-
-  test("2a.5", "after 100 seconds, the cycle repeats with the same timing", { rules: [2] }, () => {
-    expectLights(ticks(100), ewGreen)
-    expectLights(ticks(129), ewGreen)
-    expectLights(ticks(130), ewYellow)
-    expectLights(ticks(194), nsGreen)
-    expectLights(ticks(200), ewGreen)
-  })
-
-  test("2a.6", "once the effects are executed, the hardware shows what `lights` returns", { rules: [4] }, () => {
-    for (let n = 0; n <= 200; n++) {
-      const { state, shown } = play(ticks(n))
-      requireShownMatches(shown, state, ticks(n))
-    }
-  })
-
-  test("2a.7", "red is set before green: the lights are safe even between two effects", { rules: [5] }, () => {
-    let state = project.initial
-    let shown = project.lights(state)
-
-    for (let n = 1; n <= 100; n++) {
-      const stepped = project.step(state, tick)
-      state = stepped.state
-      for (const effect of stepped.effects) {
-        shown = applyEffect(shown, effect)
-        requireSafe(shown, `tick ${n}, after the effect "${effect.direction} ${effect.colour}"`)
-      }
-    }
-  })
-
-  test(
-    "2a.8",
-    "`step` does not modify its arguments, and the same input always gives the same state",
-    { rules: [12] },
-    () => {
-      const before = play(ticks(12)).state
-      const once = project.step(before, tick)
-      assertEqual(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
-      assertMatches(project.lights(before), ewGreen, "the lights in the old state (12 ticks) after one more tick")
-    },
-  )
-})
 
 group("2b", "Buttons", () => {
   test(

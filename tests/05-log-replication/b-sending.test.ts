@@ -1,24 +1,7 @@
-// Tests of how a server becomes the leader, accepts commands, and sends entries.
+// Tests of the AppendEntries that a leader sends.
 // These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
 import { group } from "#suite"
 import { rows } from "./support/project.ts"
-
-group("5a", "An appointed leader", () => {
-  rows(`
-    5a.1 [1] \`lead\` makes the server the leader of its current term
-      log 1 2 | lead | leader, leader n1, currentTerm 5, servers 3
-
-    5a.2 [1] each nextIndex starts just after the leader's last entry, and each matchIndex at 0
-      id n2, servers 5                | lead | indexes reset
-      id n2, servers 5, log 1 1 2     | lead | indexes reset
-      id n2, servers 5, log (4/2) 2 3 | lead | indexes reset
-      log (4294967293/2) 2 3 3 4 4    | lead | indexes reset
-
-    5a.3 [1] \`lead\` resets nextIndex and matchIndex left over from the server's last term as leader
-      log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8         | lead | indexes reset
-      leader, log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8 | lead | indexes reset
-  `)
-})
 
 group("5b", "What a leader sends", () => {
   rows(`
@@ -49,25 +32,5 @@ group("5b", "What a leader sends", () => {
 
     5b.8 [7] if the entries a follower needs have been discarded, the leader returns needSnapshot
       leader, log (5/3) 4, nextIndex n2=3 n3=7, matchIndex n2=2 n3=6 | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
-  `)
-})
-
-group("5c", "Commands", () => {
-  rows(`
-    5c.1 [8] a leader appends a command to its log, with its current term
-      leader, log 1 3 | propose | log 1 3 5, accepted 3/5
-
-    5c.2 [8] the same command sent twice becomes two entries
-      leader | propose then again | accepted 1/5 2/5
-
-    5c.3 [8] in a compacted log, indexes continue from the base
-      leader, log (7/3) 3 | propose | accepted 9/5
-
-    5c.4 [9] a follower refuses a command and reports the leader if it knows one
-      log 1, leader n2   | propose | log 1, refused n2
-      log 1, leader null | propose | log 1, refused null
-
-    5c.5 [9] a candidate also refuses a command
-      candidate | propose | log none, refused null
   `)
 })

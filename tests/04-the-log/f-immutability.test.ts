@@ -1,0 +1,58 @@
+// Tests that no function modifies a log, and that an unchanged log is not copied.
+// The shorthand for logs and messages is explained in `logs.ts`.
+import { test, group, assertEqual } from "#suite"
+import { append, compacted, declines, logOf, sameLog, sameObject, formatLog, unchanged } from "./support/logs.ts"
+import { project } from "./support/project.ts"
+
+group("4f", "A log that does not change", () => {
+  test("4f.1", "if nothing changed, the result contains the same log object", { rules: [15] }, () => {
+    const log = logOf(1, 1, 2)
+    unchanged(log, 3, 2, [])
+    unchanged(log, 1, 1, [1])
+    unchanged(log, 0, 0, [1, 1, 2])
+  })
+
+  test("4f.2", "a refusal changes nothing, even if the new entries conflict with old ones", { rules: [8, 15] }, () => {
+    declines(logOf(1, 1, 2, 2, 2), 3, 1, [4, 4])
+    declines(logOf(1, 1, 2, 2, 2), 6, 2, [4])
+
+    const log = logOf(1, 1, 2)
+    unchanged(log, 2, 9, [9])
+    unchanged(log, 7, 2, [9])
+  })
+
+  test(
+    "4f.3",
+    "entries with the same index and term are the same; commands are not compared",
+    { rules: [14, 15] },
+    () => {
+      const before = { base: { index: 0, term: 0 }, entries: [{ term: 1, command: { a: 1, b: [2] } }] }
+      const result = project.appendEntries(before, 0, 0, [{ term: 1, command: { a: 2 } }])
+      assertEqual(
+        result.success,
+        true,
+        "an entry with the same index and term as one in the log, but a different command",
+      )
+      sameObject(result.log, before, "`result.log`, when the log already has that entry")
+    },
+  )
+
+  test("4f.4", "no function modifies the log passed to it", { rules: [15] }, () => {
+    const log = logOf(1, 1, 2, 2)
+    append(log, 2, 1, [5, 5])
+    project.appendNewCommand(log, 7, "go")
+    project.entriesFrom(log, 1)
+    sameLog(log, logOf(1, 1, 2, 2), "the original log, after calls to appendEntries and appendNewCommand")
+  })
+
+  test("4f.5", "the base never moves, and an unchanged log is returned as the same object", { rules: [15] }, () => {
+    const log = compacted(5, 3, 3)
+    unchanged(log, 5, 3, [])
+    unchanged(log, 5, 3, [3])
+    unchanged(log, 6, 3, [])
+    unchanged(log, 6, 4, [4])
+    unchanged(log, 9, 3, [3])
+
+    sameLog(log, compacted(5, 3, 3), `a log with ${formatLog(log)}, after all these messages`)
+  })
+})
