@@ -235,6 +235,33 @@ group("2c", "The controller", () => {
     },
   )
 
+  test("2c.9", "two controllers in one process do not affect each other", { rules: [15] }, async ({ after }) => {
+    const one = await startFixture(after)
+    const two = await startFixture(after)
+
+    one.clock.advanceSeconds(30)
+    await one.hardware.waitForLights("NS-R EW-Y")
+    assertEqual(two.hardware.shown, "NS-R EW-G", "30 seconds on the first controller's clock: the second one's lights")
+
+    two.clock.advanceSeconds(30)
+    await two.hardware.waitForLights("NS-R EW-Y")
+    const sent = withoutRepeats(two.hardware.datagrams)
+    assertEqual(sent, ["NS-R", "EW-G", "EW-Y"], "then 30 seconds on the second one's clock: its datagrams")
+    assertTrue(one.controller.port !== two.controller.port, {
+      scenario: "two controllers, both with port 0",
+      expected: "two different ports",
+      got: "the same port",
+    })
+  })
+
+  test("2c.10", "startController rejects when its port is in use", { rules: [13] }, async ({ after }) => {
+    const { clock, controller, hardware } = await startFixture(after)
+    const target = { host: "127.0.0.1", port: hardware.socket.address().port }
+    const second = project.startController({ clock, port: controller.port, hardware: target })
+    await assertRejects(second, { name: "Error" }, "a second controller on the same port")
+    assertEqual(clock.running, 1, "running clock timers (only the first controller's should remain)")
+  })
+
   test(
     "2c.11",
     "presses that arrive while the controller is closing are harmless",
@@ -256,31 +283,4 @@ group("2c", "The controller", () => {
       assertEqual(hardware.datagrams.length, before, "500 ticks, 40 presses while closing: datagrams sent after close")
     },
   )
-
-  test("2c.10", "startController rejects when its port is in use", { rules: [13] }, async ({ after }) => {
-    const { clock, controller, hardware } = await startFixture(after)
-    const target = { host: "127.0.0.1", port: hardware.socket.address().port }
-    const second = project.startController({ clock, port: controller.port, hardware: target })
-    await assertRejects(second, { name: "Error" }, "a second controller on the same port")
-    assertEqual(clock.running, 1, "running clock timers (only the first controller's should remain)")
-  })
-
-  test("2c.9", "two controllers in one process do not affect each other", { rules: [15] }, async ({ after }) => {
-    const one = await startFixture(after)
-    const two = await startFixture(after)
-
-    one.clock.advanceSeconds(30)
-    await one.hardware.waitForLights("NS-R EW-Y")
-    assertEqual(two.hardware.shown, "NS-R EW-G", "30 seconds on the first controller's clock: the second one's lights")
-
-    two.clock.advanceSeconds(30)
-    await two.hardware.waitForLights("NS-R EW-Y")
-    const sent = withoutRepeats(two.hardware.datagrams)
-    assertEqual(sent, ["NS-R", "EW-G", "EW-Y"], "then 30 seconds on the second one's clock: its datagrams")
-    assertTrue(one.controller.port !== two.controller.port, {
-      scenario: "two controllers, both with port 0",
-      expected: "two different ports",
-      got: "the same port",
-    })
-  })
 })

@@ -81,21 +81,6 @@ group("2d", "The model checker", () => {
   })
 
   test(
-    "2d.19",
-    "nested data: the order of list items matters, but the order of properties does not",
-    { rules: [16] },
-    () => {
-      assertEqual(countDistinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
-      assertEqual(countDistinct({ a: { b: 1 } }, { a: { b: 2 } }), 2, "{ a: { b: 1 } } and { a: { b: 2 } }")
-      assertEqual(countDistinct([{ a: 1 }], [{ a: 2 }]), 2, "[{ a: 1 }] and [{ a: 2 }]")
-      assertEqual(countDistinct({}, []), 2, "{} and []")
-      assertEqual(countDistinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
-      assertEqual(countDistinct(["a,b"], ["a", "b"]), 2, '["a,b"] and ["a", "b"]')
-      assertEqual(countDistinct(1, [1]), 2, "1 and [1]")
-    },
-  )
-
-  test(
     "2d.4",
     "a violation includes the invariant's name, a state, and the events leading to it",
     { rules: [18] },
@@ -289,4 +274,19 @@ group("2d", "The model checker", () => {
     const two = project.explore(machine)
     assertEqual(one, two, "two calls to explore with the same machine")
   })
+
+  test(
+    "2d.19",
+    "nested data: the order of list items matters, but the order of properties does not",
+    { rules: [16] },
+    () => {
+      assertEqual(countDistinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
+      assertEqual(countDistinct({ a: { b: 1 } }, { a: { b: 2 } }), 2, "{ a: { b: 1 } } and { a: { b: 2 } }")
+      assertEqual(countDistinct([{ a: 1 }], [{ a: 2 }]), 2, "[{ a: 1 }] and [{ a: 2 }]")
+      assertEqual(countDistinct({}, []), 2, "{} and []")
+      assertEqual(countDistinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
+      assertEqual(countDistinct(["a,b"], ["a", "b"]), 2, '["a,b"] and ["a", "b"]')
+      assertEqual(countDistinct(1, [1]), 2, "1 and [1]")
+    },
+  )
 })

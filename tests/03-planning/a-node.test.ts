@@ -19,52 +19,6 @@ const isQuorum = (node: RaftNode, ...yes: readonly ServerId[]): boolean =>
 const numbersIn = (line: string): readonly number[] => (line.match(/\d+/g) ?? []).map(Number)
 
 group("3a", "One server", () => {
-  test("3a.5", "a new server is a follower in term 0 with an empty log", { rules: [42], points: 0 }, () => {
-    const node = project.initialNode("n2", ["n1", "n2", "n3"])
-    const expected: Omit<RaftNode, "voters" | "nextIndex" | "matchIndex"> = {
-      id: "n2",
-      oldVoters: [],
-      currentTerm: 0,
-      votedFor: null,
-      log: { base: { index: 0, term: 0 }, entries: [] },
-      commitIndex: 0,
-      lastApplied: 0,
-      role: "follower",
-      leader: null,
-      votesGranted: [],
-    }
-    assertMatches(node, expected, 'initialNode("n2", ["n1", "n2", "n3"])')
-    assertEqual(node.voters.toSorted(), ["n1", "n2", "n3"], "a new server's voters, sorted")
-  })
-
-  test("3a.6", "a cluster may have any number of servers, for example one or seven", { rules: [42], points: 0 }, () => {
-    for (const count of [1, 7]) {
-      const node = project.initialNode("n1", servers(count))
-      assertEqual(node.voters.toSorted(), servers(count), `initialNode with ${count} voters: the node's voters`)
-    }
-  })
-
-  test("3a.7", "the state is plain JSON: it can be stored and loaded", { rules: [42], points: 0 }, () => {
-    const node = newNode()
-    assertEqual(JSON.parse(JSON.stringify(node)), node, "a new node after a JSON round trip")
-  })
-
-  test(
-    "3a.8",
-    "initialNode rejects duplicate voters and an id that is not among the voters",
-    { rules: [43], points: 0 },
-    () => {
-      const outside = 'initialNode("n9", ["n1", "n2", "n3"])'
-      assertThrows(() => project.initialNode("n9", servers(3)), { mentions: ["n9"] }, outside)
-
-      const nobody = 'initialNode("n1", [])'
-      assertThrows(() => project.initialNode("n1", []), { mentions: ["n1"] }, nobody)
-
-      const twice = 'initialNode("n1", ["n1", "n2", "n3", "n2"])'
-      assertThrows(() => project.initialNode("n1", ["n1", "n2", "n3", "n2"]), { mentions: ["n2"] }, twice)
-    },
-  )
-
   test("3a.1", "a quorum is more than half of the voters, for 1 to 7 servers", { rules: [1] }, () => {
     for (let size = 1; size <= 7; size++) {
       const voters = servers(size)
@@ -114,6 +68,52 @@ group("3a", "One server", () => {
       assertEqual(isQuorum(withVoters(voters, oldVoters), ...yes), expected, "isQuorum")
     })
   })
+
+  test("3a.5", "a new server is a follower in term 0 with an empty log", { rules: [42], points: 0 }, () => {
+    const node = project.initialNode("n2", ["n1", "n2", "n3"])
+    const expected: Omit<RaftNode, "voters" | "nextIndex" | "matchIndex"> = {
+      id: "n2",
+      oldVoters: [],
+      currentTerm: 0,
+      votedFor: null,
+      log: { base: { index: 0, term: 0 }, entries: [] },
+      commitIndex: 0,
+      lastApplied: 0,
+      role: "follower",
+      leader: null,
+      votesGranted: [],
+    }
+    assertMatches(node, expected, 'initialNode("n2", ["n1", "n2", "n3"])')
+    assertEqual(node.voters.toSorted(), ["n1", "n2", "n3"], "a new server's voters, sorted")
+  })
+
+  test("3a.6", "a cluster may have any number of servers, for example one or seven", { rules: [42], points: 0 }, () => {
+    for (const count of [1, 7]) {
+      const node = project.initialNode("n1", servers(count))
+      assertEqual(node.voters.toSorted(), servers(count), `initialNode with ${count} voters: the node's voters`)
+    }
+  })
+
+  test("3a.7", "the state is plain JSON: it can be stored and loaded", { rules: [42], points: 0 }, () => {
+    const node = newNode()
+    assertEqual(JSON.parse(JSON.stringify(node)), node, "a new node after a JSON round trip")
+  })
+
+  test(
+    "3a.8",
+    "initialNode rejects duplicate voters and an id that is not among the voters",
+    { rules: [43], points: 0 },
+    () => {
+      const outside = 'initialNode("n9", ["n1", "n2", "n3"])'
+      assertThrows(() => project.initialNode("n9", servers(3)), { mentions: ["n9"] }, outside)
+
+      const nobody = 'initialNode("n1", [])'
+      assertThrows(() => project.initialNode("n1", []), { mentions: ["n1"] }, nobody)
+
+      const twice = 'initialNode("n1", ["n1", "n2", "n3", "n2"])'
+      assertThrows(() => project.initialNode("n1", ["n1", "n2", "n3", "n2"]), { mentions: ["n2"] }, twice)
+    },
+  )
 
   test("3a.9", "`others` returns all servers except this one", { rules: [45], points: 0 }, () => {
     assertEqual(

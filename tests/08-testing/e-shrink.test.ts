@@ -113,6 +113,36 @@ function isSatisfied({ a, b, relation }: Clause, logged: ReadonlySet<Json>): boo
 }
 
 group("8e", "Shrinking", () => {
+  test("8e.1", "the shrunk schedule breaks the same property as the original", { rules: [27] }, () => {
+    const leadsBeforeHeartbeat = toyProtocol(({ commitIndex }, { type }) => {
+      if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
+      return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
+    })
+
+    const noLeader = noServer("no server leads", ({ role }) => role === "leader")
+    const actions = [
+      heartbeat("n2"),
+      timeout("n2"),
+      heartbeat("n1"),
+      timeout("n2"),
+      heartbeat("n1"),
+      timeout("n2"),
+      heartbeat("n1"),
+    ]
+
+    for (const properties of [
+      [atMostTwo, noLeader],
+      [noLeader, atMostTwo],
+    ]) {
+      expectShrinksTo(
+        [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
+        leadsBeforeHeartbeat,
+        scheduleOf(2, actions),
+        properties,
+      )
+    }
+  })
+
   test("8e.2", "actions unrelated to the violation are removed", { rules: [27, 28] }, () => {
     const idle = [
       heartbeat("n2"),
@@ -189,36 +219,6 @@ group("8e", "Shrinking", () => {
     })
   })
 
-  test("8e.1", "the shrunk schedule breaks the same property as the original", { rules: [27] }, () => {
-    const leadsBeforeHeartbeat = toyProtocol(({ commitIndex }, { type }) => {
-      if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
-      return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
-    })
-
-    const noLeader = noServer("no server leads", ({ role }) => role === "leader")
-    const actions = [
-      heartbeat("n2"),
-      timeout("n2"),
-      heartbeat("n1"),
-      timeout("n2"),
-      heartbeat("n1"),
-      timeout("n2"),
-      heartbeat("n1"),
-    ]
-
-    for (const properties of [
-      [atMostTwo, noLeader],
-      [noLeader, atMostTwo],
-    ]) {
-      expectShrinksTo(
-        [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
-        leadsBeforeHeartbeat,
-        scheduleOf(2, actions),
-        properties,
-      )
-    }
-  })
-
   test("8e.7", "a schedule whose last step throws can be shrunk", { rules: [27, 28] }, () => {
     const actions = [
       timeout("n1"),
@@ -251,23 +251,6 @@ group("8e", "Shrinking", () => {
       "a message that arrives three times",
     )
     assertEqual(small.actions.length, 4, "a message that arrives three times: the number of remaining actions")
-  })
-
-  test("8e.12", "a schedule that breaks no property is rejected", { rules: [29] }, () => {
-    const fine = scheduleOf(3, [heartbeat("n1"), timeout("n2")])
-    assertThrows(
-      () => project.shrink(referenceRaft, fine),
-      { name: "Error" },
-      `a correct Raft\n${formatSchedule(fine)}\nshrink`,
-    )
-    assertThrows(
-      () => project.shrink(referenceRaft, { servers: 3, actions: [] }),
-      { name: "Error" },
-      "an empty schedule: shrink",
-    )
-    const two = scheduleOf(2, [heartbeat("n1"), heartbeat("n1")])
-    const scenario = `servers that count heartbeats; two are allowed\n${formatSchedule(two)}\nshrink`
-    assertThrows(() => project.shrink(heartbeatCounters(9), two, [atMostTwo]), { name: "Error" }, scenario)
   })
 
   test("8e.9", "long schedules are fully shrunk", { rules: [27, 28], expensive: true, timeFactor: 10 }, () => {
@@ -331,4 +314,21 @@ group("8e", "Shrinking", () => {
       assertEqual(project.shrink(first.raft, schedule), small, `${label}\nthe same schedule, shrunk again`)
     },
   )
+
+  test("8e.12", "a schedule that breaks no property is rejected", { rules: [29] }, () => {
+    const fine = scheduleOf(3, [heartbeat("n1"), timeout("n2")])
+    assertThrows(
+      () => project.shrink(referenceRaft, fine),
+      { name: "Error" },
+      `a correct Raft\n${formatSchedule(fine)}\nshrink`,
+    )
+    assertThrows(
+      () => project.shrink(referenceRaft, { servers: 3, actions: [] }),
+      { name: "Error" },
+      "an empty schedule: shrink",
+    )
+    const two = scheduleOf(2, [heartbeat("n1"), heartbeat("n1")])
+    const scenario = `servers that count heartbeats; two are allowed\n${formatSchedule(two)}\nshrink`
+    assertThrows(() => project.shrink(heartbeatCounters(9), two, [atMostTwo]), { name: "Error" }, scenario)
+  })
 })

@@ -177,11 +177,6 @@ const twoLeaders = scheduleOf(3, [
 ])
 
 group("8f", "Explaining", () => {
-  test("8f.4", "`explain` also works for a schedule that breaks nothing", { rules: [30, 31, 32] }, () => {
-    const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
-    expectExplains(referenceRaft, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
-  })
-
   test("8f.1", "an explanation starts with the broken property's name and description", { rules: [30] }, () => {
     expectExplains(voteTwice, twoLeaders, figure3, "planted bug: vote-twice")
 
@@ -227,6 +222,11 @@ group("8f", "Explaining", () => {
     const more = [propose("n3", "x"), timeout("n1"), timeout("n3"), heartbeat("n2"), drop(requestVote("n1", "n3", 2))]
     expectExplains(referenceRaft, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
     expectExplains(referenceRaft, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
+  })
+
+  test("8f.4", "`explain` also works for a schedule that breaks nothing", { rules: [30, 31, 32] }, () => {
+    const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
+    expectExplains(referenceRaft, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
   })
 
   test("8f.5", "the tables show the terms in the final logs", { rules: [32] }, () => {

@@ -84,31 +84,6 @@ group("9a", "A clock that never waits", () => {
     clock.expectRun(10, { a: 5, b: 5, c: 5, d: 5, e: 6, g: 8, h: 8 })
   })
 
-  test("9a.11", "random callbacks that schedule and cancel others are called in order", { rules: [1, 4] }, () => {
-    const delays = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
-    const callback = fc.record({ at: fc.nat({ max: 5 }), delays, cancels: fc.option(fc.nat({ max: 25 })) })
-
-    forAll(fc.array(callback, { maxLength: 12 }), (steps) => {
-      const names = steps.flatMap(({ delays }, i) => [`c${i}`, ...delays.map((_, j) => `c${i}.${j}`)])
-      const underTest = new RecordingClock()
-      const reference = new RecordingClock(createClock())
-
-      for (const clock of [underTest, reference]) {
-        for (const [i, { at, delays, cancels }] of steps.entries()) {
-          clock.at(at, `c${i}`, () => {
-            for (const [j, delay] of delays.entries()) clock.at(at + delay, `c${i}.${j}`)
-            if (cancels !== null) clock.cancel(names[cancels] ?? "nothing")
-          })
-        }
-      }
-
-      for (const until of [4, 20]) {
-        const expected = Object.fromEntries(reference.run(until))
-        underTest.expectRun(until, expected)
-      }
-    })
-  })
-
   test("9a.4", "within a callback, `now` is exactly the callback's scheduled time", { rules: [2] }, () => {
     const clock = new RecordingClock()
     const a = 0.1 + 0.2
@@ -246,6 +221,31 @@ group("9a", "A clock that never waits", () => {
     clock.at(8, "g")
     clock.cancel("f")
     clock.expectRun(10, { c: 7, g: 8 })
+  })
+
+  test("9a.11", "random callbacks that schedule and cancel others are called in order", { rules: [1, 4] }, () => {
+    const delays = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
+    const callback = fc.record({ at: fc.nat({ max: 5 }), delays, cancels: fc.option(fc.nat({ max: 25 })) })
+
+    forAll(fc.array(callback, { maxLength: 12 }), (steps) => {
+      const names = steps.flatMap(({ delays }, i) => [`c${i}`, ...delays.map((_, j) => `c${i}.${j}`)])
+      const underTest = new RecordingClock()
+      const reference = new RecordingClock(createClock())
+
+      for (const clock of [underTest, reference]) {
+        for (const [i, { at, delays, cancels }] of steps.entries()) {
+          clock.at(at, `c${i}`, () => {
+            for (const [j, delay] of delays.entries()) clock.at(at + delay, `c${i}.${j}`)
+            if (cancels !== null) clock.cancel(names[cancels] ?? "nothing")
+          })
+        }
+      }
+
+      for (const until of [4, 20]) {
+        const expected = Object.fromEntries(reference.run(until))
+        underTest.expectRun(until, expected)
+      }
+    })
   })
 
   test("9a.12", "past times and NaN are rejected, and nothing changes", { rules: [5] }, () => {

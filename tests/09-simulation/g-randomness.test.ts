@@ -239,6 +239,15 @@ group("9g", "Randomness", () => {
     requireUnrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
+  test("9g.13", "different streams are independent", { rules: [28] }, () => {
+    const root = project.createRandom(6)
+    requireIndependent(root, root.fork("a"), 'seed 6, and its fork("a")')
+    requireIndependent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
+    requireIndependent(project.createRandom(7), project.createRandom(8), "seeds 7 and 8")
+    const first = generate(2_000, (i) => root.fork(`n${i}`).next())
+    requireUniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
+  })
+
   test("9g.14", "a fork of a fork differs from a single fork with the two names joined", { rules: [28] }, () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { 'fork "a", fork "b"': root.fork("a").fork("b") }
@@ -248,15 +257,6 @@ group("9g", "Randomness", () => {
       }
     }
     requireUnrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
-  })
-
-  test("9g.13", "different streams are independent", { rules: [28] }, () => {
-    const root = project.createRandom(6)
-    requireIndependent(root, root.fork("a"), 'seed 6, and its fork("a")')
-    requireIndependent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
-    requireIndependent(project.createRandom(7), project.createRandom(8), "seeds 7 and 8")
-    const first = generate(2_000, (i) => root.fork(`n${i}`).next())
-    requireUniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
 
   test("9g.15", "`constant` always gives the same time", { rules: [29] }, () => {

@@ -349,6 +349,25 @@ group("9h", "The network", () => {
     },
   )
 
+  test("9h.18", "a message lost to a partition does not delay others", { rules: [35, 37] }, () => {
+    const net = network({ latency: fastOrSlow })
+    for (let i = 0; i < 40; i++) {
+      const now = 1_000 * i
+      const undo = net.partition(["n1"], ["n2"])
+      net.send("n1", "n2", now)
+      undo()
+
+      const [time = Number.NaN] = net.send("n1", "n2", now + 1)
+      const scenario = `latency 10 or 100 ms, reorder 0; sent at ${now} while the link is partitioned, and at ${now + 1}, when it is open again`
+      const expected = `the second one arrives at ${now + 1 + fast} or ${now + 1 + slow}`
+      assertTrue(isNear(time, now + 1 + fast) || isNear(time, now + 1 + slow), {
+        scenario,
+        expected,
+        got: String(time),
+      })
+    }
+  })
+
   test("9h.19", "invalid options are rejected when the network is created", { rules: [38] }, () => {
     const random = project.createRandom(1)
     const fine = { latency: constant(5), loss: 0, duplicate: 0, reorder: 0 }
@@ -385,24 +404,5 @@ group("9h", "The network", () => {
       [5, 5],
       "loss, duplicate and reorder 1 (loss 0 on n1>n2); sent at 0: arrivals",
     )
-  })
-
-  test("9h.18", "a message lost to a partition does not delay others", { rules: [35, 37] }, () => {
-    const net = network({ latency: fastOrSlow })
-    for (let i = 0; i < 40; i++) {
-      const now = 1_000 * i
-      const undo = net.partition(["n1"], ["n2"])
-      net.send("n1", "n2", now)
-      undo()
-
-      const [time = Number.NaN] = net.send("n1", "n2", now + 1)
-      const scenario = `latency 10 or 100 ms, reorder 0; sent at ${now} while the link is partitioned, and at ${now + 1}, when it is open again`
-      const expected = `the second one arrives at ${now + 1 + fast} or ${now + 1 + slow}`
-      assertTrue(isNear(time, now + 1 + fast) || isNear(time, now + 1 + slow), {
-        scenario,
-        expected,
-        got: String(time),
-      })
-    }
   })
 })

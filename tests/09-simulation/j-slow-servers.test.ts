@@ -163,14 +163,6 @@ group("9j", "Slow servers", () => {
     assertEqual(stepTimes(result, "n1", heartbeatEvent), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
   })
 
-  test("9j.16", "a pause leaves at most one event from each timer in the queue", { rules: [15, 48] }, () => {
-    expectRun(
-      protocols.counter,
-      { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", { at: 150, for: 500 })] },
-      { heartbeatTimeout: { n1: [100, 650, 750, 850] }, electionTimeout: { n1: [80, 650, 730, 810] } },
-    )
-  })
-
   test("9j.14", "a save that would finish during a pause finishes when the pause ends", { rules: [48] }, () => {
     expectRun(
       protocols.savingSender,
@@ -190,6 +182,14 @@ group("9j", "Slow servers", () => {
       protocols.senderToSaver,
       { heartbeat: 50, disk: 30, duration: 460, faults: [pause("n2", { at: 150, for: 200 })] },
       { RequestVoteResponse: { n2: [85, 135, 380, 410, 440] } },
+    )
+  })
+
+  test("9j.16", "a pause leaves at most one event from each timer in the queue", { rules: [15, 48] }, () => {
+    expectRun(
+      protocols.counter,
+      { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", { at: 150, for: 500 })] },
+      { heartbeatTimeout: { n1: [100, 650, 750, 850] }, electionTimeout: { n1: [80, 650, 730, 810] } },
     )
   })
 

@@ -38,28 +38,6 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
   )
 
   test(
-    "10g.6",
-    "a server that is not in the cluster exits with code 2 and says why",
-    { rules: [49] },
-    async ({ after }) => {
-      const cluster = await prepare(after)
-      await start(cluster, ["n2"], "--new") // a program that never starts must not pass
-
-      cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
-      const code = await awaitOrFail("the server to exit", cluster.exited("n1"))
-      requireWritten(cluster.linesOf("n1"))
-
-      const output = cluster.linesOf("n1").join("\n")
-      assertEqual(code, 2, "--id n9, which is not in the cluster: the exit code")
-      assertTrue(output.includes("n9"), {
-        scenario: "the output for --id n9, which is not in the cluster",
-        expected: "a mention of n9",
-        got: show(output),
-      })
-    },
-  )
-
-  test(
     "10g.2",
     "nothing is lost or run twice after kill -9 on a leader and a follower",
     { rules: [40] },
@@ -133,6 +111,28 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
 
       await load.waitForReplies(30)
       await load.stopAndCheck("the leader is cut off from the others for a while")
+    },
+  )
+
+  test(
+    "10g.6",
+    "a server that is not in the cluster exits with code 2 and says why",
+    { rules: [49] },
+    async ({ after }) => {
+      const cluster = await prepare(after)
+      await start(cluster, ["n2"], "--new") // a program that never starts must not pass
+
+      cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
+      const code = await awaitOrFail("the server to exit", cluster.exited("n1"))
+      requireWritten(cluster.linesOf("n1"))
+
+      const output = cluster.linesOf("n1").join("\n")
+      assertEqual(code, 2, "--id n9, which is not in the cluster: the exit code")
+      assertTrue(output.includes("n9"), {
+        scenario: "the output for --id n9, which is not in the cluster",
+        expected: "a mention of n9",
+        got: show(output),
+      })
     },
   )
 })

@@ -9,26 +9,27 @@ import { request, Wire } from "../../support/sockets/wire.ts"
 
 group("1b", "The server", () => {
   test(
-    "1b.24",
-    "a client that stops sending receives all replies, even if it reads late",
-    { rules: [6, 34] },
+    "1b.16",
+    "the server listens only on 127.0.0.1, so other machines cannot connect",
+    { rules: [9] },
     async ({ after }) => {
       const { port } = await startServer(after)
-      const other = await Wire.open(port, after)
-      const value = "x".repeat(32_768)
-      await other.command("SET", "big", value)
 
-      const slow = openHalfClosable(after, port).end(request("GET", "big").repeat(200))
-      await other.roundTrips(10)
+      // The test does not wait for these connections to be refused: macOS has no 127.0.0.2, and lets a connection to it
+      // hang. Instead, 20 round trips on another connection give them time to be accepted.
+      const accepted: string[] = []
+      for (const host of ["127.0.0.2", "::1"]) {
+        const socket = createConnection({ port, host }, () => accepted.push(host)).on("error", () => undefined)
+        after(() => socket.destroy())
+      }
 
-      let received = 0
-      slow.on("data", (data: Buffer) => (received += data.length))
-      await waitForEnd(slow)
-
-      const scenario =
-        "a client requests a 32 KiB value 200 times, closes its half of the connection, and only then reads"
-      const replyBytes = `$32768\r\n${value}\r\n`.length
-      assertEqual(received / replyBytes, 200, `${scenario}: the number of replies`)
+      const wire = await Wire.open(port, after)
+      await wire.roundTrips(20)
+      assertEqual(
+        accepted.toSorted(),
+        [],
+        "which of this machine's other addresses, 127.0.0.2 and ::1, accept a connection",
+      )
     },
   )
 
@@ -73,31 +74,6 @@ group("1b", "The server", () => {
     assertEqual(await older.command("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
   })
 
-  test(
-    "1b.16",
-    "the server listens only on 127.0.0.1, so other machines cannot connect",
-    { rules: [9] },
-    async ({ after }) => {
-      const { port } = await startServer(after)
-
-      // The test does not wait for these connections to be refused: macOS has no 127.0.0.2, and lets a connection to it
-      // hang. Instead, 20 round trips on another connection give them time to be accepted.
-      const accepted: string[] = []
-      for (const host of ["127.0.0.2", "::1"]) {
-        const socket = createConnection({ port, host }, () => accepted.push(host)).on("error", () => undefined)
-        after(() => socket.destroy())
-      }
-
-      const wire = await Wire.open(port, after)
-      await wire.roundTrips(20)
-      assertEqual(
-        accepted.toSorted(),
-        [],
-        "which of this machine's other addresses, 127.0.0.2 and ::1, accept a connection",
-      )
-    },
-  )
-
   test("1b.20", "the server listens on the given host", { rules: [9] }, async ({ after }) => {
     const host = await secondHost()
     const server = await project.startServer({ port: 0, host })
@@ -111,4 +87,28 @@ group("1b", "The server", () => {
       `the server is started with the host ${host}; a client connects there`,
     )
   })
+
+  test(
+    "1b.24",
+    "a client that stops sending receives all replies, even if it reads late",
+    { rules: [6, 34] },
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const other = await Wire.open(port, after)
+      const value = "x".repeat(32_768)
+      await other.command("SET", "big", value)
+
+      const slow = openHalfClosable(after, port).end(request("GET", "big").repeat(200))
+      await other.roundTrips(10)
+
+      let received = 0
+      slow.on("data", (data: Buffer) => (received += data.length))
+      await waitForEnd(slow)
+
+      const scenario =
+        "a client requests a 32 KiB value 200 times, closes its half of the connection, and only then reads"
+      const replyBytes = `$32768\r\n${value}\r\n`.length
+      assertEqual(received / replyBytes, 200, `${scenario}: the number of replies`)
+    },
+  )
 })

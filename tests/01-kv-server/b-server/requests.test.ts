@@ -246,81 +246,6 @@ group("1b", "The server", () => {
   })
 
   test(
-    "1b.21",
-    "backpressure: the server stops reading from a client that does not read its replies",
-    { rules: [34] },
-    async ({ after }) => {
-      const { port } = await startServer(after)
-      const flooder = createConnection({ port, host: "127.0.0.1" })
-      after(() => flooder.destroy())
-      await once(flooder, "connect")
-      flooder.pause()
-      const other = await Wire.open(port, after)
-
-      const chunk = Buffer.from(request("ECHO", "x".repeat(65_536)))
-      const limit = 96 * mebibyte
-      let sent = 0
-      while (sent < limit) {
-        sent += chunk.length
-        const hasRoom = flooder.write(chunk)
-        if (hasRoom) continue
-
-        const isStalled = await stalls(flooder, other)
-        if (isStalled) break
-      }
-      assertTrue(sent < limit, {
-        scenario: "a client sends 64 KiB ECHO requests and reads no replies, while another client sends PING",
-        expected: "the server to stop reading from it once the buffers are full",
-        got: `the server read all ${limit / mebibyte} MiB and is holding the replies in memory`,
-      })
-
-      const wanted = Math.floor(sent / chunk.length)
-      const wantedBytes = wanted * `$65536\r\n${"x".repeat(65_536)}\r\n`.length
-      let received = 0
-      const readAll = async () => {
-        while (received < wantedBytes) await once(flooder, "data")
-      }
-
-      flooder.on("data", (data: Buffer) => (received += data.length)).resume()
-      await awaiting("the replies after the client resumes reading", readAll())
-      assertEqual(received, wantedBytes, `the client resumes reading: the total size of ${wanted} replies`)
-    },
-  )
-
-  test(
-    "1b.22",
-    "replies to a client that reads nothing do not pile up in memory",
-    { rules: [34] },
-    async ({ after }) => {
-      const { port } = await startServer(after)
-      const other = await Wire.open(port, after)
-      await other.command("SET", "k", "x".repeat(65_536))
-
-      // Freeing old buffers later would mask the memory used by the replies. The second call of `gc` waits for the
-      // collection that the first has begun.
-      runInNewContext("gc(); gc()")
-      const before = process.memoryUsage().arrayBuffers
-
-      const silent = await Wire.open(port, after)
-      silent.socket.pause()
-      silent.send(request("GET", "k").repeat(1500)) // few enough bytes to arrive in one piece
-
-      let held = 0
-      for (let i = 0; i < 100; i++) {
-        assertEqual(await other.command("PING"), pong, "PING from a second client in the meantime")
-        held = Math.max(held, process.memoryUsage().arrayBuffers - before)
-      }
-
-      const mib = Math.round(held / mebibyte)
-      assertTrue(mib < 64, {
-        scenario: "a client requests a 64 KiB value 1500 times (30 KB of requests) and reads nothing",
-        expected: "the server to produce replies only as fast as it can send them (a few MiB at a time)",
-        got: `${mib} MiB of replies in memory`,
-      })
-    },
-  )
-
-  test(
     "1b.12",
     "`close` ends all connections, even stuck ones, and frees the port",
     { rules: [9] },
@@ -426,6 +351,81 @@ group("1b", "The server", () => {
     await browser.untilEnd()
     assertEqual(await client.incr("n"), 2, "client.incr, after a web page has sent INCR n in a POST request")
   })
+
+  test(
+    "1b.21",
+    "backpressure: the server stops reading from a client that does not read its replies",
+    { rules: [34] },
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const flooder = createConnection({ port, host: "127.0.0.1" })
+      after(() => flooder.destroy())
+      await once(flooder, "connect")
+      flooder.pause()
+      const other = await Wire.open(port, after)
+
+      const chunk = Buffer.from(request("ECHO", "x".repeat(65_536)))
+      const limit = 96 * mebibyte
+      let sent = 0
+      while (sent < limit) {
+        sent += chunk.length
+        const hasRoom = flooder.write(chunk)
+        if (hasRoom) continue
+
+        const isStalled = await stalls(flooder, other)
+        if (isStalled) break
+      }
+      assertTrue(sent < limit, {
+        scenario: "a client sends 64 KiB ECHO requests and reads no replies, while another client sends PING",
+        expected: "the server to stop reading from it once the buffers are full",
+        got: `the server read all ${limit / mebibyte} MiB and is holding the replies in memory`,
+      })
+
+      const wanted = Math.floor(sent / chunk.length)
+      const wantedBytes = wanted * `$65536\r\n${"x".repeat(65_536)}\r\n`.length
+      let received = 0
+      const readAll = async () => {
+        while (received < wantedBytes) await once(flooder, "data")
+      }
+
+      flooder.on("data", (data: Buffer) => (received += data.length)).resume()
+      await awaiting("the replies after the client resumes reading", readAll())
+      assertEqual(received, wantedBytes, `the client resumes reading: the total size of ${wanted} replies`)
+    },
+  )
+
+  test(
+    "1b.22",
+    "replies to a client that reads nothing do not pile up in memory",
+    { rules: [34] },
+    async ({ after }) => {
+      const { port } = await startServer(after)
+      const other = await Wire.open(port, after)
+      await other.command("SET", "k", "x".repeat(65_536))
+
+      // Freeing old buffers later would mask the memory used by the replies. The second call of `gc` waits for the
+      // collection that the first has begun.
+      runInNewContext("gc(); gc()")
+      const before = process.memoryUsage().arrayBuffers
+
+      const silent = await Wire.open(port, after)
+      silent.socket.pause()
+      silent.send(request("GET", "k").repeat(1500)) // few enough bytes to arrive in one piece
+
+      let held = 0
+      for (let i = 0; i < 100; i++) {
+        assertEqual(await other.command("PING"), pong, "PING from a second client in the meantime")
+        held = Math.max(held, process.memoryUsage().arrayBuffers - before)
+      }
+
+      const mib = Math.round(held / mebibyte)
+      assertTrue(mib < 64, {
+        scenario: "a client requests a 64 KiB value 1500 times (30 KB of requests) and reads nothing",
+        expected: "the server to produce replies only as fast as it can send them (a few MiB at a time)",
+        got: `${mib} MiB of replies in memory`,
+      })
+    },
+  )
 })
 
 /**

@@ -24,8 +24,6 @@ export const codec: Codec<TextMessage> = {
 /** The frame of a `TextMessage`. */
 export const textFrame = (from: ServerId, to: ServerId, text: string): Buffer => frame(`${from}>${to}:${text}`)
 
-// ---- The network under test. ----
-
 /** A running `RaftNet` of the project under test, with what it has received and logged. */
 export interface Node {
   readonly net: RaftNet<TextMessage>

@@ -14,7 +14,7 @@
  */
 import { citing, fail, assertTrue, isEqual, assertEqual } from "#suite"
 import type { AppendResult, Entry, Index, Log, Term } from "../../../projects/04-the-log/contract.ts"
-import { entries } from "../../support/raft/build.ts"
+import { entries, logOf } from "../../support/raft/build.ts"
 import { lastIndex, termsOf } from "../../support/reference.ts"
 import { project } from "./project.ts"
 

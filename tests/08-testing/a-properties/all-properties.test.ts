@@ -103,6 +103,54 @@ group("8a", "Properties", () => {
     },
   )
 
+  test("8a.22", "correct Rafts violate no property under random schedules", { rules: [9], timeFactor: 6 }, () => {
+    forSeeds({ first: 800, count: 3 }, (seed) => {
+      for (const { id, raft } of correctRafts) {
+        const servers = [3, 5, 4][seed % 3] ?? 3
+        for (const { transition, action } of randomSteps(raft, servers, seed, 150)) {
+          if (!transition) continue
+
+          const wrong = project.properties.find(
+            (property) => property.kind === "always" && property.broken(transition) !== null,
+          )
+          if (wrong?.kind !== "always") continue
+          assertTrue(false, {
+            scenario: `a correct Raft (${id}), after ${formatAction(action)}\n${formatTransition(transition)}`,
+            expected: "no property broken",
+            got: `${wrong.name}: ${wrong.broken(transition) ?? ""}`,
+          })
+        }
+      }
+    })
+  })
+
+  test(
+    "8a.23",
+    "violations in random schedules are found immediately",
+    { rules: [3, 4, 5, 6, 7, 9], timeFactor: 6 },
+    () => {
+      const underTest = figure3.map(({ name }) => alwaysProperty(name))
+      forSeeds({ first: 8003, count: 3 }, (seed) => {
+        for (const { id, raft } of buggyRafts) {
+          for (const { transition, action } of randomSteps(raft, 3, seed, 250)) {
+            if (!transition) continue
+
+            const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+            const got = underTest.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+            // Format the transition only on a mismatch, because formatting is the slowest part of this loop.
+            if (got.join() !== expected.join()) {
+              assertEqual(
+                got,
+                expected,
+                `planted bug: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
+              )
+            }
+          }
+        }
+      })
+    },
+  )
+
   test("8a.25", "each of the three `sometimes` properties is true exactly when it should be", { rules: [10] }, () => {
     const before = [leader("n2", { currentTerm: 7, log: logOf(7, 7) })]
     verdictsOf("a leader is elected").expectHappens(
@@ -225,52 +273,4 @@ group("8a", "Properties", () => {
       `inspect, all of \`properties\`\n${formatTransition(twoLeaders)}`,
     )
   })
-
-  test("8a.22", "correct Rafts violate no property under random schedules", { rules: [9], timeFactor: 6 }, () => {
-    forSeeds({ first: 800, count: 3 }, (seed) => {
-      for (const { id, raft } of correctRafts) {
-        const servers = [3, 5, 4][seed % 3] ?? 3
-        for (const { transition, action } of randomSteps(raft, servers, seed, 150)) {
-          if (!transition) continue
-
-          const wrong = project.properties.find(
-            (property) => property.kind === "always" && property.broken(transition) !== null,
-          )
-          if (wrong?.kind !== "always") continue
-          assertTrue(false, {
-            scenario: `a correct Raft (${id}), after ${formatAction(action)}\n${formatTransition(transition)}`,
-            expected: "no property broken",
-            got: `${wrong.name}: ${wrong.broken(transition) ?? ""}`,
-          })
-        }
-      }
-    })
-  })
-
-  test(
-    "8a.23",
-    "violations in random schedules are found immediately",
-    { rules: [3, 4, 5, 6, 7, 9], timeFactor: 6 },
-    () => {
-      const underTest = figure3.map(({ name }) => alwaysProperty(name))
-      forSeeds({ first: 8003, count: 3 }, (seed) => {
-        for (const { id, raft } of buggyRafts) {
-          for (const { transition, action } of randomSteps(raft, 3, seed, 250)) {
-            if (!transition) continue
-
-            const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
-            const got = underTest.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
-            // Format the transition only on a mismatch, because formatting is the slowest part of this loop.
-            if (got.join() !== expected.join()) {
-              assertEqual(
-                got,
-                expected,
-                `planted bug: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
-              )
-            }
-          }
-        }
-      })
-    },
-  )
 })

@@ -11,37 +11,6 @@ const logAfter = (base: { index: number; term: number }, terms: readonly number[
   compacted(base.index, base.term, ...terms)
 
 group("8a", "Properties", () => {
-  test("8a.24", "the first eight `properties` have the right names, kinds and scopes", { rules: [10] }, () => {
-    const safety = project.properties.slice(0, figure3.length)
-    const others = project.properties.slice(figure3.length)
-    const descriptions = [
-      ...safety.map(({ name, kind, of }) => `${name}: ${kind}, of a ${of}`),
-      ...others.map(({ name, kind }) => `${name}: ${kind}`),
-    ]
-    const expected = [
-      "Election Safety: always, of a state",
-      "Leader Append-Only: always, of a step",
-      "Log Matching: always, of a state",
-      "Leader Completeness: always, of a state",
-      "State Machine Safety: always, of a state",
-      "a leader is elected: sometimes",
-      "an entry is committed: sometimes",
-      "entries are committed in two terms: sometimes",
-    ]
-    assertEqual(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
-    assertEqual(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
-
-    const quiet = transitionOf({ after: { id: "n2", currentTerm: 1 } })
-    for (const { name, kind } of project.properties) {
-      if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
-    }
-    assertEqual(
-      sometimesProperty("a leader is elected").happens(quiet),
-      false,
-      'a new cluster: whether "a leader is elected" is true',
-    )
-  })
-
   test("8a.7", "Election Safety: broken by a second leader in the same term (split brain)", { rules: [3] }, () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const history = { leaders: { 3: "n3", 7: "n1" } }
@@ -101,6 +70,50 @@ group("8a", "Properties", () => {
     )
   })
 
+  test("8a.8", "Leader Append-Only: broken when a leader's entry is removed or changed", { rules: [4] }, () => {
+    const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
+    const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
+    expectBroken("its last entry was removed", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
+    expectBroken("all its entries were removed", transitionOf({ before, after: { id: "n1", log: logOf() } }))
+    expectBroken("its last entry is different", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 8) } }))
+    expectBroken("its first entry is different", transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7) } }))
+
+    expectBroken(
+      "its first entry is different, and an entry was appended",
+      transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7, 7) } }),
+    )
+
+    expectBroken(
+      "its last entry has a different command",
+      transitionOf({ before, after: { id: "n1", log: otherCommandAt(3, logOf(2, 7, 7)) } }),
+    )
+
+    expectBroken(
+      "its first entry has a different command, and an entry was appended",
+      transitionOf({ before, after: { id: "n1", log: otherCommandAt(1, logOf(2, 7, 7, 7)) } }),
+    )
+
+    expectBroken(
+      "its first entry was compacted, and the last one was removed",
+      transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) } }),
+    )
+
+    expectBroken(
+      "its first entry was compacted, and the second one is different",
+      transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [6, 7]) } }),
+    )
+
+    expectBroken(
+      "its log is compacted, and the last entry was removed",
+      transitionOf({
+        before: [leader("n1", { currentTerm: 7, log: logAfter({ index: 1, term: 2 }, [7, 7]) })],
+        after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) },
+      }),
+    )
+
+    expectHolds("it appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
+  })
+
   test("8a.17", "Election Safety holds with leaders in different terms", { rules: [3, 9] }, () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const before = [leader("n1", { currentTerm: 7 })]
@@ -155,50 +168,6 @@ group("8a", "Properties", () => {
         history: { leaders: { 7: "n1" } },
       }),
     )
-  })
-
-  test("8a.8", "Leader Append-Only: broken when a leader's entry is removed or changed", { rules: [4] }, () => {
-    const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
-    const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
-    expectBroken("its last entry was removed", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
-    expectBroken("all its entries were removed", transitionOf({ before, after: { id: "n1", log: logOf() } }))
-    expectBroken("its last entry is different", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 8) } }))
-    expectBroken("its first entry is different", transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7) } }))
-
-    expectBroken(
-      "its first entry is different, and an entry was appended",
-      transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7, 7) } }),
-    )
-
-    expectBroken(
-      "its last entry has a different command",
-      transitionOf({ before, after: { id: "n1", log: otherCommandAt(3, logOf(2, 7, 7)) } }),
-    )
-
-    expectBroken(
-      "its first entry has a different command, and an entry was appended",
-      transitionOf({ before, after: { id: "n1", log: otherCommandAt(1, logOf(2, 7, 7, 7)) } }),
-    )
-
-    expectBroken(
-      "its first entry was compacted, and the last one was removed",
-      transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) } }),
-    )
-
-    expectBroken(
-      "its first entry was compacted, and the second one is different",
-      transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [6, 7]) } }),
-    )
-
-    expectBroken(
-      "its log is compacted, and the last entry was removed",
-      transitionOf({
-        before: [leader("n1", { currentTerm: 7, log: logAfter({ index: 1, term: 2 }, [7, 7]) })],
-        after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) },
-      }),
-    )
-
-    expectHolds("it appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
   })
 
   test(
@@ -261,4 +230,35 @@ group("8a", "Properties", () => {
       expectBroken("a leader loses an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
     },
   )
+
+  test("8a.24", "the first eight `properties` have the right names, kinds and scopes", { rules: [10] }, () => {
+    const safety = project.properties.slice(0, figure3.length)
+    const others = project.properties.slice(figure3.length)
+    const descriptions = [
+      ...safety.map(({ name, kind, of }) => `${name}: ${kind}, of a ${of}`),
+      ...others.map(({ name, kind }) => `${name}: ${kind}`),
+    ]
+    const expected = [
+      "Election Safety: always, of a state",
+      "Leader Append-Only: always, of a step",
+      "Log Matching: always, of a state",
+      "Leader Completeness: always, of a state",
+      "State Machine Safety: always, of a state",
+      "a leader is elected: sometimes",
+      "an entry is committed: sometimes",
+      "entries are committed in two terms: sometimes",
+    ]
+    assertEqual(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
+    assertEqual(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
+
+    const quiet = transitionOf({ after: { id: "n2", currentTerm: 1 } })
+    for (const { name, kind } of project.properties) {
+      if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
+    }
+    assertEqual(
+      sometimesProperty("a leader is elected").happens(quiet),
+      false,
+      'a new cluster: whether "a leader is elected" is true',
+    )
+  })
 })

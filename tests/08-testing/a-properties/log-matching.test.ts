@@ -89,6 +89,29 @@ group("8a", "Properties", () => {
   )
 
   test(
+    "8a.11",
+    "Log Matching: broken when a server appends matching entries after an old entry that does not match",
+    { rules: [5] },
+    () => {
+      const { expectBroken, expectHolds } = verdictsOf("Log Matching")
+      const before = [
+        server("n1", { currentTerm: 9, log: logOf(1, 2) }),
+        server("n3", { currentTerm: 9, log: logOf(1, 3, 6, 7) }),
+      ]
+
+      expectBroken(
+        "entries 3 and 4 match, entry 2 differs",
+        transitionOf({ before, after: { id: "n1", log: logOf(1, 2, 6, 7) } }),
+      )
+
+      expectHolds(
+        "the old entry is also replaced",
+        transitionOf({ before, after: { id: "n1", log: logOf(1, 3, 6, 7) } }),
+      )
+    },
+  )
+
+  test(
     "8a.19",
     "Log Matching holds when terms differ, and compares only entries that both logs have",
     { rules: [5, 9] },
@@ -118,29 +141,6 @@ group("8a", "Properties", () => {
       expectLogs("holds", "one log starts after the other ends", compacted(4, 7, 7), logOf(1, 2))
       expectLogs("holds", "both logs are compacted", compacted(1, 1, 2, 7), compacted(2, 2, 7))
       expectLogs("broken", "entry 3 matches, entry 2 differs", logOf(1, 2, 7), logOf(1, 3, 7))
-    },
-  )
-
-  test(
-    "8a.11",
-    "Log Matching: broken when a server appends matching entries after an old entry that does not match",
-    { rules: [5] },
-    () => {
-      const { expectBroken, expectHolds } = verdictsOf("Log Matching")
-      const before = [
-        server("n1", { currentTerm: 9, log: logOf(1, 2) }),
-        server("n3", { currentTerm: 9, log: logOf(1, 3, 6, 7) }),
-      ]
-
-      expectBroken(
-        "entries 3 and 4 match, entry 2 differs",
-        transitionOf({ before, after: { id: "n1", log: logOf(1, 2, 6, 7) } }),
-      )
-
-      expectHolds(
-        "the old entry is also replaced",
-        transitionOf({ before, after: { id: "n1", log: logOf(1, 3, 6, 7) } }),
-      )
     },
   )
 })

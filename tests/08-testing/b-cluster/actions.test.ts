@@ -188,18 +188,6 @@ group("8b", "The cluster", () => {
     expectAct({ inFlight: [m3, m1], action: deliver(m1), sends, receives: ["n2", m1], after: [m3, m2, m1, m2] })
   })
 
-  test("8b.12", "`crash` restarts the server; messages stay in flight", { rules: [13, 14, 16] }, () => {
-    const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
-    const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
-    const { world: after, transition } = actOrFail(referenceRaft, world, { type: "crash", server: "n2" })
-
-    const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
-    const scenario = `${formatWorld(world)}\ncrash n2`
-    assertMatches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
-    assertEqual(after.inFlight, world.inFlight, `${scenario}: what is in flight`)
-    assertMatches(transition, { before, after: restarted, effects: [] }, `${scenario}: the transition`)
-  })
-
   test("8b.7", "`deliver` removes the message and passes it to its recipient", { rules: [15] }, () => {
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m1), receives: ["n2", m1], after: [m2, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m2), receives: ["n3", m2], after: [m1, m3] })
@@ -286,6 +274,18 @@ group("8b", "The cluster", () => {
         `${formatAction(action)}, when only a similar message with a different command is in flight`,
       )
     }
+  })
+
+  test("8b.12", "`crash` restarts the server; messages stay in flight", { rules: [13, 14, 16] }, () => {
+    const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
+    const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
+    const { world: after, transition } = actOrFail(referenceRaft, world, { type: "crash", server: "n2" })
+
+    const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
+    const scenario = `${formatWorld(world)}\ncrash n2`
+    assertMatches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
+    assertEqual(after.inFlight, world.inFlight, `${scenario}: what is in flight`)
+    assertMatches(transition, { before, after: restarted, effects: [] }, `${scenario}: the transition`)
   })
 
   test(
@@ -493,6 +493,7 @@ group("8b", "The cluster", () => {
   })
 
   const title = "in random schedules, every action produces the right cluster state and transition"
+
   test("8b.21", title, { rules: [14, 15, 16, 19], timeFactor: 6 }, () =>
     forSeeds({ first: 820, count: 6 }, compareWithReference),
   )

@@ -10,6 +10,23 @@ import { protocols } from "../support/protocols.ts"
 
 group("8g", "Model checking", { timeFactor: 8 }, () => {
   test(
+    "8g.10",
+    "for additional random protocols, the states and the depth match the reference solution's",
+    { rules: [33, 34] },
+    () => {
+      forSeeds({ first: 8600, count: 8 }, (seed) => {
+        const { description, raft } = protocols.random(seed)
+        const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
+        const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
+        const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [toyProperties.stepsBack] }
+
+        const { states, depth, never } = exhaust(options)
+        assertMatches(project.exhaust(options), { states, depth, never }, `${description}\n${formatSearch(options)}`)
+      })
+    },
+  )
+
+  test(
     "8g.25",
     "`never` lists the `sometimes` properties that do not hold in any state or step",
     { rules: [39] },
@@ -95,23 +112,6 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
       { states: 500, complete: false },
     )
   })
-
-  test(
-    "8g.10",
-    "for additional random protocols, the states and the depth match the reference solution's",
-    { rules: [33, 34] },
-    () => {
-      forSeeds({ first: 8600, count: 8 }, (seed) => {
-        const { description, raft } = protocols.random(seed)
-        const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
-        const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
-        const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [toyProperties.stepsBack] }
-
-        const { states, depth, never } = exhaust(options)
-        assertMatches(project.exhaust(options), { states, depth, never }, `${description}\n${formatSearch(options)}`)
-      })
-    },
-  )
 
   test(
     "8g.27",

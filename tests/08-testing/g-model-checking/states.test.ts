@@ -40,6 +40,21 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     expectNoViolation(protocols.idlers, { servers: 3, terms: 3, entries: 3, messages: 3 }, { states: 1, depth: 0 })
   })
 
+  test("8g.4", "moves that would put too many different messages in flight are skipped", { rules: [33] }, () => {
+    expectNoViolation(protocols.voteRequesters, { servers: 3, terms: 2, messages: 1 }, { states: 1, depth: 0 })
+    expectNoViolation(protocols.voteRequesters, { servers: 2, terms: 3, messages: 0 }, { states: 1, depth: 0 })
+
+    expectNoViolation(
+      protocols.voteRequesters,
+      { servers: 3, terms: 1, messages: 2, symmetry: false },
+      { states: 1025, depth: 9 },
+    )
+
+    expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 1, symmetry: false }, { states: 21, depth: 5 })
+    expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 2, symmetry: false }, { states: 210, depth: 10 })
+    expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 3, symmetry: false }, { states: 941, depth: 11 })
+  })
+
   test(
     "8g.5",
     "messages are delivered, lost or duplicated; a message that is sent twice has only one copy in flight",
@@ -66,21 +81,6 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
       )
     },
   )
-
-  test("8g.4", "moves that would put too many different messages in flight are skipped", { rules: [33] }, () => {
-    expectNoViolation(protocols.voteRequesters, { servers: 3, terms: 2, messages: 1 }, { states: 1, depth: 0 })
-    expectNoViolation(protocols.voteRequesters, { servers: 2, terms: 3, messages: 0 }, { states: 1, depth: 0 })
-
-    expectNoViolation(
-      protocols.voteRequesters,
-      { servers: 3, terms: 1, messages: 2, symmetry: false },
-      { states: 1025, depth: 9 },
-    )
-
-    expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 1, symmetry: false }, { states: 21, depth: 5 })
-    expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 2, symmetry: false }, { states: 210, depth: 10 })
-    expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 3, symmetry: false }, { states: 941, depth: 11 })
-  })
 
   test(
     "8g.6",
@@ -128,6 +128,56 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
       { states: 117649, depth: 36 },
     )
   })
+
+  test(
+    "8g.11",
+    "the number of states and the depth are correct for the reference Raft",
+    { rules: [33, 34, 35], expensive: true },
+    () => {
+      expectNoViolation(
+        protocols.correct,
+        { servers: 2, terms: 2, entries: 1, messages: 2 },
+        { states: 1435, depth: 17 },
+      )
+
+      expectNoViolation(
+        protocols.correct,
+        { servers: 2, terms: 2, entries: 1, messages: 2, symmetry: false },
+        { states: 2863, depth: 17 },
+      )
+
+      expectNoViolation(
+        protocols.correct,
+        { servers: 2, terms: 2, entries: 2, messages: 1, properties: figure3 },
+        { states: 371, depth: 19 },
+      )
+
+      expectNoViolation(
+        protocols.correct,
+        { servers: 2, terms: 2, entries: 2, messages: 1, symmetry: false, properties: figure3 },
+        { states: 739, depth: 19 },
+      )
+    },
+  )
+
+  test(
+    "8g.12",
+    "symmetry: states that differ only in the servers' names count as one",
+    { rules: [35], expensive: true },
+    () => {
+      expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 3 }, { states: 10, depth: 6 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 3 }, { states: 20, depth: 9 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 3, symmetry: true }, { states: 20, depth: 9 })
+      expectNoViolation(protocols.timeoutCounters, { servers: 4, terms: 3 }, { states: 35, depth: 12 })
+      expectNoViolation(protocols.heartbeatRecorders, { servers: 3, messages: 2 }, { states: 2874, depth: 16 })
+      expectNoViolation(
+        protocols.heartbeatRecorders,
+        { servers: 3, messages: 2, symmetry: false },
+        { states: 17010, depth: 16 },
+      )
+      expectNoViolation(protocols.voteRequesters, { servers: 3, terms: 1, messages: 2 }, { states: 185, depth: 9 })
+    },
+  )
 
   test(
     "8g.24",
@@ -249,56 +299,6 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
           { actions: 6 },
         )
       }
-    },
-  )
-
-  test(
-    "8g.11",
-    "the number of states and the depth are correct for the reference Raft",
-    { rules: [33, 34, 35], expensive: true },
-    () => {
-      expectNoViolation(
-        protocols.correct,
-        { servers: 2, terms: 2, entries: 1, messages: 2 },
-        { states: 1435, depth: 17 },
-      )
-
-      expectNoViolation(
-        protocols.correct,
-        { servers: 2, terms: 2, entries: 1, messages: 2, symmetry: false },
-        { states: 2863, depth: 17 },
-      )
-
-      expectNoViolation(
-        protocols.correct,
-        { servers: 2, terms: 2, entries: 2, messages: 1, properties: figure3 },
-        { states: 371, depth: 19 },
-      )
-
-      expectNoViolation(
-        protocols.correct,
-        { servers: 2, terms: 2, entries: 2, messages: 1, symmetry: false, properties: figure3 },
-        { states: 739, depth: 19 },
-      )
-    },
-  )
-
-  test(
-    "8g.12",
-    "symmetry: states that differ only in the servers' names count as one",
-    { rules: [35], expensive: true },
-    () => {
-      expectNoViolation(protocols.timeoutCounters, { servers: 2, terms: 3 }, { states: 10, depth: 6 })
-      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 3 }, { states: 20, depth: 9 })
-      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 3, symmetry: true }, { states: 20, depth: 9 })
-      expectNoViolation(protocols.timeoutCounters, { servers: 4, terms: 3 }, { states: 35, depth: 12 })
-      expectNoViolation(protocols.heartbeatRecorders, { servers: 3, messages: 2 }, { states: 2874, depth: 16 })
-      expectNoViolation(
-        protocols.heartbeatRecorders,
-        { servers: 3, messages: 2, symmetry: false },
-        { states: 17010, depth: 16 },
-      )
-      expectNoViolation(protocols.voteRequesters, { servers: 3, terms: 1, messages: 2 }, { states: 185, depth: 9 })
     },
   )
 })

@@ -116,32 +116,6 @@ group("9k", "Running a simulation", () => {
     })
   })
 
-  test(
-    "9k.4",
-    "a client thinks, sends a request, and waits for the reply before sending the next",
-    { rules: [51, 52] },
-    () => {
-      // A cycle takes 60 ms: 50 to think, 5 for the request, and 5 for the reply.
-      expectRun(
-        protocols.applyingAtOnce,
-        { servers: 1, workload: { until: 800 } },
-        {
-          propose: { n1: every(60, { from: 55, to: 775 }) },
-          invoked: every(60, { from: 50, to: 770 }),
-          returned: every(60, { from: 60, to: 780 }),
-        },
-      )
-    },
-  )
-
-  test("9k.10", "a client also thinks after giving up, and sends nothing after `until`", { rules: [51, 54] }, () => {
-    expectRun(
-      protocols.neverApplying,
-      { servers: 1, workload: { timeoutMs: 90, until: 700 } },
-      { invoked: every(140, { from: 50, to: 610 }), answered: 0, gaveUp: 5 },
-    )
-  })
-
   test("9k.3", "clients c1, c2, … pick keys evenly, follow `mix`, and write unique values", { rules: [51] }, () => {
     const workload = { clients: 4, keys: 3, mix: { read: 5, write: 3, cas: 2 }, think: between(5, 15), until: 5_000 }
     const { history } = run({
@@ -167,6 +141,24 @@ group("9k", "Running a simulation", () => {
     const values = history.filter((operation) => operation.type !== "read").map(({ value }) => value)
     assertEqual(new Set(values).size, values.length, `${scenario}: the number of distinct values written`)
   })
+
+  test(
+    "9k.4",
+    "a client thinks, sends a request, and waits for the reply before sending the next",
+    { rules: [51, 52] },
+    () => {
+      // A cycle takes 60 ms: 50 to think, 5 for the request, and 5 for the reply.
+      expectRun(
+        protocols.applyingAtOnce,
+        { servers: 1, workload: { until: 800 } },
+        {
+          propose: { n1: every(60, { from: 55, to: 775 }) },
+          invoked: every(60, { from: 50, to: 770 }),
+          returned: every(60, { from: 60, to: 780 }),
+        },
+      )
+    },
+  )
 
   test(
     "9k.5",
@@ -264,6 +256,7 @@ group("9k", "Running a simulation", () => {
   })
 
   const title = "an overwritten request is retried; time advances even if two servers redirect to each other"
+
   test("9k.9", title, { rules: [53] }, () => {
     let count = 0
     const node = toyProtocol((self, event) => {
@@ -291,6 +284,14 @@ group("9k", "Running a simulation", () => {
 
     // Two servers redirect to each other with no latency. The run must still reach its end.
     expectRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })
+  })
+
+  test("9k.10", "a client also thinks after giving up, and sends nothing after `until`", { rules: [51, 54] }, () => {
+    expectRun(
+      protocols.neverApplying,
+      { servers: 1, workload: { timeoutMs: 90, until: 700 } },
+      { invoked: every(140, { from: 50, to: 610 }), answered: 0, gaveUp: 5 },
+    )
   })
 
   test("9k.11", "a client that has given up ignores a late reply and does not retry", { rules: [54, 55] }, () => {
@@ -328,6 +329,7 @@ group("9k", "Running a simulation", () => {
   })
 
   const ordered = "the client history lists every request once, in the order sent, with the times seen by the client"
+
   test("9k.12", ordered, { rules: [55] }, () => {
     const workload = { clients: 5, keys: 2, think: between(5, 60), timeoutMs: 40, until: 2_000 }
     const node = toyProtocol((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applyAtOnce(self, event)))

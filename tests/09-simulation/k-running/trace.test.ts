@@ -300,24 +300,6 @@ group("9k", "Running a simulation", () => {
     )
   })
 
-  test("9k.32", "a paused server neither counts as a leader nor towards its majority", { rules: [48, 66] }, () => {
-    expectRun(
-      protocols.leadingFor4Heartbeats,
-      { heartbeat: 100, duration: 1050, faults: [pause("n1", { at: 210, for: 20 })] },
-      { elections: [100, 20, 400], unavailable: 520 },
-    )
-
-    expectRun(
-      protocols.leadingFor4Heartbeats,
-      {
-        heartbeat: 100,
-        duration: 1050,
-        faults: [crash("n2", { at: 210, for: 60 }), pause("n3", { at: 240, for: 60 })],
-      },
-      { elections: [100, 30, 400], unavailable: 530 },
-    )
-  })
-
   test("9k.31", "an entry committed by several servers is counted once", { rules: [66] }, () => {
     const { statistics, history } = project.simulate({ seed: 1, servers: 3, duration: 5_000, node: raft })
     const { commits, messages, messagesPerCommit, operations } = statistics
@@ -334,5 +316,23 @@ group("9k", "Running a simulation", () => {
 
     const { statistics: idle } = run({ node: counter, timers: { heartbeat: 100 } })
     assertMatches(idle, { commits: 0, messagesPerCommit: null }, "nothing is ever committed")
+  })
+
+  test("9k.32", "a paused server neither counts as a leader nor towards its majority", { rules: [48, 66] }, () => {
+    expectRun(
+      protocols.leadingFor4Heartbeats,
+      { heartbeat: 100, duration: 1050, faults: [pause("n1", { at: 210, for: 20 })] },
+      { elections: [100, 20, 400], unavailable: 520 },
+    )
+
+    expectRun(
+      protocols.leadingFor4Heartbeats,
+      {
+        heartbeat: 100,
+        duration: 1050,
+        faults: [crash("n2", { at: 210, for: 60 }), pause("n3", { at: 240, for: 60 })],
+      },
+      { elections: [100, 30, 400], unavailable: 530 },
+    )
   })
 })

@@ -70,18 +70,6 @@ group("9k", "Running a simulation", () => {
     },
   )
 
-  test("9k.16", "a step that has effects is checked even if the state stays the same", { rules: [56] }, () => {
-    const quiet = stateProperty("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))
-    const step: typeof counter.step = (state, { type }) => {
-      return { state, effects: type === "heartbeatTimeout" ? [reset] : [], because: [] }
-    }
-    const node = { ...counter, step }
-
-    const { violation } = run({ node, servers: 1, timers: { heartbeat: 100 }, properties: [quiet] })
-    const expected = { property: "has no effects", what: "it has one", at: 100 }
-    assertMatches(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
-  })
-
   test("9k.15", "crashes are also checked; project 8's properties are the default", { rules: [56] }, () => {
     const stale = stateProperty("keeps its role", ({ before, after }) =>
       before.role === "leader" && after.role !== "leader" ? "it no longer leads" : null,
@@ -103,6 +91,18 @@ group("9k", "Running a simulation", () => {
     })
     const label = "three servers become leaders of term 1 at 100, and no `properties` are given: violation"
     assertEqual([judged.violation?.property, judged.violation?.at], ["Election Safety", 100], label)
+  })
+
+  test("9k.16", "a step that has effects is checked even if the state stays the same", { rules: [56] }, () => {
+    const quiet = stateProperty("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))
+    const step: typeof counter.step = (state, { type }) => {
+      return { state, effects: type === "heartbeatTimeout" ? [reset] : [], because: [] }
+    }
+    const node = { ...counter, step }
+
+    const { violation } = run({ node, servers: 1, timers: { heartbeat: 100 }, properties: [quiet] })
+    const expected = { property: "has no effects", what: "it has one", at: 100 }
+    assertMatches(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
   })
 
   test("9k.17", "if no leader emerges in time after the last fault, the run ends (Recovery)", { rules: [57] }, () => {

@@ -109,60 +109,81 @@ group("10b", "The replica", () => {
   replicaRows((text) => new Server(serverOf(text)))(`
     10b.2 [4] a leader appends the request to its log and does not reply yet
       leader | a: SET k v then b: 1.1 INCR n | appended SET k v; 1.1 INCR n, no replies
-
     10b.3 [5] a request gets the machine's reply when its entry is applied
       leader | a: SET k v then b: GET k then c: INCR n | no replies
              | success 1                               | a OK
              | success 3, from n3                      | b "v", c 1
              | success 3 then heartbeatTimeout         | no replies
-
     10b.4 [5] a single server commits and replies immediately
       leader, voters n1 | a: INCR n | a 1, saved
-
     10b.5 [5] a read also goes through the log, so a deposed leader does not reply to it
       leader | a: EXISTS k then b: KEYS * then c: ECHO x then d: PING then e: NOPE | no replies
       leader | a: SET k old then success 1    | a OK
              | b: GET k then heartbeatTimeout | no replies
+  `)
 
-    10b.10 [9] a non-leader replies MOVED with the leader's client address
-      leader n3 | a: GET k then b: SET k v   | a MOVED 0 10.0.0.3:8003, b MOVED 0 10.0.0.3:8003, log
-                | c: open then d: 1.1 INCR n | c MOVED 0 10.0.0.3:8003, d MOVED 0 10.0.0.3:8003, log
+  test("10b.6", "followers apply the same entries and do not reply to clients", { rules: [6] }, () => {
+    const n1 = new Server(leader("n1"))
+    const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
+    const lines = ["INCR n", "INCR n", "NOPE", "SET k v"]
+    for (const [i, line] of lines.entries()) n1.request(String(i), plain(line))
+    n1.handle(successReply("n3", "n1", 1, 4))
+    n2.handle(appendEntries(n1.node, "n2", 0))
 
-    10b.12 [10] without a known leader, the reply is CLUSTERDOWN, with a reason
-      follower  | a: GET k | a CLUSTERDOWN
-      candidate | a: GET k | a CLUSTERDOWN
-      votedFor n3 | a: open | a CLUSTERDOWN
-      leader n3 | RequestVote, term 6 then a: SET k v | a CLUSTERDOWN
+    assertEqual(
+      n2.machine,
+      n1.machine,
+      "n2's machine after n1 commits and sends two INCRs, an unknown command and a SET",
+    )
+    assertEqual(n2.machine.applied, 4, "how many entries n2 has applied")
+    assertEqual(repliesOf(n2), [], "n2's replies")
+  })
 
-    10b.13 [11] if another leader's entry replaces the request, the reply is TRYAGAIN
-      leader | a: SET k mine then n3 leads 6: SET k theirs (commit 1) | a TRYAGAIN
-      leader | a: GET k then b: open then n3 leads 6: SET k theirs | no replies
-             | n3 leads 6: SET k theirs (commit 1) | a TRYAGAIN, b TRYAGAIN
-             | a gives up | no replies
+  test("10b.7", "any number of clients may wait, and one input may answer them all", { rules: [4, 5, 6] }, () => {
+    const count = 1_100
+    const entries = Array.from({ length: count - 1 }, () => ({ term: 1, command: jsonOf(plain("INCR n")) }))
+    const waiting = entries.map((_, i) => ({ index: i + 1, term: 1, proposal: i + 1 }))
+    const start = project.startReplica<number>(leader("n1", { log: { ...logOf(), entries } }))
 
-    10b.14 [5 11] a former leader still replies when another leader commits the entry
-      leader | a: INCR n then n2 leads 6: (commit 0, after 1/5) | no replies
-             | n2 leads 6: (commit 1, after 1/5)                | a 1
+    const request = { type: "request", client: count, request: plain("INCR n") } as const
+    const { replica } = project.handle(addresses, { ...start, service: { ...start.service, waiting } }, request)
+    const { outputs } = project.handle(addresses, replica, successReply("n2", "n1", 1, count))
 
-    10b.15 [12] a client that gives up gets UNKNOWN, and no further reply
-      leader | a: INCR n then b: INCR n then a gives up | a UNKNOWN
-             | success 2                                | b 2
-             | b gives up                               | no replies
-      leader | a: INCR n then b: INCR n then b gives up then b gives up then c gives up | b UNKNOWN
-             | success 2 | a 1
-      leader | a: INCR n then RequestVote, term 6 then a gives up | a UNKNOWN
-             | n3 leads 7: SET k theirs (commit 1) | no replies
+    const replies = outputs.filter((output) => output.type === "reply")
+    const scenario = `${count} clients are waiting for INCR n, and one message commits all their entries`
+    assertEqual(replies.length, count, `${scenario}: the number of replies`)
+    for (const { client, reply } of replies) {
+      assertMatches(reply, integer(client), `${scenario}: the reply to client ${client}`)
+    }
+  })
 
-    10b.18 [5 11 12] clients from two terms may wait at the same index, and each has its own reply
-      leader | a: INCR n then b: INCR n then c: INCR n then n3 leads 6: SET n 5 | no replies
-             | electionTimeout then voteGranted true then d: INCR n             | no replies
-             | b gives up then c gives up                                       | b UNKNOWN, c UNKNOWN
-             | d gives up                                                       | d UNKNOWN
-      leader | a: INCR n then b: INCR n then c: INCR n then n3 leads 6: SET n 5 | no replies
-             | electionTimeout then voteGranted true then d: INCR n             | no replies
-             | d gives up                                                       | d UNKNOWN
-             | success 2                                                        | a TRYAGAIN, b TRYAGAIN, c TRYAGAIN
+  test("10b.8", "all of Raft's messages are sent, and the timer is restarted", { rules: [7] }, () => {
+    const n1 = new Server(server("n1"))
+    const outputs = n1.handle({ type: "electionTimeout" })
+    const asked = sent(outputs).map(({ type, to }) => `${type} to ${to}`)
+    assertEqual(
+      [...new Set(asked)].toSorted(),
+      ["RequestVote to n2", "RequestVote to n3"],
+      "the messages sent on an election timeout",
+    )
 
+    const voter = new Server(server("n2"))
+    const vote = voter.handle(requestVote("n1", "n2", 1)).map(({ type }) => type)
+    assertEqual([...new Set(vote)].toSorted(), ["resetElectionTimer", "save", "send"], "a vote is granted: the outputs")
+
+    const request = { type: "request", client: "a", request: plain("INCR n") } as const
+    const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
+    // Check the messages only if nextIndex shows that the entry was sent. Project 5 may keep it for the next heartbeat.
+    if (lead.replica.node.nextIndex["n2"] === 2) {
+      assertEqual(
+        receiversOfEntries(lead.outputs),
+        ["n2", "n3"],
+        "Raft sends a new entry at once: the servers that get it",
+      )
+    }
+  })
+
+  replicaRows((text) => new Server(serverOf(text)))(`
     10b.9 [8] a new vote, term or entry is saved before any other output
       follower    | electionTimeout          | saved
       follower    | RequestVote              | saved
@@ -178,14 +199,9 @@ group("10b", "The replica", () => {
       log 1 2 2   | AppendEntries, prevLog 1/1, entries 5 | saved
       follower    | AppendEntries, term 6 | saved
       candidate   | AppendEntries | not saved
-
-    10b.25 [42] only a refusal in the leader's term makes it forget a matchIndex, and only the sender's
-      leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3 | success false | matchIndex n2=0 n3=3, not saved
-      " | success false, from n3 | matchIndex n2=3 n3=0
-      " | success false, term 4 | matchIndex n2=3 n3=3
-      " | success 1 | matchIndex n2=3 n3=3
-      " | voteGranted false | matchIndex n2=3 n3=3
-      leader, log 1 1 1 1, matchIndex n2=2 n3=1 | success false | matchIndex n2=0 n3=1
+    10b.10 [9] a non-leader replies MOVED with the leader's client address
+      leader n3 | a: GET k then b: SET k v   | a MOVED 0 10.0.0.3:8003, b MOVED 0 10.0.0.3:8003, log
+                | c: open then d: 1.1 INCR n | c MOVED 0 10.0.0.3:8003, d MOVED 0 10.0.0.3:8003, log
   `)
 
   test("10b.11", "MOVED has exactly the leader's address, with brackets for IPv6", { rules: [9] }, () => {
@@ -219,6 +235,30 @@ group("10b", "The replica", () => {
     }
   })
 
+  replicaRows((text) => new Server(serverOf(text)))(`
+    10b.12 [10] without a known leader, the reply is CLUSTERDOWN, with a reason
+      follower  | a: GET k | a CLUSTERDOWN
+      candidate | a: GET k | a CLUSTERDOWN
+      votedFor n3 | a: open | a CLUSTERDOWN
+      leader n3 | RequestVote, term 6 then a: SET k v | a CLUSTERDOWN
+    10b.13 [11] if another leader's entry replaces the request, the reply is TRYAGAIN
+      leader | a: SET k mine then n3 leads 6: SET k theirs (commit 1) | a TRYAGAIN
+      leader | a: GET k then b: open then n3 leads 6: SET k theirs | no replies
+             | n3 leads 6: SET k theirs (commit 1) | a TRYAGAIN, b TRYAGAIN
+             | a gives up | no replies
+    10b.14 [5 11] a former leader still replies when another leader commits the entry
+      leader | a: INCR n then n2 leads 6: (commit 0, after 1/5) | no replies
+             | n2 leads 6: (commit 1, after 1/5)                | a 1
+    10b.15 [12] a client that gives up gets UNKNOWN, and no further reply
+      leader | a: INCR n then b: INCR n then a gives up | a UNKNOWN
+             | success 2                                | b 2
+             | b gives up                               | no replies
+      leader | a: INCR n then b: INCR n then b gives up then b gives up then c gives up | b UNKNOWN
+             | success 2 | a 1
+      leader | a: INCR n then RequestVote, term 6 then a gives up | a UNKNOWN
+             | n3 leads 7: SET k theirs (commit 1) | no replies
+  `)
+
   test("10b.17", "a client may be any value, and only the same value is the same client", { rules: [5, 12] }, () => {
     const clients: readonly unknown[] = [0, "0", "", false, { id: 1 }, { id: 1 }]
     const requests = clients.map((client) => ({ type: "request", client, request: plain("INCR n") }) as const)
@@ -241,40 +281,17 @@ group("10b", "The replica", () => {
     }
   })
 
-  test("10b.7", "any number of clients may wait, and one input may answer them all", { rules: [4, 5, 6] }, () => {
-    const count = 1_100
-    const entries = Array.from({ length: count - 1 }, () => ({ term: 1, command: jsonOf(plain("INCR n")) }))
-    const waiting = entries.map((_, i) => ({ index: i + 1, term: 1, proposal: i + 1 }))
-    const start = project.startReplica<number>(leader("n1", { log: { ...logOf(), entries } }))
-
-    const request = { type: "request", client: count, request: plain("INCR n") } as const
-    const { replica } = project.handle(addresses, { ...start, service: { ...start.service, waiting } }, request)
-    const { outputs } = project.handle(addresses, replica, successReply("n2", "n1", 1, count))
-
-    const replies = outputs.filter((output) => output.type === "reply")
-    const scenario = `${count} clients are waiting for INCR n, and one message commits all their entries`
-    assertEqual(replies.length, count, `${scenario}: the number of replies`)
-    for (const { client, reply } of replies) {
-      assertMatches(reply, integer(client), `${scenario}: the reply to client ${client}`)
-    }
-  })
-
-  test("10b.6", "followers apply the same entries and do not reply to clients", { rules: [6] }, () => {
-    const n1 = new Server(leader("n1"))
-    const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
-    const lines = ["INCR n", "INCR n", "NOPE", "SET k v"]
-    for (const [i, line] of lines.entries()) n1.request(String(i), plain(line))
-    n1.handle(successReply("n3", "n1", 1, 4))
-    n2.handle(appendEntries(n1.node, "n2", 0))
-
-    assertEqual(
-      n2.machine,
-      n1.machine,
-      "n2's machine after n1 commits and sends two INCRs, an unknown command and a SET",
-    )
-    assertEqual(n2.machine.applied, 4, "how many entries n2 has applied")
-    assertEqual(repliesOf(n2), [], "n2's replies")
-  })
+  replicaRows((text) => new Server(serverOf(text)))(`
+    10b.18 [5 11 12] clients from two terms may wait at the same index, and each has its own reply
+      leader | a: INCR n then b: INCR n then c: INCR n then n3 leads 6: SET n 5 | no replies
+             | electionTimeout then voteGranted true then d: INCR n             | no replies
+             | b gives up then c gives up                                       | b UNKNOWN, c UNKNOWN
+             | d gives up                                                       | d UNKNOWN
+      leader | a: INCR n then b: INCR n then c: INCR n then n3 leads 6: SET n 5 | no replies
+             | electionTimeout then voteGranted true then d: INCR n             | no replies
+             | d gives up                                                       | d UNKNOWN
+             | success 2                                                        | a TRYAGAIN, b TRYAGAIN, c TRYAGAIN
+  `)
 
   test("10b.20", "inputs that arrive together are handled in order; the only save comes first", { rules: [41] }, () => {
     const start = project.startReplica<string>(leader("n1"))
@@ -373,29 +390,13 @@ group("10b", "The replica", () => {
     },
   )
 
-  test("10b.8", "all of Raft's messages are sent, and the timer is restarted", { rules: [7] }, () => {
-    const n1 = new Server(server("n1"))
-    const outputs = n1.handle({ type: "electionTimeout" })
-    const asked = sent(outputs).map(({ type, to }) => `${type} to ${to}`)
-    assertEqual(
-      [...new Set(asked)].toSorted(),
-      ["RequestVote to n2", "RequestVote to n3"],
-      "the messages sent on an election timeout",
-    )
-
-    const voter = new Server(server("n2"))
-    const vote = voter.handle(requestVote("n1", "n2", 1)).map(({ type }) => type)
-    assertEqual([...new Set(vote)].toSorted(), ["resetElectionTimer", "save", "send"], "a vote is granted: the outputs")
-
-    const request = { type: "request", client: "a", request: plain("INCR n") } as const
-    const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
-    // Check the messages only if nextIndex shows that the entry was sent. Project 5 may keep it for the next heartbeat.
-    if (lead.replica.node.nextIndex["n2"] === 2) {
-      assertEqual(
-        receiversOfEntries(lead.outputs),
-        ["n2", "n3"],
-        "Raft sends a new entry at once: the servers that get it",
-      )
-    }
-  })
+  replicaRows((text) => new Server(serverOf(text)))(`
+    10b.25 [42] only a refusal in the leader's term makes it forget a matchIndex, and only the sender's
+      leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3 | success false | matchIndex n2=0 n3=3, not saved
+      " | success false, from n3 | matchIndex n2=3 n3=0
+      " | success false, term 4 | matchIndex n2=3 n3=3
+      " | success 1 | matchIndex n2=3 n3=3
+      " | voteGranted false | matchIndex n2=3 n3=3
+      leader, log 1 1 1 1, matchIndex n2=2 n3=1 | success false | matchIndex n2=0 n3=1
+  `)
 })

@@ -66,85 +66,153 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   )
 
   test(
-    "10e.37",
-    "a follower redirects clients to the leader and replies to PING",
-    { rules: [9, 45] },
+    "10e.4",
+    "a client that does not speak RESP gets an error; others are unaffected",
+    { rules: [26] },
     async ({ after }) => {
       const testCluster = await startCluster(after)
       const leader = await testCluster.leader()
-      const wire = await testCluster.connect(await testCluster.follower())
 
-      const moved = await pollFor("a follower that knows the leader", async () => {
-        const reply = await wire.command("SET", "k", "v")
-        return reply.startsWith("-MOVED") ? reply : undefined
-      })
-      const [, slot, ...where] = moved.split(" ")
-      assertEqual(where, [`127.0.0.1:${testCluster.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
-      assertTrue(/^\d+$/.test(slot ?? ""), {
-        scenario: "SET k v at a follower",
-        expected: "-MOVED <slot> host:port",
-        got: show(moved),
-      })
+      const invalid = await testCluster.connect(leader)
+      invalid.send("*x\r\n")
+      const reply = await invalid.reply()
+      requirePrefix(reply, "-ERR ", "`*x` instead of a command")
+      assertEqual(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
 
-      assertEqual(await wire.command("PING"), "+PONG\r\n", "PING at a follower")
-      assertEqual(await wire.command("PING", "hello"), "$5\r\nhello\r\n", "PING hello at a follower")
-      assertEqual(await wire.command("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
+      const vanishing = await testCluster.connect(leader)
+      vanishing.send(request("INCR", "n").repeat(20))
+      vanishing.socket.destroy()
+      const wire = await testCluster.connect(leader)
+      assertEqual(
+        await wire.command("PING"),
+        "+PONG\r\n",
+        "a client disconnected after 20 commands; PING from another client",
+      )
+      assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET from the other client")
+
+      const long = await wire.command("SET", "k", "x".repeat(20_000))
+      requirePrefix(long, "-ERR ", "SET with a value of 20,000 bytes")
+      assertEqual(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k after that")
     },
   )
 
-  test("10e.38", "a lone server has no known leader but replies to PING", { rules: [10, 45] }, async ({ after }) => {
-    const cluster = await freeAddresses(3)
-    await startOneServer(after, { cluster })
-    const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
-    assertEqual(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
-    const down = await wire.command("SET", "k", "v")
-    requirePrefix(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
+  test("10e.5", "a client that half-closes its connection gets all its replies", { rules: [26] }, async ({ after }) => {
+    const testCluster = await startCluster(after)
+    const wire = await testCluster.connect(await testCluster.leader())
+    wire.send(request("SET", "k", "v") + request("INCR", "n") + request("GET", "k"))
+    wire.socket.end()
+    const got = [await wire.reply(), await wire.reply(), await wire.reply()]
+    assertEqual(got, ["+OK\r\n", ":1\r\n", "$1\r\nv\r\n"], "SET k v, INCR n and GET k, then FIN: the replies")
   })
 
   test(
-    "10e.33",
-    "when the leader stops, a new one is elected and no write is lost",
-    { rules: [32] },
+    "10e.8",
+    "a server uses the timing that it is given, and defaults for the rest",
+    { rules: [26] },
     async ({ after }) => {
-      const testCluster = await startCluster(after)
-      const first = await testCluster.leader()
-      const wire = await testCluster.connect(first)
-      assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
-
-      await testCluster.stop(first)
-      const second = await testCluster.leader()
-      const again = await testCluster.connect(second)
-      assertEqual(await again.command("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
-      assertEqual(await again.command("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
-
-      await testCluster.start(first)
-      const { commitIndex } = await fetchStatus(testCluster, second)
-      await pollUntil("the restarted former leader to apply the committed entries", async () => {
-        const { lastApplied } = await fetchStatus(testCluster, first)
-        return lastApplied >= commitIndex
+      const withLongTimeout = await startCluster(after, { servers: 1, timing: { election: [600_000, 700_000] } })
+      const withWideRange = await startCluster(after, { servers: 1, timing: { election: [1, 2e9] } })
+      const withDefaults = await startCluster(after, { servers: 1, timing: { timeoutMs: 30_000 } })
+      const withoutHeartbeats = await startCluster(after, {
+        servers: 2,
+        timing: { heartbeat: 600_000, election: [90, 130] },
       })
+
+      let firstLeadersTerm = Infinity
+      const replaced = pollUntil(
+        "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
+        async () => {
+          const { currentTerm, leader } = await fetchStatus(withoutHeartbeats, "n1")
+          if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
+          return currentTerm > firstLeadersTerm
+        },
+      )
+      // Wait until the server with default timeouts leads, and then 160 ms more. Default timeouts differ by at most 150
+      // ms, so by then any server that wrongly uses them has started an election.
+      const defaultTimeoutsPassed = withDefaults.leader().then(() => wait(160))
+      await Promise.all([replaced, defaultTimeoutsPassed])
+
+      const scenario = "a single server whose election timeout is ten minutes: its role"
+      assertEqual((await fetchStatus(withLongTimeout, "n1")).role, "follower", scenario)
+      assertEqual(
+        (await fetchStatus(withWideRange, "n1")).role,
+        "follower",
+        "the election timeout is between 1 ms and three weeks: its role",
+      )
+    },
+  )
+
+  test("10e.10", "writes that could not be saved are not acknowledged", { rules: [27] }, async ({ after }) => {
+    const writeWithFullFollowers = async () => {
+      const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 1_500 })
+      const leader = await testCluster.leader()
+      const wire = await testCluster.connect(leader)
+      assertEqual(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
+
+      for (const id of testCluster.ids) diskOf(id).isFull = id !== leader
+      return { testCluster, diskOf, leader, reply: await wire.command("SET", "k", "2") }
+    }
+
+    let attempt = await writeWithFullFollowers()
+    // On a busy machine, another server may be the leader by now. If so, no save was attempted, so the test retries.
+    for (let i = 0; i < 3 && /^-(MOVED|CLUSTERDOWN)/.test(attempt.reply); i++) attempt = await writeWithFullFollowers()
+
+    const { testCluster, diskOf, leader, reply } = attempt
+    const scenario = "the disks of both followers are full; SET k 2 at the leader"
+    assertTrue(!reply.startsWith("+"), { scenario, expected: "UNKNOWN, or any other error", got: show(reply) })
+
+    diskOf(leader).isFull = true
+    const alone = await testCluster.connect(leader)
+    const last = await alone.command("SET", "k", "3") // there may be no reply, because the server may stop
+    assertTrue(!last.startsWith("+"), {
+      scenario: `${scenario}; then the leader's disk also fills up`,
+      expected: "an error",
+      got: show(last),
+    })
+  })
+
+  test(
+    "10e.13",
+    "without a majority, a client gets UNKNOWN when `timeoutMs` runs out",
+    { rules: [28] },
+    async ({ after }) => {
+      const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 150 } })
+      const leader = await testCluster.leader()
+      const wire = await testCluster.connect(leader)
+      for (const id of testCluster.ids.filter((other) => other !== leader)) await testCluster.stop(id)
+
+      wire.send(request("SET", "k", "v"))
+      let reply: string | undefined
+      void wire.reply().then((text) => (reply = text))
+      // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones, so
+      // that a busy machine stretches it as much as it delays the server.
+      for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
+      requirePrefix(
+        reply ?? "no reply in 3 s",
+        "-UNKNOWN ",
+        "SET k v with both followers stopped and a `timeoutMs` of 150 ms",
+      )
     },
   )
 
   test(
-    "10e.34",
-    "after all servers restart, acknowledged writes are still there",
-    { rules: [14, 32] },
+    "10e.15",
+    "a leader with hundreds of pending writes answers them all",
+    { rules: [26, 29] },
     async ({ after }) => {
-      const testCluster = await startCluster(after)
-      const wire = await testCluster.connect(await testCluster.leader())
-      for (let i = 1; i <= 20; i++) assertEqual(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
+      const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 30_000 } })
+      const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
 
-      const ids = testCluster.ids
-      await testCluster.stopAll()
-      for (const id of ids) await testCluster.start(id)
-
-      const later = await testCluster.connect(await testCluster.leader())
-      assertEqual(
-        await later.command("INCR", "n"),
-        ":21\r\n",
-        "the next INCR after 20 INCRs and a restart of all servers",
-      )
+      let tries = 0
+      // On a busy machine, the leader may change. If so, the test retries.
+      const got = await pollFor("replies from one leader", async () => {
+        const wire = await testCluster.connect(await testCluster.leader())
+        tries++
+        wire.send(request("INCR", `n${tries}`).repeat(expected.length))
+        const replies = await wire.replies(expected.length)
+        return replies.some(showsLeaderChange) ? undefined : replies
+      })
+      assertEqual(got, expected, "200 INCRs sent at once: the replies")
     },
   )
 
@@ -210,61 +278,6 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         expected: "a reply that names the follower",
         got: show(answer),
       })
-    },
-  )
-
-  test(
-    "10e.13",
-    "without a majority, a client gets UNKNOWN when `timeoutMs` runs out",
-    { rules: [28] },
-    async ({ after }) => {
-      const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 150 } })
-      const leader = await testCluster.leader()
-      const wire = await testCluster.connect(leader)
-      for (const id of testCluster.ids.filter((other) => other !== leader)) await testCluster.stop(id)
-
-      wire.send(request("SET", "k", "v"))
-      let reply: string | undefined
-      void wire.reply().then((text) => (reply = text))
-      // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones, so
-      // that a busy machine stretches it as much as it delays the server.
-      for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
-      requirePrefix(
-        reply ?? "no reply in 3 s",
-        "-UNKNOWN ",
-        "SET k v with both followers stopped and a `timeoutMs` of 150 ms",
-      )
-    },
-  )
-
-  test(
-    "10e.4",
-    "a client that does not speak RESP gets an error; others are unaffected",
-    { rules: [26] },
-    async ({ after }) => {
-      const testCluster = await startCluster(after)
-      const leader = await testCluster.leader()
-
-      const invalid = await testCluster.connect(leader)
-      invalid.send("*x\r\n")
-      const reply = await invalid.reply()
-      requirePrefix(reply, "-ERR ", "`*x` instead of a command")
-      assertEqual(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
-
-      const vanishing = await testCluster.connect(leader)
-      vanishing.send(request("INCR", "n").repeat(20))
-      vanishing.socket.destroy()
-      const wire = await testCluster.connect(leader)
-      assertEqual(
-        await wire.command("PING"),
-        "+PONG\r\n",
-        "a client disconnected after 20 commands; PING from another client",
-      )
-      assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET from the other client")
-
-      const long = await wire.command("SET", "k", "x".repeat(20_000))
-      requirePrefix(long, "-ERR ", "SET with a value of 20,000 bytes")
-      assertEqual(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k after that")
     },
   )
 
@@ -340,89 +353,49 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   )
 
   test(
-    "10e.8",
-    "a server uses the timing that it is given, and defaults for the rest",
-    { rules: [26] },
+    "10e.33",
+    "when the leader stops, a new one is elected and no write is lost",
+    { rules: [32] },
     async ({ after }) => {
-      const withLongTimeout = await startCluster(after, { servers: 1, timing: { election: [600_000, 700_000] } })
-      const withWideRange = await startCluster(after, { servers: 1, timing: { election: [1, 2e9] } })
-      const withDefaults = await startCluster(after, { servers: 1, timing: { timeoutMs: 30_000 } })
-      const withoutHeartbeats = await startCluster(after, {
-        servers: 2,
-        timing: { heartbeat: 600_000, election: [90, 130] },
+      const testCluster = await startCluster(after)
+      const first = await testCluster.leader()
+      const wire = await testCluster.connect(first)
+      assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
+
+      await testCluster.stop(first)
+      const second = await testCluster.leader()
+      const again = await testCluster.connect(second)
+      assertEqual(await again.command("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
+      assertEqual(await again.command("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
+
+      await testCluster.start(first)
+      const { commitIndex } = await fetchStatus(testCluster, second)
+      await pollUntil("the restarted former leader to apply the committed entries", async () => {
+        const { lastApplied } = await fetchStatus(testCluster, first)
+        return lastApplied >= commitIndex
       })
-
-      let firstLeadersTerm = Infinity
-      const replaced = pollUntil(
-        "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
-        async () => {
-          const { currentTerm, leader } = await fetchStatus(withoutHeartbeats, "n1")
-          if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
-          return currentTerm > firstLeadersTerm
-        },
-      )
-      // Wait until the server with default timeouts leads, and then 160 ms more. Default timeouts differ by at most 150
-      // ms, so by then any server that wrongly uses them has started an election.
-      const defaultTimeoutsPassed = withDefaults.leader().then(() => wait(160))
-      await Promise.all([replaced, defaultTimeoutsPassed])
-
-      const scenario = "a single server whose election timeout is ten minutes: its role"
-      assertEqual((await fetchStatus(withLongTimeout, "n1")).role, "follower", scenario)
-      assertEqual(
-        (await fetchStatus(withWideRange, "n1")).role,
-        "follower",
-        "the election timeout is between 1 ms and three weeks: its role",
-      )
     },
   )
 
-  test("10e.10", "writes that could not be saved are not acknowledged", { rules: [27] }, async ({ after }) => {
-    const writeWithFullFollowers = async () => {
-      const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 1_500 })
-      const leader = await testCluster.leader()
-      const wire = await testCluster.connect(leader)
-      assertEqual(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
-
-      for (const id of testCluster.ids) diskOf(id).isFull = id !== leader
-      return { testCluster, diskOf, leader, reply: await wire.command("SET", "k", "2") }
-    }
-
-    let attempt = await writeWithFullFollowers()
-    // On a busy machine, another server may be the leader by now. If so, no save was attempted, so the test retries.
-    for (let i = 0; i < 3 && /^-(MOVED|CLUSTERDOWN)/.test(attempt.reply); i++) attempt = await writeWithFullFollowers()
-
-    const { testCluster, diskOf, leader, reply } = attempt
-    const scenario = "the disks of both followers are full; SET k 2 at the leader"
-    assertTrue(!reply.startsWith("+"), { scenario, expected: "UNKNOWN, or any other error", got: show(reply) })
-
-    diskOf(leader).isFull = true
-    const alone = await testCluster.connect(leader)
-    const last = await alone.command("SET", "k", "3") // there may be no reply, because the server may stop
-    assertTrue(!last.startsWith("+"), {
-      scenario: `${scenario}; then the leader's disk also fills up`,
-      expected: "an error",
-      got: show(last),
-    })
-  })
-
   test(
-    "10e.15",
-    "a leader with hundreds of pending writes answers them all",
-    { rules: [26, 29] },
+    "10e.34",
+    "after all servers restart, acknowledged writes are still there",
+    { rules: [14, 32] },
     async ({ after }) => {
-      const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 30_000 } })
-      const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
+      const testCluster = await startCluster(after)
+      const wire = await testCluster.connect(await testCluster.leader())
+      for (let i = 1; i <= 20; i++) assertEqual(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
 
-      let tries = 0
-      // On a busy machine, the leader may change. If so, the test retries.
-      const got = await pollFor("replies from one leader", async () => {
-        const wire = await testCluster.connect(await testCluster.leader())
-        tries++
-        wire.send(request("INCR", `n${tries}`).repeat(expected.length))
-        const replies = await wire.replies(expected.length)
-        return replies.some(showsLeaderChange) ? undefined : replies
-      })
-      assertEqual(got, expected, "200 INCRs sent at once: the replies")
+      const ids = testCluster.ids
+      await testCluster.stopAll()
+      for (const id of ids) await testCluster.start(id)
+
+      const later = await testCluster.connect(await testCluster.leader())
+      assertEqual(
+        await later.command("INCR", "n"),
+        ":21\r\n",
+        "the next INCR after 20 INCRs and a restart of all servers",
+      )
     },
   )
 
@@ -450,12 +423,39 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     })
   })
 
-  test("10e.5", "a client that half-closes its connection gets all its replies", { rules: [26] }, async ({ after }) => {
-    const testCluster = await startCluster(after)
-    const wire = await testCluster.connect(await testCluster.leader())
-    wire.send(request("SET", "k", "v") + request("INCR", "n") + request("GET", "k"))
-    wire.socket.end()
-    const got = [await wire.reply(), await wire.reply(), await wire.reply()]
-    assertEqual(got, ["+OK\r\n", ":1\r\n", "$1\r\nv\r\n"], "SET k v, INCR n and GET k, then FIN: the replies")
+  test(
+    "10e.37",
+    "a follower redirects clients to the leader and replies to PING",
+    { rules: [9, 45] },
+    async ({ after }) => {
+      const testCluster = await startCluster(after)
+      const leader = await testCluster.leader()
+      const wire = await testCluster.connect(await testCluster.follower())
+
+      const moved = await pollFor("a follower that knows the leader", async () => {
+        const reply = await wire.command("SET", "k", "v")
+        return reply.startsWith("-MOVED") ? reply : undefined
+      })
+      const [, slot, ...where] = moved.split(" ")
+      assertEqual(where, [`127.0.0.1:${testCluster.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
+      assertTrue(/^\d+$/.test(slot ?? ""), {
+        scenario: "SET k v at a follower",
+        expected: "-MOVED <slot> host:port",
+        got: show(moved),
+      })
+
+      assertEqual(await wire.command("PING"), "+PONG\r\n", "PING at a follower")
+      assertEqual(await wire.command("PING", "hello"), "$5\r\nhello\r\n", "PING hello at a follower")
+      assertEqual(await wire.command("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
+    },
+  )
+
+  test("10e.38", "a lone server has no known leader but replies to PING", { rules: [10, 45] }, async ({ after }) => {
+    const cluster = await freeAddresses(3)
+    await startOneServer(after, { cluster })
+    const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
+    assertEqual(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
+    const down = await wire.command("SET", "k", "v")
+    requirePrefix(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
   })
 })

@@ -120,6 +120,38 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
   })
 
   test(
+    "10e.16",
+    "`isBusy` holds back only requests, and only until the next heartbeat",
+    { rules: [26, 29] },
+    async ({ after }) => {
+      const watched = new WatchedEngine(after, { canBeBusy: true })
+      watched.isBusy = true
+      watched.actions.push("isBusy returns true")
+
+      for (const [i, together] of [inputTypes.slice(2), inputTypes, inputTypes.toReversed()].entries()) {
+        watched.request(`a${i}`)
+        watched.put(`m${i}`)
+        await watched.settle()
+
+        watched.request(`last${i}`)
+        for (const type of together) watched.put(`${type}${i}`, type)
+        await watched.settle()
+        const held = [`a${i}`, `last${i}`].filter((name) => !watched.handled.includes(name))
+        assertEqual(held, [], `${watched.scenario}\nthe requests that have not reached handleAll`)
+      }
+
+      watched.request("b")
+      await watched.settle()
+      watched.onEvent = () => {
+        watched.isBusy = false
+      }
+      watched.put("m")
+      watched.actions.push("after that message, isBusy returns false")
+      await watched.settle()
+    },
+  )
+
+  test(
     "10e.19",
     "Raft's inputs come before waiting requests; the event loop keeps running",
     { rules: [26, 29, 30] },
@@ -163,38 +195,6 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
           got: `${maxPerTurn} requests`,
         })
       }
-    },
-  )
-
-  test(
-    "10e.16",
-    "`isBusy` holds back only requests, and only until the next heartbeat",
-    { rules: [26, 29] },
-    async ({ after }) => {
-      const watched = new WatchedEngine(after, { canBeBusy: true })
-      watched.isBusy = true
-      watched.actions.push("isBusy returns true")
-
-      for (const [i, together] of [inputTypes.slice(2), inputTypes, inputTypes.toReversed()].entries()) {
-        watched.request(`a${i}`)
-        watched.put(`m${i}`)
-        await watched.settle()
-
-        watched.request(`last${i}`)
-        for (const type of together) watched.put(`${type}${i}`, type)
-        await watched.settle()
-        const held = [`a${i}`, `last${i}`].filter((name) => !watched.handled.includes(name))
-        assertEqual(held, [], `${watched.scenario}\nthe requests that have not reached handleAll`)
-      }
-
-      watched.request("b")
-      await watched.settle()
-      watched.onEvent = () => {
-        watched.isBusy = false
-      }
-      watched.put("m")
-      watched.actions.push("after that message, isBusy returns false")
-      await watched.settle()
     },
   )
 

@@ -85,15 +85,6 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   })
 
   test(
-    "10e.31",
-    "close answers every client, whatever the engine was doing",
-    { rules: [26, 28, 30, 31] },
-    async ({ after }) => {
-      await interruptAll(after, (watched) => watched.close())
-    },
-  )
-
-  test(
     "10e.25",
     "a closed engine leaves no timer that keeps the process alive",
     { rules: [30, 31] },
@@ -124,6 +115,15 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
           got: `${left} more timers than before`,
         })
       }
+    },
+  )
+
+  test(
+    "10e.31",
+    "close answers every client, whatever the engine was doing",
+    { rules: [26, 28, 30, 31] },
+    async ({ after }) => {
+      await interruptAll(after, (watched) => watched.close())
     },
   )
 

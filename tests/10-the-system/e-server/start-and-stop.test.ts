@@ -16,6 +16,161 @@ const diskWith = (text: string): Disk => new Disk(new Map([[fileName, Buffer.fro
 
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
+    "10e.1",
+    "a server with a damaged journal says where it is, even if it is new",
+    { rules: [17] },
+    async ({ after }) => {
+      const data = tempFolder(after)
+      for (const isNew of [true, false]) {
+        const starting = startOneServer(after, { data, isNew }, diskWith("#\n").open())
+        await assertRejects(
+          starting,
+          { mentions: [data, fileName] },
+          `the journal is "#\\n"; startServer with ${show({ isNew })}`,
+        )
+      }
+    },
+  )
+
+  test("10e.9", "no message reaches `parts.receive` before there is an engine", { rules: [26] }, async ({ after }) => {
+    await startOneServer(after) // fails with "not written" if the student has not written the server
+    const cluster = await freeAddresses(2)
+    const n1 = await startWithFakeParts(after, cluster, "n1")
+    const sending = setInterval(() => n1.send({ type: "Note", from: "n1", to: "n2" }), 5)
+    after(() => clearInterval(sending))
+
+    const { calls } = await startWithFakeParts(after, cluster, "n2", { isSlow: true })
+    const early = calls.filter((call) => call === "receive without the engine")
+    assertEqual(
+      early,
+      [],
+      "startWith; messages arrive before the promise from `parts.start` has resolved: the wrong calls",
+    )
+  })
+
+  test(
+    "10e.28",
+    "whatever `onBroken` is given, the server closes its parts before `ended` resolves",
+    { rules: [31] },
+    async ({ after }) => {
+      await startOneServer(after) // fails with "not written" if the student has not written the server
+      const cluster = await freeAddresses(1)
+      for (const thrown of [new Error("injected failure"), "injected failure"]) {
+        const { server, calls, breakWith } = await startWithFakeParts(after, cluster, "n1")
+        const scenario = `startWith; onBroken is called with ${show(thrown)}, and then the server is closed`
+        breakWith(thrown)
+        void server.close()
+
+        const ended = await awaiting("`ended`", server.ended)
+        assertEqual(
+          [...new Set(calls)].slice(2),
+          ["close the engine", "close the disk", "unlock"],
+          `${scenario}: the calls of its parts`,
+        )
+        assertTrue(ended instanceof Error, {
+          scenario: `${scenario}: the result of \`ended\``,
+          expected: "an Error",
+          got: show(ended),
+        })
+        await requireFreePorts(cluster, scenario)
+      }
+    },
+  )
+
+  test(
+    "10e.29",
+    "an engine that breaks while the server is starting leaves nothing in use",
+    { rules: [31] },
+    async ({ after }) => {
+      await startOneServer(after) // fails with "not written" if the student has not written the server
+      const cluster = await freeAddresses(1)
+      const calls: string[] = []
+      const scenario = "startWith; onBroken is called right after `parts.start` has resolved"
+
+      // The server may fail to start, or start and then end.
+      const why = await startWithFakeParts(after, cluster, "n1", { calls, breaksAtOnce: true }).then(
+        ({ server }) => awaiting("`ended`", server.ended),
+        (error: unknown) => error,
+      )
+
+      assertTrue(String(why).includes("injected failure"), {
+        scenario,
+        expected: "that error, from `ended` or from startWith",
+        got: show(why),
+      })
+      assertEqual(
+        [...new Set(calls)].slice(-2),
+        ["close the disk", "unlock"],
+        `${scenario}: the last calls of its parts`,
+      )
+      await requireFreePorts(cluster, scenario)
+    },
+  )
+
+  test(
+    "10e.30",
+    "a server ends, and releases its lock, even if closing its disk throws",
+    { rules: [31] },
+    async ({ after }) => {
+      await startOneServer(after) // fails with "not written" if the student has not written the server
+      const { server, calls } = await startWithFakeParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
+      const scenario =
+        'startWith; the server is closed, and the disk\'s `close` throws (the message is "injected failure")'
+
+      await server.close().catch(() => undefined) // it may report the error too
+      assertEqual(calls.at(-1), "unlock", `${scenario}: the last call of its parts`)
+      const ended = await awaiting("`ended`", server.ended)
+      assertTrue(String(ended).includes("injected failure"), {
+        scenario: `${scenario}: the result of \`ended\``,
+        expected: "that error",
+        got: show(ended),
+      })
+
+      const broken = await startWithFakeParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
+      broken.breakWith(new Error("disk full"))
+      const cause = await awaiting("`ended`", broken.server.ended)
+      const twice =
+        'startWith; onBroken is called ("disk full"), and then the disk\'s `close` throws too ("injected failure")'
+      assertTrue(String(cause).includes("disk full"), {
+        scenario: `${twice}: the result of \`ended\``,
+        expected: "the first error",
+        got: show(cause),
+      })
+    },
+  )
+
+  test(
+    "10e.35",
+    "the last of five servers, alone, saves its terms and does not lead",
+    { rules: [27, 32] },
+    async ({ after }) => {
+      const cluster = await freeAddresses(5)
+      const disk = new Disk()
+      const { commands } = await startOneServer(
+        after,
+        { cluster, id: "n5", timing: { election: [5, 10] } },
+        disk.open(),
+      )
+      const { currentTerm, role } = await pollFor("n5 to start three elections", async () => {
+        const json = (await commands.status?.run([])) ?? ""
+        const now = statusShape.parse(JSON.parse(json))
+        return now.currentTerm >= 3 || now.role === "leader" ? now : undefined
+      })
+
+      const scenario = `only n5 of five servers is running, and has reached term ${currentTerm}`
+      assertEqual(role, "candidate", `${scenario}: its role`)
+
+      const saved = openIn(new Disk(disk.namesOnly).open(), "n5", Object.keys(cluster)).node
+      const isSaved = saved.currentTerm >= currentTerm && saved.votedFor === "n5"
+      assertTrue(isSaved, {
+        scenario: `${scenario}; the power fails`,
+        expected: "that term and its vote on disk",
+        got: show(saved),
+      })
+    },
+  )
+
+  test(
     "10e.47",
     "a server that cannot start says why, and leaves nothing in use",
     { rules: [49] },
@@ -116,161 +271,6 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
           scenario,
         )
         assertEqual([...new Set(calls)], expected, `${scenario}: the calls of its parts`)
-        await requireFreePorts(cluster, scenario)
-      }
-    },
-  )
-
-  test(
-    "10e.1",
-    "a server with a damaged journal says where it is, even if it is new",
-    { rules: [17] },
-    async ({ after }) => {
-      const data = tempFolder(after)
-      for (const isNew of [true, false]) {
-        const starting = startOneServer(after, { data, isNew }, diskWith("#\n").open())
-        await assertRejects(
-          starting,
-          { mentions: [data, fileName] },
-          `the journal is "#\\n"; startServer with ${show({ isNew })}`,
-        )
-      }
-    },
-  )
-
-  test(
-    "10e.35",
-    "the last of five servers, alone, saves its terms and does not lead",
-    { rules: [27, 32] },
-    async ({ after }) => {
-      const cluster = await freeAddresses(5)
-      const disk = new Disk()
-      const { commands } = await startOneServer(
-        after,
-        { cluster, id: "n5", timing: { election: [5, 10] } },
-        disk.open(),
-      )
-      const { currentTerm, role } = await pollFor("n5 to start three elections", async () => {
-        const json = (await commands.status?.run([])) ?? ""
-        const now = statusShape.parse(JSON.parse(json))
-        return now.currentTerm >= 3 || now.role === "leader" ? now : undefined
-      })
-
-      const scenario = `only n5 of five servers is running, and has reached term ${currentTerm}`
-      assertEqual(role, "candidate", `${scenario}: its role`)
-
-      const saved = openIn(new Disk(disk.namesOnly).open(), "n5", Object.keys(cluster)).node
-      const isSaved = saved.currentTerm >= currentTerm && saved.votedFor === "n5"
-      assertTrue(isSaved, {
-        scenario: `${scenario}; the power fails`,
-        expected: "that term and its vote on disk",
-        got: show(saved),
-      })
-    },
-  )
-
-  test("10e.9", "no message reaches `parts.receive` before there is an engine", { rules: [26] }, async ({ after }) => {
-    await startOneServer(after) // fails with "not written" if the student has not written the server
-    const cluster = await freeAddresses(2)
-    const n1 = await startWithFakeParts(after, cluster, "n1")
-    const sending = setInterval(() => n1.send({ type: "Note", from: "n1", to: "n2" }), 5)
-    after(() => clearInterval(sending))
-
-    const { calls } = await startWithFakeParts(after, cluster, "n2", { isSlow: true })
-    const early = calls.filter((call) => call === "receive without the engine")
-    assertEqual(
-      early,
-      [],
-      "startWith; messages arrive before the promise from `parts.start` has resolved: the wrong calls",
-    )
-  })
-
-  test(
-    "10e.29",
-    "an engine that breaks while the server is starting leaves nothing in use",
-    { rules: [31] },
-    async ({ after }) => {
-      await startOneServer(after) // fails with "not written" if the student has not written the server
-      const cluster = await freeAddresses(1)
-      const calls: string[] = []
-      const scenario = "startWith; onBroken is called right after `parts.start` has resolved"
-
-      // The server may fail to start, or start and then end.
-      const why = await startWithFakeParts(after, cluster, "n1", { calls, breaksAtOnce: true }).then(
-        ({ server }) => awaiting("`ended`", server.ended),
-        (error: unknown) => error,
-      )
-
-      assertTrue(String(why).includes("injected failure"), {
-        scenario,
-        expected: "that error, from `ended` or from startWith",
-        got: show(why),
-      })
-      assertEqual(
-        [...new Set(calls)].slice(-2),
-        ["close the disk", "unlock"],
-        `${scenario}: the last calls of its parts`,
-      )
-      await requireFreePorts(cluster, scenario)
-    },
-  )
-
-  test(
-    "10e.30",
-    "a server ends, and releases its lock, even if closing its disk throws",
-    { rules: [31] },
-    async ({ after }) => {
-      await startOneServer(after) // fails with "not written" if the student has not written the server
-      const { server, calls } = await startWithFakeParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
-      const scenario =
-        'startWith; the server is closed, and the disk\'s `close` throws (the message is "injected failure")'
-
-      await server.close().catch(() => undefined) // it may report the error too
-      assertEqual(calls.at(-1), "unlock", `${scenario}: the last call of its parts`)
-      const ended = await awaiting("`ended`", server.ended)
-      assertTrue(String(ended).includes("injected failure"), {
-        scenario: `${scenario}: the result of \`ended\``,
-        expected: "that error",
-        got: show(ended),
-      })
-
-      const broken = await startWithFakeParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
-      broken.breakWith(new Error("disk full"))
-      const cause = await awaiting("`ended`", broken.server.ended)
-      const twice =
-        'startWith; onBroken is called ("disk full"), and then the disk\'s `close` throws too ("injected failure")'
-      assertTrue(String(cause).includes("disk full"), {
-        scenario: `${twice}: the result of \`ended\``,
-        expected: "the first error",
-        got: show(cause),
-      })
-    },
-  )
-
-  test(
-    "10e.28",
-    "whatever `onBroken` is given, the server closes its parts before `ended` resolves",
-    { rules: [31] },
-    async ({ after }) => {
-      await startOneServer(after) // fails with "not written" if the student has not written the server
-      const cluster = await freeAddresses(1)
-      for (const thrown of [new Error("injected failure"), "injected failure"]) {
-        const { server, calls, breakWith } = await startWithFakeParts(after, cluster, "n1")
-        const scenario = `startWith; onBroken is called with ${show(thrown)}, and then the server is closed`
-        breakWith(thrown)
-        void server.close()
-
-        const ended = await awaiting("`ended`", server.ended)
-        assertEqual(
-          [...new Set(calls)].slice(2),
-          ["close the engine", "close the disk", "unlock"],
-          `${scenario}: the calls of its parts`,
-        )
-        assertTrue(ended instanceof Error, {
-          scenario: `${scenario}: the result of \`ended\``,
-          expected: "an Error",
-          got: show(ended),
-        })
         await requireFreePorts(cluster, scenario)
       }
     },

@@ -19,47 +19,6 @@ const noElections = { election: [600_000, 700_000] } as const
 
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
-    "10e.41",
-    "even a paused server answers PING, ECHO, CLUSTER and RAFT, and nothing else",
-    { rules: [45, 46] },
-    async ({ after }) => {
-      const cluster = await freeAddresses(3)
-      const { commands } = await startOneServer(after, { cluster, timing: noElections })
-      const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
-      for (const line of ["GET k", "KEYS *", "EXISTS k", "SESSION OPEN"]) {
-        requirePrefix(await wire.command(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
-      }
-
-      await commands.pause?.run([])
-      const state = (await commands.state?.run([])) ?? ""
-      const cases = [
-        { words: ["ping"], reply: "+PONG\r\n" },
-        { words: ["Ping", "hi"], reply: "$2\r\nhi\r\n" },
-        { words: ["echo", "\xff \r\n"], reply: "$4\r\n\xff \r\n\r\n" },
-        { words: ["ECHO", ""], reply: "$0\r\n\r\n" },
-        { words: ["ECHO"], reply: "-ERR " },
-        { words: ["PING", "a", "b"], reply: "-ERR " },
-        { words: ["READONLY"], reply: "+OK\r\n" },
-        { words: ["cluster", "info"], reply: "$" },
-        { words: ["RAFT"], reply: "$" },
-        { words: ["raft", "state"], reply: `$${state.length}\r\n${state}\r\n` },
-      ] as const
-
-      for (const { words, reply } of cases) {
-        requirePrefix(await wire.command(...words), reply, `a paused server; ${show(words)}`)
-      }
-
-      const nodes = await wire.command("CLUSTER", "NODES")
-      const isAlone = !nodes.includes(`:${cluster.n2?.client.port}@`)
-      assertTrue(isAlone, {
-        scenario: "n2 is not running; CLUSTER NODES at n1",
-        expected: "a list without n2, which is not connected",
-        got: show(nodes),
-      })
-    },
-  )
-
-  test(
     "10e.39",
     "an oversized command is rejected, even if its arguments are empty",
     { rules: [45] },
@@ -121,6 +80,93 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     const required = ["leader", "log", "pause", "peers", "ping", "resume", "state", "status", "stepdown"]
     const missing = required.filter((name) => !Object.keys(commands).includes(name))
     assertEqual(missing, [], "names missing from a server's `commands`")
+  })
+
+  test(
+    "10e.41",
+    "even a paused server answers PING, ECHO, CLUSTER and RAFT, and nothing else",
+    { rules: [45, 46] },
+    async ({ after }) => {
+      const cluster = await freeAddresses(3)
+      const { commands } = await startOneServer(after, { cluster, timing: noElections })
+      const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
+      for (const line of ["GET k", "KEYS *", "EXISTS k", "SESSION OPEN"]) {
+        requirePrefix(await wire.command(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
+      }
+
+      await commands.pause?.run([])
+      const state = (await commands.state?.run([])) ?? ""
+      const cases = [
+        { words: ["ping"], reply: "+PONG\r\n" },
+        { words: ["Ping", "hi"], reply: "$2\r\nhi\r\n" },
+        { words: ["echo", "\xff \r\n"], reply: "$4\r\n\xff \r\n\r\n" },
+        { words: ["ECHO", ""], reply: "$0\r\n\r\n" },
+        { words: ["ECHO"], reply: "-ERR " },
+        { words: ["PING", "a", "b"], reply: "-ERR " },
+        { words: ["READONLY"], reply: "+OK\r\n" },
+        { words: ["cluster", "info"], reply: "$" },
+        { words: ["RAFT"], reply: "$" },
+        { words: ["raft", "state"], reply: `$${state.length}\r\n${state}\r\n` },
+      ] as const
+
+      for (const { words, reply } of cases) {
+        requirePrefix(await wire.command(...words), reply, `a paused server; ${show(words)}`)
+      }
+
+      const nodes = await wire.command("CLUSTER", "NODES")
+      const isAlone = !nodes.includes(`:${cluster.n2?.client.port}@`)
+      assertTrue(isAlone, {
+        scenario: "n2 is not running; CLUSTER NODES at n1",
+        expected: "a list without n2, which is not connected",
+        got: show(nodes),
+      })
+    },
+  )
+
+  test("10e.42", "startWith uses the parts that it is given", { rules: [45, 46] }, async ({ after }) => {
+    const cluster = await freeAddresses(2)
+    const n1 = await startWithFakeParts(after, cluster, "n1")
+    const n2 = await startWithFakeParts(after, cluster, "n2")
+    await pollUntil("a message from n1 to reach n2's `receive`, through the provided codec", () => {
+      n1.send({ type: "Note", from: "n1", to: "n2" })
+      return n2.calls.includes("receive Note from n1")
+    })
+
+    const port = cluster.n1?.client.port ?? 0
+    const a = await Wire.open(port, after)
+    const b = await Wire.open(port, after)
+    const numbers = [await a.command("WHO"), await a.command("WHO"), await b.command("WHO")]
+    const scenario = "`parts.ask` replies with its `connection`; two commands on one connection, then one on another"
+    const [first, again, other] = numbers
+    const isRight = numbers.every((reply) => /^:\d/.test(reply)) && first === again && first !== other
+    assertTrue(isRight, { scenario, expected: "the same number twice, then another", got: show(numbers) })
+
+    const utf8Bytes = (text: string) => Buffer.from(text).toString("latin1")
+    assertEqual(
+      await a.command("RAFT", "greet", "You", utf8Bytes("Zoë")),
+      `$18\r\n${utf8Bytes("hello You,Zoë ☃")}\r\n`,
+      "RAFT greet You Zoë, in UTF-8; `greet`, from `parts.commands`, returns `hello You,Zoë ☃`",
+    )
+    assertEqual(
+      await a.command("RAFT", "quiet"),
+      "$0\r\n\r\n",
+      "RAFT quiet, from `parts.commands`, which returns an empty text",
+    )
+    for (const name of ["PINGS", "RAFTS"]) {
+      requirePrefix(await a.command(name), ":", `${name}, which is for \`parts.ask\``)
+    }
+
+    n1.engine.node = server("n1", { currentTerm: 3, leader: "n2", voters: ["n1", "n2"] })
+    requirePrefix(await a.command("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
+    requirePrefix(
+      await a.command("WHO", "x".repeat(20_000)),
+      ":",
+      "a command of 20,000 bytes, with a `maxCommandBytes` of 30,000",
+    )
+
+    await n1.server.close()
+    const expected = ["open", "start", "close the engine", "close the disk", "unlock"]
+    assertEqual([...new Set(n1.calls)], expected, "a server is started and closed: the calls of its parts")
   })
 
   test(
@@ -264,51 +310,5 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         `a journal in a given folder has "Zoë ☃", then ${show(torn)}: ${mentions}`,
       )
     }
-  })
-
-  test("10e.42", "startWith uses the parts that it is given", { rules: [45, 46] }, async ({ after }) => {
-    const cluster = await freeAddresses(2)
-    const n1 = await startWithFakeParts(after, cluster, "n1")
-    const n2 = await startWithFakeParts(after, cluster, "n2")
-    await pollUntil("a message from n1 to reach n2's `receive`, through the provided codec", () => {
-      n1.send({ type: "Note", from: "n1", to: "n2" })
-      return n2.calls.includes("receive Note from n1")
-    })
-
-    const port = cluster.n1?.client.port ?? 0
-    const a = await Wire.open(port, after)
-    const b = await Wire.open(port, after)
-    const numbers = [await a.command("WHO"), await a.command("WHO"), await b.command("WHO")]
-    const scenario = "`parts.ask` replies with its `connection`; two commands on one connection, then one on another"
-    const [first, again, other] = numbers
-    const isRight = numbers.every((reply) => /^:\d/.test(reply)) && first === again && first !== other
-    assertTrue(isRight, { scenario, expected: "the same number twice, then another", got: show(numbers) })
-
-    const utf8Bytes = (text: string) => Buffer.from(text).toString("latin1")
-    assertEqual(
-      await a.command("RAFT", "greet", "You", utf8Bytes("Zoë")),
-      `$18\r\n${utf8Bytes("hello You,Zoë ☃")}\r\n`,
-      "RAFT greet You Zoë, in UTF-8; `greet`, from `parts.commands`, returns `hello You,Zoë ☃`",
-    )
-    assertEqual(
-      await a.command("RAFT", "quiet"),
-      "$0\r\n\r\n",
-      "RAFT quiet, from `parts.commands`, which returns an empty text",
-    )
-    for (const name of ["PINGS", "RAFTS"]) {
-      requirePrefix(await a.command(name), ":", `${name}, which is for \`parts.ask\``)
-    }
-
-    n1.engine.node = server("n1", { currentTerm: 3, leader: "n2", voters: ["n1", "n2"] })
-    requirePrefix(await a.command("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
-    requirePrefix(
-      await a.command("WHO", "x".repeat(20_000)),
-      ":",
-      "a command of 20,000 bytes, with a `maxCommandBytes` of 30,000",
-    )
-
-    await n1.server.close()
-    const expected = ["open", "start", "close the engine", "close the disk", "unlock"]
-    assertEqual([...new Set(n1.calls)], expected, "a server is started and closed: the calls of its parts")
   })
 })

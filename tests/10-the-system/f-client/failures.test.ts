@@ -82,54 +82,6 @@ function requireNumbers(sent: readonly string[], scenario: string): void {
 
 group("10f", "The client", () => {
   test(
-    "10f.27",
-    "after any two failures, a command is resent if that is safe",
-    { rules: [33, 34, 35, 37, 38] },
-    async ({ after }) => {
-      const scripts = new Map<string, Script>()
-      const sent: string[] = []
-      const script = withSessions((words) => {
-        sent.push(words.join(" "))
-        if (words.includes("GET")) return "+OK\r\n"
-
-        const scriptForKey = scripts.get(words.at(-1) ?? "")
-        return scriptForKey?.(words) ?? "silence"
-      })
-      const servers = [await ScriptedServer.start(after, script), await ScriptedServer.start(after, script)] as const
-      const kinds = [...failures, { name: "MOVED", answer: moved(servers[1].address), mayHaveRun: false }]
-
-      const run = async (once: boolean, both: typeof kinds): Promise<void> => {
-        const key = `k${scripts.size}`
-        scripts.set(key, replyInOrder(...both.map(({ answer }) => answer), ":5\r\n"))
-        const scenario = `once: ${once}; INCR ${key} gets ${both.map(({ name }) => name).join(", then ")}, then 5`
-        const client = connectClient(after, { addresses: servers.map(({ address }) => address), once })
-
-        // Without a session, the client must stop at the first failure after which the command may have run.
-        const lostAt = once ? -1 : both.findIndex(({ mayHaveRun }) => mayHaveRun)
-        const begin = performance.now()
-        const result = client.command("INCR", key)
-        const following = once ? client.command("GET", key).catch(errorNameOf) : undefined // it must wait for its turn
-        if (lostAt >= 0) await assertRejects(result, { name: "OutcomeUnknown" }, scenario)
-        else assertMatches(await result.catch(errorNameOf), integer(5), scenario)
-        assertMatches(await (following ?? client.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
-
-        const sentForKey = sent.filter((line) => line.endsWith(` ${key}`))
-        // If the run took about a second or more, ignore repeated attempts. On a busy machine, the client may have
-        // given up on an attempt after a second, and that attempt may arrive after later ones.
-        const wasQuick = performance.now() - begin < 900
-        if (once) return requireNumbers(wasQuick ? sentForKey : [...new Set(sentForKey)], scenario)
-
-        const attempts = lostAt >= 0 ? lostAt + 1 : 3
-        const expected = [...Array<string>(attempts).fill(`INCR ${key}`), `GET ${key}`]
-        assertEqual(sentForKey, expected, `${scenario}: the commands sent`)
-      }
-
-      const pairs = kinds.flatMap((first) => kinds.map((second) => [first, second]))
-      await Promise.all([true, false].flatMap((once) => pairs.map((both) => run(once, both))))
-    },
-  )
-
-  test(
     "10f.7",
     "the client keeps finding the leader as it moves among the servers",
     { rules: [33, 34] },
@@ -185,40 +137,6 @@ group("10f", "The client", () => {
   })
 
   test(
-    "10f.28",
-    "SESSION OPEN is retried too; if it fails, the command is NotDone",
-    { rules: [34, 37, 38], ...withTimeForRepeats },
-    async ({ after }) => {
-      const retries = async ({ name, answer }: (typeof failures)[number]): Promise<void> => {
-        const opening = replyInOrder(answer, "$1\r\n7\r\n")
-        const server = await ScriptedServer.start(after, (words) => (isSessionOpen(words) ? opening(words) : ":1\r\n"))
-        const client = connectClient(after, { addresses: [server.address] })
-        assertMatches(
-          await increment(client).catch(errorNameOf),
-          integer(1),
-          `SESSION OPEN gets ${name}, then 7; INCR n`,
-        )
-      }
-
-      const givesUp = ({ name, answer }: { name: string; answer: string }): Promise<void> => {
-        const scenario = `every SESSION OPEN gets ${name}, so INCR n is never sent`
-        return withLongEnoughTimeout(`${scenario}; the server recovers; INCR n`, "a result", async (timeoutMs) => {
-          const server = await ScriptedServer.start(after, () => answer)
-          const client = connectClient(after, { addresses: [server.address], timeoutMs })
-          await assertRejects(client.command("INCR", "n"), { name: "NotDone" }, scenario)
-
-          server.script = withSessions(() => ":1\r\n")
-          const outcome = await outcomeOf(client.command("INCR", "n"))
-          return outcome === "a result" ? null : outcome
-        })
-      }
-
-      const lastingFailures = [...failures, { name: "no reply", answer: "silence" }]
-      await Promise.all([...failures.map(retries), ...lastingFailures.map(givesUp)])
-    },
-  )
-
-  test(
     "10f.10",
     "when all servers are gone, the error says whether this command may have run",
     { rules: [34], ...withTimeForRepeats },
@@ -250,78 +168,6 @@ group("10f", "The client", () => {
       const withoutSession = failures.filter(({ mayHaveRun }) => !mayHaveRun).map((failure) => run(false, failure))
       const inSession = failures.map((failure) => run(true, failure))
       await Promise.all([...inSession, ...withoutSession])
-    },
-  )
-
-  test(
-    "10f.22",
-    "after a command fails, the next has the same session and a larger number",
-    { rules: [37], ...withTimeForRepeats },
-    async ({ after }) => {
-      const answers = new Map([
-        ["a", "-UNKNOWN not in time\r\n"],
-        ["b", noLeader],
-        ["c", "-ERR no\r\n"],
-        ["d", ":1\r\n"],
-      ])
-      const scenario =
-        "four commands at once; INCR a always gets UNKNOWN, INCR b CLUSTERDOWN, INCR c an error, INCR d 1"
-
-      await withLongEnoughTimeout(scenario, "all four to be sent", async (timeoutMs) => {
-        const server = await startLeader(after, (words) => answers.get(words.at(-1) ?? "") ?? "silence")
-        const client = connectClient(after, { addresses: [server.address], timeoutMs })
-        await Promise.all([...answers.keys()].map((key) => outcomeOf(client.command("INCR", key))))
-
-        const keys = new Set(commandsSentTo(server).map((line) => line.at(-1)))
-        if (keys.size < answers.size) return `only ${keys.size}`
-        requireNumbers(commandsSentTo(server), scenario)
-        return null
-      })
-    },
-  )
-
-  test(
-    "10f.33",
-    "after NOSESSION, the command is not resent, and waiting commands use a new session",
-    { rules: [39] },
-    async ({ after }) => {
-      for (const before of [[], ["hang up"], [noLeader]]) {
-        const server = await startLeader(after, replyInOrder(":1\r\n", ...before, "-NOSESSION forgotten\r\n", ":1\r\n"))
-        const client = connectClient(after, { addresses: [server.address] })
-        const answers = [...before.map((answer) => show(answer)), "NOSESSION"]
-        const scenario = `INCR a, b, c and d at once; INCR b gets ${answers.join(", then ")}`
-        const outcomes = await Promise.all(["a", "b", "c", "d"].map((key) => outcomeOf(client.command("INCR", key))))
-        assertEqual(outcomes, ["a result", "OutcomeUnknown", "a result", "a result"], scenario)
-
-        const sent = commandsSentTo(server)
-        const inOldSession = sent.slice(0, -2)
-        const inNewSession = sent.slice(-2)
-        for (const part of [inOldSession, inNewSession]) requireNumbers(part, scenario)
-        const sessions = new Set(sent.map((line) => parseOnce(line).session))
-        assertEqual(sessions.size, 2, `${scenario}\nthe commands sent:\n${sent.join("\n")}\nthe number of sessions`)
-      }
-    },
-  )
-
-  test(
-    "10f.34",
-    "an evicted session is not used again, even if no new one can be opened at first",
-    { rules: [39], ...withTimeForRepeats },
-    async ({ after }) => {
-      const scenario = "INCR a gets NOSESSION; SESSION OPEN gets CLUSTERDOWN until INCR b has failed; INCR c"
-      await withLongEnoughTimeout(scenario, "INCR c to be sent in a new session", async (timeoutMs) => {
-        const leading = withSessions((words) => (words[2] === "7" ? "-NOSESSION forgotten\r\n" : ":1\r\n"))
-        let isDown = false
-        const server = await ScriptedServer.start(after, (words) => (isDown ? noLeader : leading(words)))
-        const client = connectClient(after, { addresses: [server.address], timeoutMs })
-
-        await outcomeOf(client.command("INCR", "a"))
-        isDown = true
-        await outcomeOf(client.command("INCR", "b"))
-        isDown = false
-        const outcome = await outcomeOf(client.command("INCR", "c"))
-        return outcome === "a result" ? null : `${outcome}, after ${commandsSentTo(server).join("; ")}`
-      })
     },
   )
 
@@ -394,6 +240,160 @@ group("10f", "The client", () => {
         const attemptsOfB = commandsSentTo(leader).filter((line) => line.endsWith("b"))
         assertEqual(attemptsOfB, [], `${scenario}: attempts to send INCR b`)
       }
+    },
+  )
+
+  test(
+    "10f.22",
+    "after a command fails, the next has the same session and a larger number",
+    { rules: [37], ...withTimeForRepeats },
+    async ({ after }) => {
+      const answers = new Map([
+        ["a", "-UNKNOWN not in time\r\n"],
+        ["b", noLeader],
+        ["c", "-ERR no\r\n"],
+        ["d", ":1\r\n"],
+      ])
+      const scenario =
+        "four commands at once; INCR a always gets UNKNOWN, INCR b CLUSTERDOWN, INCR c an error, INCR d 1"
+
+      await withLongEnoughTimeout(scenario, "all four to be sent", async (timeoutMs) => {
+        const server = await startLeader(after, (words) => answers.get(words.at(-1) ?? "") ?? "silence")
+        const client = connectClient(after, { addresses: [server.address], timeoutMs })
+        await Promise.all([...answers.keys()].map((key) => outcomeOf(client.command("INCR", key))))
+
+        const keys = new Set(commandsSentTo(server).map((line) => line.at(-1)))
+        if (keys.size < answers.size) return `only ${keys.size}`
+        requireNumbers(commandsSentTo(server), scenario)
+        return null
+      })
+    },
+  )
+
+  test(
+    "10f.27",
+    "after any two failures, a command is resent if that is safe",
+    { rules: [33, 34, 35, 37, 38] },
+    async ({ after }) => {
+      const scripts = new Map<string, Script>()
+      const sent: string[] = []
+      const script = withSessions((words) => {
+        sent.push(words.join(" "))
+        if (words.includes("GET")) return "+OK\r\n"
+
+        const scriptForKey = scripts.get(words.at(-1) ?? "")
+        return scriptForKey?.(words) ?? "silence"
+      })
+      const servers = [await ScriptedServer.start(after, script), await ScriptedServer.start(after, script)] as const
+      const kinds = [...failures, { name: "MOVED", answer: moved(servers[1].address), mayHaveRun: false }]
+
+      const run = async (once: boolean, both: typeof kinds): Promise<void> => {
+        const key = `k${scripts.size}`
+        scripts.set(key, replyInOrder(...both.map(({ answer }) => answer), ":5\r\n"))
+        const scenario = `once: ${once}; INCR ${key} gets ${both.map(({ name }) => name).join(", then ")}, then 5`
+        const client = connectClient(after, { addresses: servers.map(({ address }) => address), once })
+
+        // Without a session, the client must stop at the first failure after which the command may have run.
+        const lostAt = once ? -1 : both.findIndex(({ mayHaveRun }) => mayHaveRun)
+        const begin = performance.now()
+        const result = client.command("INCR", key)
+        const following = once ? client.command("GET", key).catch(errorNameOf) : undefined // it must wait for its turn
+        if (lostAt >= 0) await assertRejects(result, { name: "OutcomeUnknown" }, scenario)
+        else assertMatches(await result.catch(errorNameOf), integer(5), scenario)
+        assertMatches(await (following ?? client.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
+
+        const sentForKey = sent.filter((line) => line.endsWith(` ${key}`))
+        // If the run took about a second or more, ignore repeated attempts. On a busy machine, the client may have
+        // given up on an attempt after a second, and that attempt may arrive after later ones.
+        const wasQuick = performance.now() - begin < 900
+        if (once) return requireNumbers(wasQuick ? sentForKey : [...new Set(sentForKey)], scenario)
+
+        const attempts = lostAt >= 0 ? lostAt + 1 : 3
+        const expected = [...Array<string>(attempts).fill(`INCR ${key}`), `GET ${key}`]
+        assertEqual(sentForKey, expected, `${scenario}: the commands sent`)
+      }
+
+      const pairs = kinds.flatMap((first) => kinds.map((second) => [first, second]))
+      await Promise.all([true, false].flatMap((once) => pairs.map((both) => run(once, both))))
+    },
+  )
+
+  test(
+    "10f.28",
+    "SESSION OPEN is retried too; if it fails, the command is NotDone",
+    { rules: [34, 37, 38], ...withTimeForRepeats },
+    async ({ after }) => {
+      const retries = async ({ name, answer }: (typeof failures)[number]): Promise<void> => {
+        const opening = replyInOrder(answer, "$1\r\n7\r\n")
+        const server = await ScriptedServer.start(after, (words) => (isSessionOpen(words) ? opening(words) : ":1\r\n"))
+        const client = connectClient(after, { addresses: [server.address] })
+        assertMatches(
+          await increment(client).catch(errorNameOf),
+          integer(1),
+          `SESSION OPEN gets ${name}, then 7; INCR n`,
+        )
+      }
+
+      const givesUp = ({ name, answer }: { name: string; answer: string }): Promise<void> => {
+        const scenario = `every SESSION OPEN gets ${name}, so INCR n is never sent`
+        return withLongEnoughTimeout(`${scenario}; the server recovers; INCR n`, "a result", async (timeoutMs) => {
+          const server = await ScriptedServer.start(after, () => answer)
+          const client = connectClient(after, { addresses: [server.address], timeoutMs })
+          await assertRejects(client.command("INCR", "n"), { name: "NotDone" }, scenario)
+
+          server.script = withSessions(() => ":1\r\n")
+          const outcome = await outcomeOf(client.command("INCR", "n"))
+          return outcome === "a result" ? null : outcome
+        })
+      }
+
+      const lastingFailures = [...failures, { name: "no reply", answer: "silence" }]
+      await Promise.all([...failures.map(retries), ...lastingFailures.map(givesUp)])
+    },
+  )
+
+  test(
+    "10f.33",
+    "after NOSESSION, the command is not resent, and waiting commands use a new session",
+    { rules: [39] },
+    async ({ after }) => {
+      for (const before of [[], ["hang up"], [noLeader]]) {
+        const server = await startLeader(after, replyInOrder(":1\r\n", ...before, "-NOSESSION forgotten\r\n", ":1\r\n"))
+        const client = connectClient(after, { addresses: [server.address] })
+        const answers = [...before.map((answer) => show(answer)), "NOSESSION"]
+        const scenario = `INCR a, b, c and d at once; INCR b gets ${answers.join(", then ")}`
+        const outcomes = await Promise.all(["a", "b", "c", "d"].map((key) => outcomeOf(client.command("INCR", key))))
+        assertEqual(outcomes, ["a result", "OutcomeUnknown", "a result", "a result"], scenario)
+
+        const sent = commandsSentTo(server)
+        const inOldSession = sent.slice(0, -2)
+        const inNewSession = sent.slice(-2)
+        for (const part of [inOldSession, inNewSession]) requireNumbers(part, scenario)
+        const sessions = new Set(sent.map((line) => parseOnce(line).session))
+        assertEqual(sessions.size, 2, `${scenario}\nthe commands sent:\n${sent.join("\n")}\nthe number of sessions`)
+      }
+    },
+  )
+
+  test(
+    "10f.34",
+    "an evicted session is not used again, even if no new one can be opened at first",
+    { rules: [39], ...withTimeForRepeats },
+    async ({ after }) => {
+      const scenario = "INCR a gets NOSESSION; SESSION OPEN gets CLUSTERDOWN until INCR b has failed; INCR c"
+      await withLongEnoughTimeout(scenario, "INCR c to be sent in a new session", async (timeoutMs) => {
+        const leading = withSessions((words) => (words[2] === "7" ? "-NOSESSION forgotten\r\n" : ":1\r\n"))
+        let isDown = false
+        const server = await ScriptedServer.start(after, (words) => (isDown ? noLeader : leading(words)))
+        const client = connectClient(after, { addresses: [server.address], timeoutMs })
+
+        await outcomeOf(client.command("INCR", "a"))
+        isDown = true
+        await outcomeOf(client.command("INCR", "b"))
+        isDown = false
+        const outcome = await outcomeOf(client.command("INCR", "c"))
+        return outcome === "a result" ? null : `${outcome}, after ${commandsSentTo(server).join("; ")}`
+      })
     },
   )
 })

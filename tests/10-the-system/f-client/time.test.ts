@@ -161,6 +161,110 @@ group("10f", "The client", () => {
     },
   )
 
+  test("10f.12", "the default `timeoutMs` is ten seconds", { rules: [34] }, async ({ after }) => {
+    const date = Date.now
+    const precise = performance.now.bind(performance)
+    after(() => {
+      Date.now = date
+      performance.now = precise
+    })
+
+    let ahead = 0
+    Date.now = () => date() + ahead
+    performance.now = () => precise() + ahead
+
+    /**
+     * Runs a command whose third attempt would succeed, and moves the clocks ahead by `jump` milliseconds during the
+     * first. Returns the command's outcome. A client that uses only timers, and never reads a clock, does not notice
+     * the jump.
+     */
+    const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "timeoutMs">): Promise<string> => {
+      const next = replyInOrder(noLeader, noLeader, ":1\r\n")
+      const server: ScriptedServer = await startLeader(after, (words) => {
+        if (commandsSentTo(server).length === 1) ahead += jump
+        return next(words)
+      })
+      return await outcomeOf(connectClient(after, { addresses: [server.address], ...options }).command("INCR", "n"))
+    }
+
+    const scenario = (seconds: number) =>
+      `no \`timeoutMs\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the test moves the clock)`
+
+    const start = date()
+    const early = await outcomeAfter(8_000, {})
+    const wasHeldUp = date() - start >= 1_500
+    if (!wasHeldUp) assertEqual(early, "a result", scenario(8))
+
+    const ignoresClocks = (await outcomeAfter(12_000, { timeoutMs: 10_000 })) === "a result"
+    if (ignoresClocks) return
+
+    const outcome = await outcomeAfter(12_000, {})
+    assertTrue(outcome !== "a result", { scenario: scenario(12), expected: "a rejection", got: outcome })
+  })
+
+  test(
+    "10f.14",
+    "only `timeoutMs` limits the number of attempts and redirects",
+    { rules: [33, 34], timeFactor: 4 },
+    async ({ after }) => {
+      speedUpTimers(after, 500)
+      const run = async (
+        description: string,
+        once: boolean,
+        answer: (server: ScriptedServer) => string,
+      ): Promise<void> => {
+        const end = performance.now() + 300 // a client may pause in another way
+        const server: ScriptedServer = await startLeader(after, () => {
+          const keepsFailing = commandsSentTo(server).length <= 35 && performance.now() < end
+          return keepsFailing ? answer(server) : ":1\r\n"
+        })
+
+        const client = connectClient(after, { addresses: [server.address], once, timeoutMs: 60_000 })
+        const outcome = await awaiting(
+          `the reply to INCR n, after ${description}`,
+          outcomeOf(client.command("INCR", "n")),
+        )
+        const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${description} ${commandsSentTo(server).length} times`
+        assertEqual(outcome, "a result", scenario)
+      }
+
+      await Promise.all([
+        run("CLUSTERDOWN", true, () => noLeader),
+        run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
+        run("MOVED", false, ({ address }) => moved(address)),
+      ])
+    },
+  )
+
+  test(
+    "10f.26",
+    "after a second without a reply, a session goes on at the next server",
+    { rules: [35, 38], timeFactor: 3 },
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        for (const jump of [0, 1, 2]) {
+          await requireRetryElsewhere(after, time, { description: "the command", jump })
+          await requireRetryElsewhere(after, time, { description: "SESSION OPEN", jump })
+        }
+        await requireRetryElsewhere(after, time, { description: "the command", jump: 0, losses: 2 })
+
+        const server = await ScriptedServer.start(after, () => "silence")
+        const { outcome, end } = await timeIncrement(
+          time,
+          connectClient(after, { ...addressesOf(server), once: false, timeoutMs: 3_000 }),
+          "n",
+        )
+        const scenario = "once: false; INCR n gets no reply within a `timeoutMs` of 3,000 ms"
+        assertEqual(commandsSentTo(server), ["INCR n"], `${scenario}: the commands sent`)
+        const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
+        assertTrue(isOnTime, {
+          scenario,
+          expected: "OutcomeUnknown after about 3,000 ms",
+          got: `${outcome} after ${end} ms`,
+        })
+      }),
+  )
+
   test(
     "10f.29",
     "whatever fails, the pauses increase, until `timeoutMs` runs out",
@@ -224,108 +328,4 @@ group("10f", "The client", () => {
       })
     },
   )
-
-  test(
-    "10f.26",
-    "after a second without a reply, a session goes on at the next server",
-    { rules: [35, 38], timeFactor: 3 },
-    ({ after }) =>
-      inVirtualTime(after, async (time) => {
-        for (const jump of [0, 1, 2]) {
-          await requireRetryElsewhere(after, time, { description: "the command", jump })
-          await requireRetryElsewhere(after, time, { description: "SESSION OPEN", jump })
-        }
-        await requireRetryElsewhere(after, time, { description: "the command", jump: 0, losses: 2 })
-
-        const server = await ScriptedServer.start(after, () => "silence")
-        const { outcome, end } = await timeIncrement(
-          time,
-          connectClient(after, { ...addressesOf(server), once: false, timeoutMs: 3_000 }),
-          "n",
-        )
-        const scenario = "once: false; INCR n gets no reply within a `timeoutMs` of 3,000 ms"
-        assertEqual(commandsSentTo(server), ["INCR n"], `${scenario}: the commands sent`)
-        const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
-        assertTrue(isOnTime, {
-          scenario,
-          expected: "OutcomeUnknown after about 3,000 ms",
-          got: `${outcome} after ${end} ms`,
-        })
-      }),
-  )
-
-  test(
-    "10f.14",
-    "only `timeoutMs` limits the number of attempts and redirects",
-    { rules: [33, 34], timeFactor: 4 },
-    async ({ after }) => {
-      speedUpTimers(after, 500)
-      const run = async (
-        description: string,
-        once: boolean,
-        answer: (server: ScriptedServer) => string,
-      ): Promise<void> => {
-        const end = performance.now() + 300 // a client may pause in another way
-        const server: ScriptedServer = await startLeader(after, () => {
-          const keepsFailing = commandsSentTo(server).length <= 35 && performance.now() < end
-          return keepsFailing ? answer(server) : ":1\r\n"
-        })
-
-        const client = connectClient(after, { addresses: [server.address], once, timeoutMs: 60_000 })
-        const outcome = await awaiting(
-          `the reply to INCR n, after ${description}`,
-          outcomeOf(client.command("INCR", "n")),
-        )
-        const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${description} ${commandsSentTo(server).length} times`
-        assertEqual(outcome, "a result", scenario)
-      }
-
-      await Promise.all([
-        run("CLUSTERDOWN", true, () => noLeader),
-        run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
-        run("MOVED", false, ({ address }) => moved(address)),
-      ])
-    },
-  )
-
-  test("10f.12", "the default `timeoutMs` is ten seconds", { rules: [34] }, async ({ after }) => {
-    const date = Date.now
-    const precise = performance.now.bind(performance)
-    after(() => {
-      Date.now = date
-      performance.now = precise
-    })
-
-    let ahead = 0
-    Date.now = () => date() + ahead
-    performance.now = () => precise() + ahead
-
-    /**
-     * Runs a command whose third attempt would succeed, and moves the clocks ahead by `jump` milliseconds during the
-     * first. Returns the command's outcome. A client that uses only timers, and never reads a clock, does not notice
-     * the jump.
-     */
-    const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "timeoutMs">): Promise<string> => {
-      const next = replyInOrder(noLeader, noLeader, ":1\r\n")
-      const server: ScriptedServer = await startLeader(after, (words) => {
-        if (commandsSentTo(server).length === 1) ahead += jump
-        return next(words)
-      })
-      return await outcomeOf(connectClient(after, { addresses: [server.address], ...options }).command("INCR", "n"))
-    }
-
-    const scenario = (seconds: number) =>
-      `no \`timeoutMs\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the test moves the clock)`
-
-    const start = date()
-    const early = await outcomeAfter(8_000, {})
-    const wasHeldUp = date() - start >= 1_500
-    if (!wasHeldUp) assertEqual(early, "a result", scenario(8))
-
-    const ignoresClocks = (await outcomeAfter(12_000, { timeoutMs: 10_000 })) === "a result"
-    if (ignoresClocks) return
-
-    const outcome = await outcomeAfter(12_000, {})
-    assertTrue(outcome !== "a result", { scenario: scenario(12), expected: "a rejection", got: outcome })
-  })
 })

@@ -10,6 +10,13 @@ import { crashes, isSame, logAfter, openOn, savedStates } from "../support/disk/
 import { project } from "../support/project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
+  test("11a.13", "the last of a thousand saves is restored", { rules: [2] }, () => {
+    crashes.saveMany(new Random(1), (random, saved) => {
+      const next = randomNext(random, saved)
+      return next.snapshot === saved.snapshot ? next : saved // no compaction, so the log's file keeps growing
+    })
+  })
+
   test("11a.16", "after a crash during the first open, the server still starts fresh", { rules: [6] }, () => {
     crashes.crashInFirstOpen()
   })
@@ -50,13 +57,6 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         `a long snapshot is saved; ${description}; after reopening, a short one is saved`,
       )
     }
-  })
-
-  test("11a.13", "the last of a thousand saves is restored", { rules: [2] }, () => {
-    crashes.saveMany(new Random(1), (random, saved) => {
-      const next = randomNext(random, saved)
-      return next.snapshot === saved.snapshot ? next : saved // no compaction, so the log's file keeps growing
-    })
   })
 
   test("11a.22", "random saves and crashes, including crashes during recovery", { rules: [2, 6] }, () => {

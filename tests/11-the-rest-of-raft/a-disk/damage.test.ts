@@ -44,44 +44,6 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   test(
-    "11a.33",
-    "damage at the start or the end of an earlier save is noticed, however long that save is",
-    { rules: [7] },
-    () => {
-      const disk = new Disk()
-      const storage = openOn(disk)
-      let { saved } = storage
-      const filesBeforeSaves = []
-      for (const [i, length] of [20, 70_000, 20, 20].entries()) {
-        filesBeforeSaves.push(disk.files)
-        const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
-        const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
-        storage.save(saved, next)
-        saved = next
-      }
-
-      for (const [name, bytes] of disk.files) {
-        const versions = filesBeforeSaves.map((files) => files.get(name) ?? new Uint8Array())
-        const isOnlyAppendedTo = versions.every((old) => startsWith(bytes, old))
-        if (!isOnlyAppendedTo) continue
-
-        const lastSaveStart = versions.at(-1)?.length ?? 0
-        const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
-        for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
-          const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
-          const refuses = (damaged: Uint8Array, description: string) =>
-            checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${description}`)
-
-          refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
-          if (at + 32 < lastSaveStart) {
-            refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
-          }
-        }
-      }
-    },
-  )
-
-  test(
     "11a.29",
     "if a byte of the last save has changed, that save is discarded or opening fails",
     { rules: [7] },
@@ -139,4 +101,42 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       }
     }
   })
+
+  test(
+    "11a.33",
+    "damage at the start or the end of an earlier save is noticed, however long that save is",
+    { rules: [7] },
+    () => {
+      const disk = new Disk()
+      const storage = openOn(disk)
+      let { saved } = storage
+      const filesBeforeSaves = []
+      for (const [i, length] of [20, 70_000, 20, 20].entries()) {
+        filesBeforeSaves.push(disk.files)
+        const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
+        const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
+        storage.save(saved, next)
+        saved = next
+      }
+
+      for (const [name, bytes] of disk.files) {
+        const versions = filesBeforeSaves.map((files) => files.get(name) ?? new Uint8Array())
+        const isOnlyAppendedTo = versions.every((old) => startsWith(bytes, old))
+        if (!isOnlyAppendedTo) continue
+
+        const lastSaveStart = versions.at(-1)?.length ?? 0
+        const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
+        for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
+          const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
+          const refuses = (damaged: Uint8Array, description: string) =>
+            checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${description}`)
+
+          refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
+          if (at + 32 < lastSaveStart) {
+            refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
+          }
+        }
+      }
+    },
+  )
 })

@@ -7,15 +7,6 @@ import { crashes, savedStates } from "../support/disk/saved-states.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   test(
-    "11a.23",
-    "after a process is killed, no later crash loses what the next process has read",
-    { rules: [6] },
-    () => {
-      crashes.killThenCrash()
-    },
-  )
-
-  test(
     "11a.12",
     "after a save throws, all later saves throw; once reopened, the storage works",
     { rules: [6], timeFactor: 1 },
@@ -31,6 +22,15 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           assertThrows(() => storage.save(from, to), { name: "Error" }, `${scenario}; ${description}`)
         }
       })
+    },
+  )
+
+  test(
+    "11a.23",
+    "after a process is killed, no later crash loses what the next process has read",
+    { rules: [6] },
+    () => {
+      crashes.killThenCrash()
     },
   )
 

@@ -39,6 +39,36 @@ function* interruptedSaves(change: (before: Saved) => Saved) {
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   test(
+    "11a.14",
+    "a long snapshot is restored, even if a chunk ends in the middle of an emoji",
+    { rules: [2, 5] },
+    () => {
+      const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a chunk may end between them
+      for (const data of [emojis, `x${emojis}`]) {
+        const { disk, storage, after, scenario } = saveSnapshot(data)
+        storage.save(after, { ...after, currentTerm: 9 })
+        const { snapshot, currentTerm } = crashes.restoredFrom(disk.durable)
+        assertEqual(
+          [snapshot.data === data, currentTerm],
+          [true, 9],
+          `${scenario}, all emojis, then term 9: both are restored`,
+        )
+      }
+    },
+  )
+
+  test("11a.15", "the size of a chunk is in bytes, not in characters", { rules: [5] }, () => {
+    const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
+    const expected = "at most about 4 MiB written between fsyncs"
+    const got = `${disk.mostUnsynced} bytes`
+    assertTrue(disk.mostUnsynced <= 4.5 * mebibyte, {
+      scenario: `${scenario}, each of three bytes in UTF-8`,
+      expected,
+      got,
+    })
+  })
+
+  test(
     "11a.24",
     "a large snapshot is written in chunks and restored either completely or not at all",
     { rules: [2, 5, 6] },
@@ -69,47 +99,6 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     },
   )
 
-  test("11a.15", "the size of a chunk is in bytes, not in characters", { rules: [5] }, () => {
-    const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
-    const expected = "at most about 4 MiB written between fsyncs"
-    const got = `${disk.mostUnsynced} bytes`
-    assertTrue(disk.mostUnsynced <= 4.5 * mebibyte, {
-      scenario: `${scenario}, each of three bytes in UTF-8`,
-      expected,
-      got,
-    })
-  })
-
-  test("11a.32", "damage anywhere in a large snapshot is noticed", { rules: [7] }, () => {
-    const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
-    for (const [name, bytes] of disk.durable) {
-      const offsets = [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1]
-      for (const at of offsets.filter((offset) => offset >= 0)) {
-        const files = withFile(disk.durable, name, withFlippedBits(bytes, at, 1))
-        checkDamaged(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
-      }
-    }
-  })
-
-  test(
-    "11a.14",
-    "a long snapshot is restored, even if a chunk ends in the middle of an emoji",
-    { rules: [2, 5] },
-    () => {
-      const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a chunk may end between them
-      for (const data of [emojis, `x${emojis}`]) {
-        const { disk, storage, after, scenario } = saveSnapshot(data)
-        storage.save(after, { ...after, currentTerm: 9 })
-        const { snapshot, currentTerm } = crashes.restoredFrom(disk.durable)
-        assertEqual(
-          [snapshot.data === data, currentTerm],
-          [true, 9],
-          `${scenario}, all emojis, then term 9: both are restored`,
-        )
-      }
-    },
-  )
-
   test(
     "11a.26",
     "a save with thousands of entries is restored either completely or not at all",
@@ -124,4 +113,15 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       }
     },
   )
+
+  test("11a.32", "damage anywhere in a large snapshot is noticed", { rules: [7] }, () => {
+    const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
+    for (const [name, bytes] of disk.durable) {
+      const offsets = [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1]
+      for (const at of offsets.filter((offset) => offset >= 0)) {
+        const files = withFile(disk.durable, name, withFlippedBits(bytes, at, 1))
+        checkDamaged(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
+      }
+    }
+  })
 })

@@ -11,14 +11,12 @@ group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`
     11c.1 [11] compaction removes the entries up to the given index and keeps later ones
       log 1 1 2 3 3, commitIndex 4 | compact 3 | log (3/2) 3 3, unchanged log, restore none, apply none
-
     11c.2 [11] all applied entries can be removed, in one step or several
       log 1 1 2 3 4, commitIndex 4             | compact 2 | snapshot 2/1
                                                | compact 3 | snapshot 3/2
                                                | compact 4 | snapshot 4/3, log (4/3) 4
       log 1 1, commitIndex 2                   | compact 2 | log (2/1)
       log 1 1, commitIndex 2, snapshotLength 0 | compact 2 | log (2/1)
-
     11c.3 [11] after compaction, a leader's entry indexes continue where they left off
       log 1 1 2, elected
         | propose then success 4, from n2 n3 then compact 4 | log (4/6)
@@ -42,6 +40,18 @@ group("11c", "Snapshots", () => {
         | propose then heartbeat | commitIndex 6
         | compact 4              | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3, voters n1 n2
         | compact 6              | snapshot 6/1 voters n1 n2
+  `)
+
+  rowsWith(["snapshots"])(`
+    11c.5 [12] unapplied entries are kept
+      log 1 1 2 3 3, commitIndex 3 | compact 4 or compact 9 | unchanged, snapshot 0/0, effects none
+      log 1 1                      | compact 1              | unchanged, snapshot 0/0, effects none
+    11c.6 [12] compacting to an index at or before the start of the log changes nothing
+      log (3/2) 3 3, commitIndex 4 | compact 3 or compact 2 or compact 0 | unchanged, same snapshot, effects none
+      log 1 1, commitIndex 2       | compact 0                           | unchanged, same snapshot, effects none
+    11c.7 [11] a candidate compacts too, and compacting changes nothing else
+      log 1 1 2, commitIndex 2 | electionTimeout | candidate
+                               | compact 2       | log (2/1) 2, unchanged log, effects none
   `)
 
   test("11c.8", "a follower that compacts while its replies are lost still gets later entries", { rules: [11] }, () => {
@@ -74,19 +84,6 @@ group("11c", "Snapshots", () => {
       log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 1/1, entries 1 2 2 5, leaderCommit 5 | log (3/2) 2 5, success 5, commitIndex 5
       log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 2/1, entries 2 5                     | log (3/2) 5, success 4
       log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 1/1, entries 1                       | log (3/2) 2, success 3
-
-    11c.5 [12] unapplied entries are kept
-      log 1 1 2 3 3, commitIndex 3 | compact 4 or compact 9 | unchanged, snapshot 0/0, effects none
-      log 1 1                      | compact 1              | unchanged, snapshot 0/0, effects none
-
-    11c.6 [12] compacting to an index at or before the start of the log changes nothing
-      log (3/2) 3 3, commitIndex 4 | compact 3 or compact 2 or compact 0 | unchanged, same snapshot, effects none
-      log 1 1, commitIndex 2       | compact 0                           | unchanged, same snapshot, effects none
-
-    11c.7 [11] a candidate compacts too, and compacting changes nothing else
-      log 1 1 2, commitIndex 2 | electionTimeout | candidate
-                               | compact 2       | log (2/1) 2, unchanged log, effects none
-
     11c.10 [11 13] after a crash, a server resumes where its snapshot ends
       log 1 1 2 3 3, commitIndex 4 | compact 3 then restart                     | commitIndex 3, lastApplied 3, snapshot 3/2
                                    | AppendEntries, prevLog 4/3, leaderCommit 4 | apply 4/3

@@ -18,88 +18,6 @@ import { clusterWithLeader, clusterFromText } from "../support/rows/initial-stat
 // In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.
 
 group("11d", "Every kind of change", () => {
-  rowsWith(["membership"])(`
-    11d.33 [26] requesting the list that is in effect is a change like any other
-      leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
-              | 4x heartbeat                                           | all configurations 2, all oldVoters none
-      leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
-              | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
-
-    11d.34 [26 28] a request that is declined does not disturb the change that is waiting
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4               | not declined
-                               | changeMembership or changeMembership n1 n1 | declined
-                               | 6x heartbeat                               | voters n1 n2 n3 n4, oldVoters none
-
-    11d.35 [28] a new server need not have the entries that were appended after the request
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
-                               | success 2, from n4                                                   | configurations 1
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose then success 3 then success 2, from n4 | configurations 1
-
-    11d.36 [28] a change that is requested again replaces the first request, and starts anew
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose | not declined
-                               | changeMembership n1 n2 n3 n4              | declined
-                               | success 2, from n4                        | configurations 0
-
-    11d.39 [24 28] a leader accepts commands during every phase of a change, even one that removes it
-      leads 4, voters n1 n2 n3 | changeMembership n2 n3 n4 | takes proposals
-                               | until 1 configurations    | takes proposals
-                               | until 2 configurations    | takes proposals
-
-    11d.49 [29] a new server starts no election while it catches up, even if it has other servers' uncommitted changes
-      configured 4, voters n1 n2, oldVoters n2 n3 | n4 timeout | n4 follower, no RequestVote
-
-    11d.50 [29] a server that is being added starts elections before its configuration is committed
-      configured 4, voters n4, oldVoters n1 n2 n3 | n4 timeout | n4 candidate, RequestVote to n1 n2 n3
-
-    11d.53 [30] a server that is leaving starts elections after a crash too, when it does not know what is committed
-      leads 4, voters n1 n2 n3
-        | changeMembership n1 n2 n3 n4 then 6x heartbeat then n4 elect then 3x n4 heartbeat | n4 leader
-        | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose | n4 voters n1 n2 n3, n4 oldVoters none
-        | n4 restart then n4 timeout                                            | n4 candidate
-
-    11d.51 [29] a server that is not a voter still votes and accepts entries, even from a server that it does not know
-      voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
-                                  | AppendEntries, from n4, entries 6        | success 1, leader n4
-      voters n1                   | RequestVote, from n4, term 6             | voteGranted
-  `)
-
-  rowsWith(["membership", "prevote"])(`
-    11d.40 [28] a waiting change is also declined if the leader steps down in its own term
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 2x timeout | follower, declined
-
-    11d.55 [29] a server that is not a voter still answers a PreVote
-      voters none, leaderSilent or voters n2 n3, leaderSilent | PreVote, from n4 | would vote
-  `)
-
-  rowsWith(["membership"])(`
-    11d.41 [21 26] a configuration that was removed from the log does not hold up the next change
-      leads 3 | 3x propose then changeMembership n1 n2 then lose           | configurations 1
-              | n2 elect then 3x n2 heartbeat then elect then 3x heartbeat | configurations 0, leader, commitIndex 4
-              | changeMembership n1 n3                                     | not declined
-  `)
-
-  test("11d.37", "any list of voters can be replaced by any other", { rules: [22, 23, 24, 25, 28] }, () => {
-    const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
-    for (const from of lists.filter(([first]) => first === "n1")) {
-      for (const voters of lists) {
-        const cluster = clusterWithLeader(["membership"], 5, { voters: from })
-        cluster.handle("n1", { type: "changeMembership", voters })
-        cluster.heartbeatRounds("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
-
-        const [first = ""] = voters
-        cluster.elect(first)
-        cluster.propose(first, "after the change")
-
-        const end = lastIndex(cluster.node(first).log)
-        const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
-        cluster.heartbeatRounds(first, 8, ({ id }) => isDone(id))
-        const late = servers(5).filter((id) => !isDone(id))
-        if (late.length > 0)
-          assertEqual(late, [], `${cluster.trace()}\nnew voters that have not committed the next command`)
-      }
-    }
-  })
-
   test(
     "11d.3",
     "the latest configuration is found wherever it is in a long message or log",
@@ -141,6 +59,81 @@ group("11d", "Every kind of change", () => {
     },
   )
 
+  rowsWith(["membership"])(`
+    11d.33 [26] requesting the list that is in effect is a change like any other
+      leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
+              | 4x heartbeat                                           | all configurations 2, all oldVoters none
+      leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
+              | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
+    11d.34 [26 28] a request that is declined does not disturb the change that is waiting
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4               | not declined
+                               | changeMembership or changeMembership n1 n1 | declined
+                               | 6x heartbeat                               | voters n1 n2 n3 n4, oldVoters none
+    11d.35 [28] a new server need not have the entries that were appended after the request
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
+                               | success 2, from n4                                                   | configurations 1
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose then success 3 then success 2, from n4 | configurations 1
+    11d.36 [28] a change that is requested again replaces the first request, and starts anew
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose | not declined
+                               | changeMembership n1 n2 n3 n4              | declined
+                               | success 2, from n4                        | configurations 0
+  `)
+
+  test("11d.37", "any list of voters can be replaced by any other", { rules: [22, 23, 24, 25, 28] }, () => {
+    const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
+    for (const from of lists.filter(([first]) => first === "n1")) {
+      for (const voters of lists) {
+        const cluster = clusterWithLeader(["membership"], 5, { voters: from })
+        cluster.handle("n1", { type: "changeMembership", voters })
+        cluster.heartbeatRounds("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
+
+        const [first = ""] = voters
+        cluster.elect(first)
+        cluster.propose(first, "after the change")
+
+        const end = lastIndex(cluster.node(first).log)
+        const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
+        cluster.heartbeatRounds(first, 8, ({ id }) => isDone(id))
+        const late = servers(5).filter((id) => !isDone(id))
+        if (late.length > 0)
+          assertEqual(late, [], `${cluster.trace()}\nnew voters that have not committed the next command`)
+      }
+    }
+  })
+
+  rowsWith(["membership", "snapshots"])(`
+    11d.38 [23 26] a change starts and ends even if the whole log was compacted
+      leads 3 | compact then changeMembership n1 n2 | not declined, oldVoters n1 n2 n3
+      voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
+  `)
+
+  rowsWith(["membership"])(`
+    11d.39 [24 28] a leader accepts commands during every phase of a change, even one that removes it
+      leads 4, voters n1 n2 n3 | changeMembership n2 n3 n4 | takes proposals
+                               | until 1 configurations    | takes proposals
+                               | until 2 configurations    | takes proposals
+  `)
+
+  rowsWith(["membership", "prevote"])(`
+    11d.40 [28] a waiting change is also declined if the leader steps down in its own term
+      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 2x timeout | follower, declined
+  `)
+
+  rowsWith(["membership"])(`
+    11d.41 [21 26] a configuration that was removed from the log does not hold up the next change
+      leads 3 | 3x propose then changeMembership n1 n2 then lose           | configurations 1
+              | n2 elect then 3x n2 heartbeat then elect then 3x heartbeat | configurations 0, leader, commitIndex 4
+              | changeMembership n1 n3                                     | not declined
+    11d.49 [29] a new server starts no election while it catches up, even if it has other servers' uncommitted changes
+      configured 4, voters n1 n2, oldVoters n2 n3 | n4 timeout | n4 follower, no RequestVote
+    11d.50 [29] a server that is being added starts elections before its configuration is committed
+      configured 4, voters n4, oldVoters n1 n2 n3 | n4 timeout | n4 candidate, RequestVote to n1 n2 n3
+    11d.51 [29] a server that is not a voter still votes and accepts entries, even from a server that it does not know
+      voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
+                                  | AppendEntries, from n4, entries 6        | success 1, leader n4
+      voters n1                   | RequestVote, from n4, term 6             | voteGranted
+  `)
+
   rowsWith(["membership", "snapshots"])(`
     11d.52 [21 28 29] if no configuration is left in the log, the snapshot's is in effect
       n1 | InstallSnapshot 7/4, voters n2 n4, oldVoters n1 n2 | voters n2 n4, oldVoters n1 n2
@@ -151,10 +144,24 @@ group("11d", "Every kind of change", () => {
       leads 4 | changeMembership n1 n2 n3 then 4x heartbeat then compact | voters n1 n2 n3
               | changeMembership n1 then lose                            | voters n1
               | n2 elect then 3x n2 heartbeat                            | voters n1 n2 n3, oldVoters none
+  `)
 
-    11d.38 [23 26] a change starts and ends even if the whole log was compacted
-      leads 3 | compact then changeMembership n1 n2 | not declined, oldVoters n1 n2 n3
-      voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
+  rowsWith(["membership"])(`
+    11d.53 [30] a server that is leaving starts elections after a crash too, when it does not know what is committed
+      leads 4, voters n1 n2 n3
+        | changeMembership n1 n2 n3 n4 then 6x heartbeat then n4 elect then 3x n4 heartbeat | n4 leader
+        | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose | n4 voters n1 n2 n3, n4 oldVoters none
+        | n4 restart then n4 timeout                                            | n4 candidate
+  `)
+
+  rowsWith(["membership", "prevote"])(`
+    11d.55 [29] a server that is not a voter still answers a PreVote
+      voters none, leaderSilent or voters n2 n3, leaderSilent | PreVote, from n4 | would vote
+  `)
+
+  schedules(`
+    11d.57 [20 21 23 25 26 28 29 30] random schedules with membership changes and snapshots
+      71-82 | voters 3, spare 2, steps 250, chapters membership snapshots
   `)
 
   test(
@@ -181,9 +188,4 @@ group("11d", "Every kind of change", () => {
       for (const name of ["change", "removal"] as const) checkInterleavings(name, addReplicationModels)
     },
   )
-
-  schedules(`
-    11d.57 [20 21 23 25 26 28 29 30] random schedules with membership changes and snapshots
-      71-82 | voters 3, spare 2, steps 250, chapters membership snapshots
-  `)
 })

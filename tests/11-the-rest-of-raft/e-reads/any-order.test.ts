@@ -78,11 +78,6 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
     },
   )
 
-  test("11e.53", "random events, with leases", { rules: [31, 32, 33, 34, 35, 36, 37, 38] }, () => {
-    compareWithModel(["reads"], { count: 25, lease: fractionalLease })
-    compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: fractionalLease })
-  })
-
   test(
     "11e.33",
     "random events, while snapshots are sent and received",
@@ -105,4 +100,9 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
       })
     },
   )
+
+  test("11e.53", "random events, with leases", { rules: [31, 32, 33, 34, 35, 36, 37, 38] }, () => {
+    compareWithModel(["reads"], { count: 25, lease: fractionalLease })
+    compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: fractionalLease })
+  })
 })

@@ -20,24 +20,20 @@ group("11f", "Check-quorum", () => {
       leads 3 | electionTimeout                           | still leads
               | timeout                                   | steps down, redirects elsewhere
       leads 4 | electionTimeout then success then timeout | steps down
-
     11f.28 [44] a leader counts itself towards the majority
       leads 3 | electionTimeout               |
               | success then timeout          | still leads
               | success, from n3 then timeout | still leads
       leads 1 | 4x timeout                    | still leads
-
     11f.29 [44] a leader with four peers needs replies from two of them; each peer counts once
       leads 5 | electionTimeout                      |
               | 3x: success, from n4 n5 then timeout | still leads
               | success, from n4 n4 n4 then timeout  | steps down
-
     11f.30 [44] only replies since the last \`electionTimeout\` count
       leads 5 | electionTimeout then success, from n2 n3 n4 n5 then timeout | still leads
               | success then timeout                                        | steps down
       leads 5 | electionTimeout then success, from n2 n3 then timeout       | still leads
               | timeout                                                     | steps down
-
     11f.31 [44] refusals count as replies, and so do ConfirmResponse and InstallSnapshotResponse
       leads 3 | electionTimeout                                             |
               | success false or ConfirmResponse or received 0              |
@@ -46,25 +42,20 @@ group("11f", "Check-quorum", () => {
         | electionTimeout                                                                             |
         | success 0 or success false, conflict 1/null or installed or received 9, lastIncludedIndex 1 |
         | electionTimeout                                                                             | still leads
-
     11f.32 [44] only replies from voters count
       leads 5, voters n1 n2 n3 | electionTimeout then ConfirmResponse, from n4 n5 then electionTimeout | steps down
-
     11f.33 [44] in a joint configuration, both majorities must reply
       leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | electionTimeout then success, from n4 n2 then timeout | still leads
                                                    | success, from n4 n5 then timeout                      | steps down
       leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | electionTimeout then success, from n2 n3 then timeout | steps down
-
     11f.34 [44] replies with a stale term do not count, even if the same server leads again
       leads 3 | electionTimeout then success, term 0 then electionTimeout                     | steps down
       leads 3 | electionTimeout then success then success, term 2 then minimumElectionTimeout |
               | elect then lose then 2x electionTimeout                                       | follower
-
     11f.35 [39 41 44] a server that was cut off by a network partition does not depose the leader when it returns
       leads 3 | partition n3                                    |
               | 10x: n3 timeout then heartbeat                  |
               | heal then n3 timeout then settle then heartbeat | all currentTerm 1, all leader n1
-
     11f.36 [39 40 41 44] when the leader is gone, another one is elected quickly
       leads 5 | partition n1 then all minimumElectionTimeout then n2 electionTimeout then settle | n2 leader n2
               | 2x timeout                                                                       | steps down
@@ -81,12 +72,6 @@ group("11f", "Check-quorum", () => {
               | received 1, from n3                                                   | effects none
   `)
 
-  rowsWith(["prevote", "reads"])(`
-    11f.39 [44] a reply to an earlier round counts too
-      leads 3, voters n1 n2 n3 | read then settle then read then lose then electionTimeout |
-                               | ConfirmResponse, round #1 then electionTimeout            | still leads
-  `)
-
   rowsWith(["prevote", "membership"])(`
     11f.38 [41 44] a server whose removal is not committed does not count itself, as a leader or in a pre-vote
       leads 3 | changeMembership n2 n3 then until 2 configurations then lose |
@@ -94,6 +79,12 @@ group("11f", "Check-quorum", () => {
               | timeout                                                      | PreVote to n2 n3
               | PreVoteResponse                                              | no election
               | PreVoteResponse, from n3                                     | campaigns
+  `)
+
+  rowsWith(["prevote", "reads"])(`
+    11f.39 [44] a reply to an earlier round counts too
+      leads 3, voters n1 n2 n3 | read then settle then read then lose then electionTimeout |
+                               | ConfirmResponse, round #1 then electionTimeout            | still leads
   `)
 
   schedules(`

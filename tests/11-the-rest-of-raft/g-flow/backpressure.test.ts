@@ -28,39 +28,11 @@ group("11g", "Backpressure and message sizes", () => {
   // In 11g.33, the margin is a batch and an entry: 1,048,576 ± (65,536 + 100,000) = 1,214,112 and 883,040.
   // In 11g.34, it is two batches: 1,048,576 ± 2 × 65,536 = 1,179,648 and 917,504.
   rowsWith(["flow"])(`
-    11g.33 [55] once maxInFlight characters are in flight, no more are sent
-      log 1 2, replicating n2 n3 | 20x propose 100000 | charactersSent n2 <= 1214112, charactersSent n2 >= 883040
-
-    11g.34 [55] many small entries are also limited by maxInFlight
-      log 1 2, voters n1 n2 n3, replicating n2 n3 | 700x propose 2000 | charactersSent n2 <= 1179648, charactersSent n2 >= 917504
-
-    11g.35 [50 55] a follower that has reached the limit still receives heartbeats, but without entries
-      log 1 2, replicating n2 n3 | 20x propose 100000  |
-                                 | heartbeatTimeout    | messages n2 >= 1, messagesWithEntries n2 = 0
-                                 | 2x heartbeatTimeout | messages n2 >= 2, messagesWithEntries n2 = 0
-
-    11g.36 [55] a follower that has reached the limit does not slow down the others
-      log 1 2, replicating n2 n3
-        | 20x: propose 100000 then success all, from n3                                | commitIndex 23
-        | propose 100000                                                               | lastIndexSent n3 = 24, messagesWithEntries n2 = 0
-        | propose then heartbeatTimeout then success 24, from n3 then heartbeatTimeout | lastIndexSent n3 = 25
-        | 5x propose 100000                                                            | lastIndexSent n3 = 30
-
     11g.17 [50 54] heartbeats carry no entries, so a server that is down is not sent the same ones again and again
       voters n1 n2 n3, elected | 80x propose 30000     |
                                | 100x heartbeatTimeout | messages n2 >= 100, messagesWithEntries n2 = 0
       log 1 2, replicating n2 n3 | propose 70000 then propose 30000 or propose 70000 then success false |
                                  | 20x heartbeatTimeout | messages n2 >= 20, messagesWithEntries n2 = 0
-
-    11g.37 [53 55] after an acknowledgement, more entries are sent
-      log 1 2, replicating n2 n3 | 20x propose 100000 | lastIndexSent n2 <= 15
-                                 | success 8          | lastIndexSent n2 >= 17, prevLogIndex n2 <= 19
-                                 | success 18 then success all then 8x propose 100000 | lastIndexSent n2 = 31
-
-    11g.38 [51 52 55] if a follower at the limit received none of the entries, its refusal makes the leader resend them
-      leads 3 | partition n3                    |
-              | 14x: propose 100000 then settle | commitIndex 15
-              | heal then 20x heartbeat         | all lastIndex 15, all commitIndex 15
   `)
 
   test("11g.18", "every message fits in a frame, however long the entries are", { rules: [54] }, () => {
@@ -90,6 +62,64 @@ group("11g", "Backpressure and message sizes", () => {
     const ends = cluster.nodes.map(({ log }) => lastIndex(log))
     assertEqual(ends, [15, 15, 15], `${cluster.trace()}\nthe ends of all logs`)
   })
+
+  test("11g.21", "a message fits in a frame, whichever event makes the leader send it", { rules: [54] }, () => {
+    const commands = Array.from({ length: 5 }, () => commandOfLength(900_000))
+    const cluster = clusterFromText(["flow", "snapshots"], "log (5/2), servers 5, elected")
+    for (const event of ["success all, from n2 n3", "success false, from n4"]) handleText(cluster, "n1", event)
+    cluster.heartbeat("n1")
+
+    cluster.handle("n1", { type: "proposeAll", commands })
+    for (const event of ["installed, from n4", "success 5, from n4", "success 5, from n5"]) {
+      handleText(cluster, "n1", event)
+    }
+    cluster.heartbeat("n1")
+
+    const most = Math.max(...cluster.inFlight.map((message) => ("entries" in message ? message.entries.length : 0)))
+    const scenario = `each entry has 900,000 characters\n${cluster.trace()}`
+    assertTrue(most <= 4, {
+      scenario,
+      expected: "at most 4,194,304 characters in a message",
+      got: `a message with ${most} entries`,
+    })
+  })
+
+  rowsWith(["flow"])(`
+    11g.33 [55] once maxInFlight characters are in flight, no more are sent
+      log 1 2, replicating n2 n3 | 20x propose 100000 | charactersSent n2 <= 1214112, charactersSent n2 >= 883040
+    11g.34 [55] many small entries are also limited by maxInFlight
+      log 1 2, voters n1 n2 n3, replicating n2 n3 | 700x propose 2000 | charactersSent n2 <= 1179648, charactersSent n2 >= 917504
+    11g.35 [50 55] a follower that has reached the limit still receives heartbeats, but without entries
+      log 1 2, replicating n2 n3 | 20x propose 100000  |
+                                 | heartbeatTimeout    | messages n2 >= 1, messagesWithEntries n2 = 0
+                                 | 2x heartbeatTimeout | messages n2 >= 2, messagesWithEntries n2 = 0
+    11g.36 [55] a follower that has reached the limit does not slow down the others
+      log 1 2, replicating n2 n3
+        | 20x: propose 100000 then success all, from n3                                | commitIndex 23
+        | propose 100000                                                               | lastIndexSent n3 = 24, messagesWithEntries n2 = 0
+        | propose then heartbeatTimeout then success 24, from n3 then heartbeatTimeout | lastIndexSent n3 = 25
+        | 5x propose 100000                                                            | lastIndexSent n3 = 30
+    11g.37 [53 55] after an acknowledgement, more entries are sent
+      log 1 2, replicating n2 n3 | 20x propose 100000 | lastIndexSent n2 <= 15
+                                 | success 8          | lastIndexSent n2 >= 17, prevLogIndex n2 <= 19
+                                 | success 18 then success all then 8x propose 100000 | lastIndexSent n2 = 31
+    11g.38 [51 52 55] if a follower at the limit received none of the entries, its refusal makes the leader resend them
+      leads 3 | partition n3                    |
+              | 14x: propose 100000 then settle | commitIndex 15
+              | heal then 20x heartbeat         | all lastIndex 15, all commitIndex 15
+  `)
+
+  // The bounds on `charactersSent` are those of 11g.33. The lower one also allows for the 70,000 characters that are in
+  // flight but compacted, which a leader may count, and is rounded down.
+  rowsWith(["flow", "snapshots"])(`
+    11g.39 [54 55] pipelining works in a compacted log, even if entries in flight were removed
+      log (5/2) 3 4, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 | log (9/6)
+                                       | 3x propose 70000                                       | lastIndexSent n3 = 12
+      log (5/2) 3 4, voters n1 n2 n3, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 |
+                                                        | 16x propose 100000 | charactersSent n2 <= 1214112, charactersSent n2 >= 800000
+      log (5/2) 3 4, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
+                                       | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | lastIndexSent n2 = 12
+  `)
 
   test("11g.40", "sizes are in characters of JSON, whatever the commands are", { rules: [54, 55] }, () => {
     for (const [description, command] of Object.entries(commandsOf(40_000))) {
@@ -198,16 +228,11 @@ group("11g", "Backpressure and message sizes", () => {
         | 20x propose 100000 then 3x heartbeatTimeout                   | charactersSent n4 <= 1004112
   `)
 
-  // The bounds on `charactersSent` are those of 11g.33. The lower one also allows for the 70,000 characters that are in
-  // flight but compacted, which a leader may count, and is rounded down.
-  rowsWith(["flow", "snapshots"])(`
-    11g.39 [54 55] pipelining works in a compacted log, even if entries in flight were removed
-      log (5/2) 3 4, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 | log (9/6)
-                                       | 3x propose 70000                                       | lastIndexSent n3 = 12
-      log (5/2) 3 4, voters n1 n2 n3, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 |
-                                                        | 16x propose 100000 | charactersSent n2 <= 1214112, charactersSent n2 >= 800000
-      log (5/2) 3 4, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
-                                       | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | lastIndexSent n2 = 12
+  schedules(`
+    11g.45 [52 54 55] random schedules, together with backtracking and snapshots
+      11700-11705 | voters 3, steps 150, chapters flow
+      11706-11711 | voters 3, steps 150, chapters flow backtracking snapshots
+      11712       | voters 1, steps 100, chapters flow
   `)
 
   test("11g.46", "random events on one server", { rules: [50, 51, 52, 53, 54, 55], timeFactor: 3 }, () => {
@@ -226,34 +251,6 @@ group("11g", "Backpressure and message sizes", () => {
       checkInterleavings("pipeline", addReplicationModels)
     },
   )
-
-  test("11g.21", "a message fits in a frame, whichever event makes the leader send it", { rules: [54] }, () => {
-    const commands = Array.from({ length: 5 }, () => commandOfLength(900_000))
-    const cluster = clusterFromText(["flow", "snapshots"], "log (5/2), servers 5, elected")
-    for (const event of ["success all, from n2 n3", "success false, from n4"]) handleText(cluster, "n1", event)
-    cluster.heartbeat("n1")
-
-    cluster.handle("n1", { type: "proposeAll", commands })
-    for (const event of ["installed, from n4", "success 5, from n4", "success 5, from n5"]) {
-      handleText(cluster, "n1", event)
-    }
-    cluster.heartbeat("n1")
-
-    const most = Math.max(...cluster.inFlight.map((message) => ("entries" in message ? message.entries.length : 0)))
-    const scenario = `each entry has 900,000 characters\n${cluster.trace()}`
-    assertTrue(most <= 4, {
-      scenario,
-      expected: "at most 4,194,304 characters in a message",
-      got: `a message with ${most} entries`,
-    })
-  })
-
-  schedules(`
-    11g.45 [52 54 55] random schedules, together with backtracking and snapshots
-      11700-11705 | voters 3, steps 150, chapters flow
-      11706-11711 | voters 3, steps 150, chapters flow backtracking snapshots
-      11712       | voters 1, steps 100, chapters flow
-  `)
 })
 
 /**

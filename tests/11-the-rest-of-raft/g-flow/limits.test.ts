@@ -20,22 +20,6 @@ const leadersTerm = 6
 const initialEnd = 3
 
 group("11g", "Backpressure and message sizes", () => {
-  test("11g.44", "thousands of tiny entries are also limited by maxInFlight", { rules: [55] }, () => {
-    const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2, replicating n2")
-    const commands = copies(500, commandOfLength(130))
-    const effects = Array.from({ length: 19 }, () => cluster.handle("n1", { type: "proposeAll", commands }))
-
-    const messages = sentOfType(effects.flat(), "AppendEntries", "n2")
-    const lastSent = Math.max(initialEnd, ...messages.map(lastIndexIn))
-    const size = 130 * (lastSent - initialEnd)
-    const scenario = "one entry is in flight to n2; 19 times, a proposeAll appends 500 entries of 130 characters"
-    assertTrue(size > 900_000 && size < 1_200_000, {
-      scenario,
-      expected: "about maxInFlight characters are sent",
-      got: String(size),
-    })
-  })
-
   test(
     "11g.22",
     "entries that are just too long for one message are divided, and all are sent",
@@ -91,4 +75,20 @@ group("11g", "Backpressure and message sizes", () => {
       assertEqual(indexes, [...new Set(indexes)], `${scenario}\nn2 repeats its last success: the entries sent to n3`)
     },
   )
+
+  test("11g.44", "thousands of tiny entries are also limited by maxInFlight", { rules: [55] }, () => {
+    const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2, replicating n2")
+    const commands = copies(500, commandOfLength(130))
+    const effects = Array.from({ length: 19 }, () => cluster.handle("n1", { type: "proposeAll", commands }))
+
+    const messages = sentOfType(effects.flat(), "AppendEntries", "n2")
+    const lastSent = Math.max(initialEnd, ...messages.map(lastIndexIn))
+    const size = 130 * (lastSent - initialEnd)
+    const scenario = "one entry is in flight to n2; 19 times, a proposeAll appends 500 entries of 130 characters"
+    assertTrue(size > 900_000 && size < 1_200_000, {
+      scenario,
+      expected: "about maxInFlight characters are sent",
+      got: String(size),
+    })
+  })
 })

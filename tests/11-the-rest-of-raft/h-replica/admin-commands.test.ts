@@ -85,6 +85,17 @@ class Leader {
 }
 
 group("11h", "Admin commands", () => {
+  test("11h.43", "clients are redirected to a leader even if it is not one of the voters", { rules: [58, 60] }, () => {
+    const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
+    n1.handleText(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
+    const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
+    assertEqual(
+      n1.replyTexts,
+      expected,
+      "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies",
+    )
+  })
+
   test(
     "11h.72",
     "an admin command waits ten heartbeats for the servers that it needs, and no longer",
@@ -133,15 +144,6 @@ group("11h", "Admin commands", () => {
     },
   )
 
-  test("11h.84", "a server that only sends requests does not count as responding", { rules: [67] }, () => {
-    for (const request of ["PreVote, from n3, term 1", "RequestVote, from n3, term 1"]) {
-      new Leader()
-        .adminCommand("members n1 n3")
-        .receivesTimes(12, "heartbeatTimeout", "success all, from n2", request)
-        .expectReply("ERR")
-    }
-  })
-
   test(
     "11h.74",
     "an admin command is refused if Raft would decline it by the time it can be carried out",
@@ -188,19 +190,6 @@ group("11h", "Admin commands", () => {
     },
   )
 
-  test("11h.85", "a server that has acknowledged entries for an earlier change must respond", { rules: [67] }, () => {
-    const adding = () =>
-      new Leader().adminCommand("members n1 n4 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
-    adding()
-      .heartbeats(2, "n2 n4")
-      .adminCommand("members n1 n4")
-      .heartbeats(12, "n2 n3")
-      .expectReply("ERR")
-      .hasConfigurations(0)
-    adding().heartbeats(2, "n2 n4").adminCommand("members n1 n4").heartbeats(3, "n2 n4").expectReply("a bulk string")
-    adding().heartbeats(2, "n2 n4").adminCommand("members n1 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
-  })
-
   test(
     "11h.76",
     "clients are served while an admin command waits, and can give up without ending it",
@@ -212,26 +201,6 @@ group("11h", "Admin commands", () => {
         .heartbeats(1, "n2")
       assertEqual(leader.n1.replyTexts, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
       leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
-    },
-  )
-
-  test(
-    "11h.83",
-    "other requests on its connection do not put an admin command into the log, or the reverse",
-    { rules: [60, 67] },
-    () => {
-      const cases = [
-        { inputs: ["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], count: 1 },
-        { inputs: ["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], count: 0 },
-      ] as const
-
-      for (const { inputs, count } of cases) {
-        const leader = new Leader()
-        const before = lastIndex(leader.n1.node.log)
-        leader.receives(...inputs).heartbeats(4, "n2 n3")
-        assertEqual(lastIndex(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
-        leader.expectReply("a bulk string")
-      }
     },
   )
 
@@ -326,17 +295,6 @@ group("11h", "Admin commands", () => {
     },
   )
 
-  test("11h.43", "clients are redirected to a leader even if it is not one of the voters", { rules: [58, 60] }, () => {
-    const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
-    n1.handleText(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
-    const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
-    assertEqual(
-      n1.replyTexts,
-      expected,
-      "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies",
-    )
-  })
-
   test(
     "11h.82",
     "an admin command's effects are passed on: a transfer restarts the election timer",
@@ -350,6 +308,48 @@ group("11h", "Admin commands", () => {
       assertEqual(isReset, true, `${scenario}\n${inputs.join("\n")}\nwhether the timer is restarted`)
     },
   )
+
+  test(
+    "11h.83",
+    "other requests on its connection do not put an admin command into the log, or the reverse",
+    { rules: [60, 67] },
+    () => {
+      const cases = [
+        { inputs: ["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], count: 1 },
+        { inputs: ["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], count: 0 },
+      ] as const
+
+      for (const { inputs, count } of cases) {
+        const leader = new Leader()
+        const before = lastIndex(leader.n1.node.log)
+        leader.receives(...inputs).heartbeats(4, "n2 n3")
+        assertEqual(lastIndex(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
+        leader.expectReply("a bulk string")
+      }
+    },
+  )
+
+  test("11h.84", "a server that only sends requests does not count as responding", { rules: [67] }, () => {
+    for (const request of ["PreVote, from n3, term 1", "RequestVote, from n3, term 1"]) {
+      new Leader()
+        .adminCommand("members n1 n3")
+        .receivesTimes(12, "heartbeatTimeout", "success all, from n2", request)
+        .expectReply("ERR")
+    }
+  })
+
+  test("11h.85", "a server that has acknowledged entries for an earlier change must respond", { rules: [67] }, () => {
+    const adding = () =>
+      new Leader().adminCommand("members n1 n4 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
+    adding()
+      .heartbeats(2, "n2 n4")
+      .adminCommand("members n1 n4")
+      .heartbeats(12, "n2 n3")
+      .expectReply("ERR")
+      .hasConfigurations(0)
+    adding().heartbeats(2, "n2 n4").adminCommand("members n1 n4").heartbeats(3, "n2 n4").expectReply("a bulk string")
+    adding().heartbeats(2, "n2 n4").adminCommand("members n1 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
+  })
 })
 
 const randomServers = (random: Random, chance: number) => servers(5).filter(() => random.chance(chance))

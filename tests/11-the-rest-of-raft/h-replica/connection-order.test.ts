@@ -16,7 +16,6 @@ group("11h", "The order of requests on a connection", () => {
       leads | w: SET k v (on 1) and r: GET k (on 1) then n2 follows then n2 follows | w OK, r "v"
       leads, lease 100 | a: GET k (at 1000) then n2 follows                                                           | a null
                        | w: SET k v (at 1001) (on 1) then r: GET k (at 1002) (on 1) then n2 follows then n2 follows | w OK, r "v"
-
     11h.30 [61] a read does not see the writes that come after it on its connection
       leads | w: SET job 1 then n2 follows                                                              | w OK
             | r: GET job (on 1) and d: DEL job (on 1) then success all then n2 follows then n2 follows  | r "1", d 1
@@ -24,10 +23,6 @@ group("11h", "The order of requests on a connection", () => {
             | r: GET job (on 1) then d: DEL job (on 1) then success all then n2 follows then n2 follows | r "1", d 1
       leads | w: SET job 1 then n2 follows                                                              | w OK
             | r: EXISTS job (on 1) and s: keys * (on 1) and d: DEL job (on 1) and t: EXISTS job (on 1) then success all then n2 follows then n2 follows | r 1, s [job], d 1, t 0
-
-    11h.40 [60 61] a read is not served with an earlier one on its connection
-      leads | n2 follows then a: GET k (on 1) then heartbeatTimeout then b: GET k (on 1) then ConfirmResponse | a null
-
     11h.31 [60 61] requests on other connections, and answered ones, do not put a read into the log
       leads | w: SET k v (on 1) and r: GET x (on 2) and s: GET x (on 2) then v: SET k w (on 1) | appended SET k v; SET k w
             | n2 follows then n2 follows                                                       | w OK, r null, s null, v OK
@@ -75,4 +70,9 @@ group("11h", "The order of requests on a connection", () => {
       })
     },
   )
+
+  replicaRows(startWith(["reads"]))(`
+    11h.40 [60 61] a read is not served with an earlier one on its connection
+      leads | n2 follows then a: GET k (on 1) then heartbeatTimeout then b: GET k (on 1) then ConfirmResponse | a null
+  `)
 })

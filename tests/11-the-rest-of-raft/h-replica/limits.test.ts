@@ -58,6 +58,16 @@ group("11h", "Limits", () => {
     assertEqual(n1.replyTexts, ["a 1", "b OK", "c OK", "d ERR"], scenario)
   })
 
+  test("11h.61", "KEYS is refused while the store has too many keys", { rules: [66] }, () => {
+    const n1 = soleLeader({ chapters: ["reads"], limits: { maxKeys: 1 } })
+    const inputs = ["o: open", "a: SET j v", "b: KEYS *", "c: SET k v", "d: keys j", "e: 1.1 KEYS *", "f: DEL j"]
+    for (const input of inputs) n1.handleText([input, "heartbeatTimeout"])
+    n1.handleText(["g: KEYS *", "heartbeatTimeout"])
+
+    const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
+    assertEqual(n1.replyTexts.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
+  })
+
   test(
     "11h.64",
     "the store may have exactly `maxState` characters, whichever command fills it",
@@ -114,16 +124,6 @@ group("11h", "Limits", () => {
       assertEqual(n1.machine.applied, lines.length, `${scenario}\n\`applied\``)
     },
   )
-
-  test("11h.61", "KEYS is refused while the store has too many keys", { rules: [66] }, () => {
-    const n1 = soleLeader({ chapters: ["reads"], limits: { maxKeys: 1 } })
-    const inputs = ["o: open", "a: SET j v", "b: KEYS *", "c: SET k v", "d: keys j", "e: 1.1 KEYS *", "f: DEL j"]
-    for (const input of inputs) n1.handleText([input, "heartbeatTimeout"])
-    n1.handleText(["g: KEYS *", "heartbeatTimeout"])
-
-    const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
-    assertEqual(n1.replyTexts.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
-  })
 
   test("11h.66", "KEYS is refused if the keys and the pattern are both long", { rules: [66] }, () => {
     const maxState = emptyStoreLength() + 2_000

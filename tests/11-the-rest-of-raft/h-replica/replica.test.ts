@@ -35,47 +35,12 @@ group("11h", "The replica", () => {
     )
   })
 
-  test("11h.44", "a replica restores its machine from the snapshot at startup", { rules: [56, 63] }, () => {
-    const { snapshotSource, machine } = compactedAfter(sessionRequests)
-    const replica = project.startFullReplica<string>(project.startNode("n1", snapshotSource.saved))
-    assertEqual(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
-    assertEqual(
-      machine.sessions["1"]?.sequence,
-      1,
-      "the last command number in the snapshot, for a session with one command",
-    )
-  })
-
   replicaRows(startWith([]))(`
     11h.2 [57] three batched requests cause one save of the final state, before any other output
       leads | a: SET k v and b: open and c: 1.1 INCR n | saved, appended SET k v; open; 1.1 INCR n, no replies
-
     11h.3 [57] an input that changes nothing does not affect the save, whether it comes first or last
       leads | heartbeatTimeout and a: SET k v | saved
       leads | a: SET k v and heartbeatTimeout | saved
-
-    11h.5 [57] nothing is saved when nothing has changed
-      n1    |                              | not saved
-      leads | heartbeatTimeout             | not saved
-      n1    | a: SET k v                   | not saved
-      n1    | RequestVote, from n3, term 1 | saved
-            | RequestVote                  | not saved
-            | RequestVote, from n3         | not saved
-      n1    | n2 leads 1: open             | saved
-            | n2 leads 1: open             | not saved
-            | n2 leads 1: open (commit 1)  | not saved
-
-    11h.7 [57 58] replies are sent in the same order as the inputs
-      alone | a: INCR n and b: INCR n and c: open and d: INCR n | a 1, b 2, c "1", d 3, in order
-
-    11h.8 [58] a request gets exactly one reply, once its entry is applied
-      leads | a: SET k v and b: INCR n then c: INCR n               | no replies
-            | success 1                                             | a OK
-            | success 3, from n3 and success 3 and heartbeatTimeout | b 1, c 2
-
-    11h.9 [58] a request gets TRYAGAIN when its entry is replaced by another leader's committed entry
-      leads | a: SET k mine then n2 leads 2: SET k theirs | no replies
-            | n2 leads 2: SET k theirs (commit 1)         | a TRYAGAIN
   `)
 
   replicaRows(startWith(["snapshots"]))(`
@@ -89,19 +54,17 @@ group("11h", "The replica", () => {
       alone, compactAt 4 | a: open then b: open then c: open then d: open then e: open then f: open then g: open | saved
   `)
 
-  replicaRows(startWith(["reads"]))(`
-    11h.20 [58 60] a non-leader redirects to the leader if it knows one, even for reads
-      n1 | n2 leads 3:               | no replies
-         | a: GET k and b: SET k v   | a MOVED 0 10.0.0.2:8002, b MOVED 0 10.0.0.2:8002
-         | c: open and d: 1.1 INCR n | c MOVED 0 10.0.0.2:8002, d MOVED 0 10.0.0.2:8002, log
-      n1 | a: GET k and b: SET k v   | a CLUSTERDOWN, b CLUSTERDOWN
-         | c: open and d: 1.1 INCR n | c CLUSTERDOWN, d CLUSTERDOWN
-
-    11h.21 [58 60] a client that gives up gets UNKNOWN exactly once, even for a read
-      leads | a: INCR n and b: INCR n and c: GET n and d: GET n | no replies
-            | a gives up and c gives up                         | a UNKNOWN, c UNKNOWN
-            | n2 follows                                        | b 2, d "2"
-            | b gives up and d gives up                         | no replies
+  replicaRows(startWith([]))(`
+    11h.5 [57] nothing is saved when nothing has changed
+      n1    |                              | not saved
+      leads | heartbeatTimeout             | not saved
+      n1    | a: SET k v                   | not saved
+      n1    | RequestVote, from n3, term 1 | saved
+            | RequestVote                  | not saved
+            | RequestVote, from n3         | not saved
+      n1    | n2 leads 1: open             | saved
+            | n2 leads 1: open             | not saved
+            | n2 leads 1: open (commit 1)  | not saved
   `)
 
   test("11h.6", "messages are sent in the same order as the inputs", { rules: [57, 58] }, () => {
@@ -122,6 +85,18 @@ group("11h", "The replica", () => {
     assertEqual([n1.node.currentTerm, n1.node.votedFor], [3, "n2"], "its term and its vote")
     assertEqual(types.includes("resetElectionTimer"), true, "whether the timer is restarted")
   })
+
+  replicaRows(startWith([]))(`
+    11h.7 [57 58] replies are sent in the same order as the inputs
+      alone | a: INCR n and b: INCR n and c: open and d: INCR n | a 1, b 2, c "1", d 3, in order
+    11h.8 [58] a request gets exactly one reply, once its entry is applied
+      leads | a: SET k v and b: INCR n then c: INCR n               | no replies
+            | success 1                                             | a OK
+            | success 3, from n3 and success 3 and heartbeatTimeout | b 1, c 2
+    11h.9 [58] a request gets TRYAGAIN when its entry is replaced by another leader's committed entry
+      leads | a: SET k mine then n2 leads 2: SET k theirs | no replies
+            | n2 leads 2: SET k theirs (commit 1)         | a TRYAGAIN
+  `)
 
   test("11h.10", "followers apply the same entries and do not reply to clients", { rules: [58] }, () => {
     const requests = ["open", "1.1 INCR n", "1.1 INCR n", "SET k v"]
@@ -189,5 +164,30 @@ group("11h", "The replica", () => {
       expected: `a message containing "${why}"`,
       got: show(declines.operatorTexts),
     })
+  })
+
+  replicaRows(startWith(["reads"]))(`
+    11h.20 [58 60] a non-leader redirects to the leader if it knows one, even for reads
+      n1 | n2 leads 3:               | no replies
+         | a: GET k and b: SET k v   | a MOVED 0 10.0.0.2:8002, b MOVED 0 10.0.0.2:8002
+         | c: open and d: 1.1 INCR n | c MOVED 0 10.0.0.2:8002, d MOVED 0 10.0.0.2:8002, log
+      n1 | a: GET k and b: SET k v   | a CLUSTERDOWN, b CLUSTERDOWN
+         | c: open and d: 1.1 INCR n | c CLUSTERDOWN, d CLUSTERDOWN
+    11h.21 [58 60] a client that gives up gets UNKNOWN exactly once, even for a read
+      leads | a: INCR n and b: INCR n and c: GET n and d: GET n | no replies
+            | a gives up and c gives up                         | a UNKNOWN, c UNKNOWN
+            | n2 follows                                        | b 2, d "2"
+            | b gives up and d gives up                         | no replies
+  `)
+
+  test("11h.44", "a replica restores its machine from the snapshot at startup", { rules: [56, 63] }, () => {
+    const { snapshotSource, machine } = compactedAfter(sessionRequests)
+    const replica = project.startFullReplica<string>(project.startNode("n1", snapshotSource.saved))
+    assertEqual(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
+    assertEqual(
+      machine.sessions["1"]?.sequence,
+      1,
+      "the last command number in the snapshot, for a session with one command",
+    )
   })
 })

@@ -29,51 +29,12 @@ group("11h", "Requests, as in project 10", () => {
       leads | a: INCR n and b: INCR n and c: INCR n then n3 leads 2: SET n 5        | no replies
             | electionTimeout then voteGranted true then d: INCR n and d gives up   | d UNKNOWN
             | success all                                                           | a TRYAGAIN, b TRYAGAIN, c TRYAGAIN
-
     11h.15 [57 58] a client may give up in the batch that brings its request, and the request is still applied
       leads | a: INCR n and a gives up | a UNKNOWN, appended INCR n
             | b: INCR n then success all | b 2
       alone | a: INCR n and a gives up | a 1
       leads | a: INCR n                | no replies
             | success 1 and a gives up | a 1
-
-    11h.18 [59] a refusal in the leader's term makes it forget what that follower has, and nothing else does
-      leads | a: INCR n then success 1, from n2 n3                  | matchIndex n2=1 n3=1
-            | success false, term 0 and success false, from n9      | matchIndex n2=1 n3=1
-            | success false                                         | matchIndex n2=0 n3=1
-      leads | a: open and b: open and c: open then success 3, from n2 n3            | matchIndex n2=3 n3=3
-            | success false, conflict 3/null and success false, from n3, conflict 1/null | matchIndex n2=0 n3=0
-  `)
-
-  replicaRows(startWith(["reads", "transfer"]))(`
-    11h.34 [58 60] a candidate, its voters, and a leader during a transfer know of no leader for a request
-      n1    | n2 leads 1: then electionTimeout and a: SET k v and b: GET k           | a CLUSTERDOWN, b CLUSTERDOWN
-      leads | n2 follows then transferLeadership to n3 and a: SET k v and b: INCR n | a CLUSTERDOWN, b CLUSTERDOWN
-      n1    | RequestVote, term 1 and a: SET k v and b: GET k                        | a CLUSTERDOWN, b CLUSTERDOWN
-
-    11h.35 [58 60] a batch may contain a change of leader
-      n1    | a: INCR n and n2 leads 1: and b: INCR n and c: GET n | a CLUSTERDOWN, b MOVED 0 10.0.0.2:8002, c MOVED 0 10.0.0.2:8002
-      leads | a: INCR n and AppendEntries, from n3, term 2 and b: INCR n | b MOVED 0 10.0.0.3:8003
-      leads | a: INCR n and success false, term 2 and b: INCR n          | b CLUSTERDOWN
-
-    11h.42 [60] a read is served as usual during a transfer, and in a joint configuration
-      leads                                  | n2 follows then transferLeadership to n3 | no replies
-                                             | a: GET k then n2 follows                 | a null, not saved
-      leads, voters n1, oldVoters n1 n2 n3   | n2 follows                               | no replies
-                                             | a: GET k                                 | no replies, not saved
-                                             | n2 follows                               | a null
-      leads, voters n2, oldVoters n1 n2 n3   | n2 follows then a: GET k then n2 follows | a null, not saved
-
-    11h.19 [59] a successor that has lost entries gets them again too
-      leads | n2 follows then a: open then transferLeadership to n2 then success false | matchIndex n2=0 n3=0
-
-    11h.36 [58 61] a read that follows or precedes a write on its connection can be given up
-      leads | w: SET k v (on 1) and r: GET k (on 1) then r gives up | r UNKNOWN
-            | n2 follows                                            | w OK
-      leads | r: GET k (on 1) then w: SET k v (on 1) then r gives up | r UNKNOWN
-            | n2 follows                                             | w OK
-      leads | r: GET k (on 1) then s: GET k (on 1) then r gives up   | r UNKNOWN
-            | n2 follows                                             | s null
   `)
 
   test(
@@ -95,18 +56,6 @@ group("11h", "Requests, as in project 10", () => {
     },
   )
 
-  test("11h.37", "a redirect puts a host with colons in brackets", { rules: [58, 60] }, () => {
-    const n2 = { raft: { host: "::2", port: 7002 }, client: { host: "fe80::2", port: 8002 } }
-    const n1 = new Server("n1", { chapters: ["reads"], cluster: { ...addresses, n2 } })
-    n1.handleText(["n2 leads 1:", "a: SET k v", "b: GET k"])
-    const expected = ["a MOVED 0 [fe80::2]:8002", "b MOVED 0 [fe80::2]:8002"]
-    assertEqual(
-      n1.replyTexts,
-      expected,
-      "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1",
-    )
-  })
-
   test("11h.17", "an entry's command is the request, with nothing added or changed", { rules: [58] }, () => {
     const command = { name: "set", args: ["", "Zoë \r\n☃"] }
     const requests: readonly Request[] = [
@@ -120,6 +69,47 @@ group("11h", "Requests, as in project 10", () => {
     n1.handle(...requests.map((request) => ({ type: "request" as const, client: "a", request, connection: 7, now: 9 })))
     const commands = n1.node.log.entries.map((entry) => entry.command)
     assertEqual(commands, requests, "four requests arrive with a connection and a time: the commands in the log")
+  })
+
+  replicaRows(startWith([]))(`
+    11h.18 [59] a refusal in the leader's term makes it forget what that follower has, and nothing else does
+      leads | a: INCR n then success 1, from n2 n3                  | matchIndex n2=1 n3=1
+            | success false, term 0 and success false, from n9      | matchIndex n2=1 n3=1
+            | success false                                         | matchIndex n2=0 n3=1
+      leads | a: open and b: open and c: open then success 3, from n2 n3            | matchIndex n2=3 n3=3
+            | success false, conflict 3/null and success false, from n3, conflict 1/null | matchIndex n2=0 n3=0
+  `)
+
+  replicaRows(startWith(["reads", "transfer"]))(`
+    11h.19 [59] a successor that has lost entries gets them again too
+      leads | n2 follows then a: open then transferLeadership to n2 then success false | matchIndex n2=0 n3=0
+    11h.34 [58 60] a candidate, its voters, and a leader during a transfer know of no leader for a request
+      n1    | n2 leads 1: then electionTimeout and a: SET k v and b: GET k           | a CLUSTERDOWN, b CLUSTERDOWN
+      leads | n2 follows then transferLeadership to n3 and a: SET k v and b: INCR n | a CLUSTERDOWN, b CLUSTERDOWN
+      n1    | RequestVote, term 1 and a: SET k v and b: GET k                        | a CLUSTERDOWN, b CLUSTERDOWN
+    11h.35 [58 60] a batch may contain a change of leader
+      n1    | a: INCR n and n2 leads 1: and b: INCR n and c: GET n | a CLUSTERDOWN, b MOVED 0 10.0.0.2:8002, c MOVED 0 10.0.0.2:8002
+      leads | a: INCR n and AppendEntries, from n3, term 2 and b: INCR n | b MOVED 0 10.0.0.3:8003
+      leads | a: INCR n and success false, term 2 and b: INCR n          | b CLUSTERDOWN
+    11h.36 [58 61] a read that follows or precedes a write on its connection can be given up
+      leads | w: SET k v (on 1) and r: GET k (on 1) then r gives up | r UNKNOWN
+            | n2 follows                                            | w OK
+      leads | r: GET k (on 1) then w: SET k v (on 1) then r gives up | r UNKNOWN
+            | n2 follows                                             | w OK
+      leads | r: GET k (on 1) then s: GET k (on 1) then r gives up   | r UNKNOWN
+            | n2 follows                                             | s null
+  `)
+
+  test("11h.37", "a redirect puts a host with colons in brackets", { rules: [58, 60] }, () => {
+    const n2 = { raft: { host: "::2", port: 7002 }, client: { host: "fe80::2", port: 8002 } }
+    const n1 = new Server("n1", { chapters: ["reads"], cluster: { ...addresses, n2 } })
+    n1.handleText(["n2 leads 1:", "a: SET k v", "b: GET k"])
+    const expected = ["a MOVED 0 [fe80::2]:8002", "b MOVED 0 [fe80::2]:8002"]
+    assertEqual(
+      n1.replyTexts,
+      expected,
+      "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1",
+    )
   })
 
   test(
@@ -169,6 +159,16 @@ group("11h", "Requests, as in project 10", () => {
       }
     },
   )
+
+  replicaRows(startWith(["reads", "transfer"]))(`
+    11h.42 [60] a read is served as usual during a transfer, and in a joint configuration
+      leads                                  | n2 follows then transferLeadership to n3 | no replies
+                                             | a: GET k then n2 follows                 | a null, not saved
+      leads, voters n1, oldVoters n1 n2 n3   | n2 follows                               | no replies
+                                             | a: GET k                                 | no replies, not saved
+                                             | n2 follows                               | a null
+      leads, voters n2, oldVoters n1 n2 n3   | n2 follows then a: GET k then n2 follows | a null, not saved
+  `)
 
   test(
     "11h.88",

@@ -48,6 +48,16 @@ group("11h", "Followers that are behind", () => {
     return cluster
   }
 
+  test("11h.52", "a follower that is down does not stop compaction", { rules: [62, 65] }, () => {
+    const cluster = withLongSnapshot()
+    const kept = cluster.n1.node.lastApplied - cluster.n1.node.log.base.index
+    assertTrue(kept <= 10, {
+      scenario: "compactAt 8; n3 has been down for 60 heartbeats; 20 requests",
+      expected: "about 8 entries",
+      got: `${kept}`,
+    })
+  })
+
   test(
     "11h.87",
     "a follower receives a long snapshot although requests keep arriving",
@@ -77,14 +87,4 @@ group("11h", "Followers that are behind", () => {
       })
     },
   )
-
-  test("11h.52", "a follower that is down does not stop compaction", { rules: [62, 65] }, () => {
-    const cluster = withLongSnapshot()
-    const kept = cluster.n1.node.lastApplied - cluster.n1.node.log.base.index
-    assertTrue(kept <= 10, {
-      scenario: "compactAt 8; n3 has been down for 60 heartbeats; 20 requests",
-      expected: "about 8 entries",
-      got: `${kept}`,
-    })
-  })
 })

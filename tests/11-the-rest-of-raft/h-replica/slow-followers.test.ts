@@ -126,17 +126,6 @@ group("11h", "Followers that are behind", () => {
     },
   )
 
-  test("11h.57", "a server that is joining or leaving is a follower like any other", { rules: [59, 62, 65] }, () => {
-    for (const roleOfN3 of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
-      const n1 = new Leader(maxChunk + 1, roleOfN3, ["flow"]).receives("success 10, from n3")
-      n1.receives(...Array.from({ length: 12 }, () => "a: INCR n"))
-        .applies(1)
-        .hasCompacted(false)
-      n1.n3NeedsSnapshot().hasResetMatchIndexOfN3().hasCompacted(false).n3Lacks(2).hasCompacted(true)
-      n1.receives("a: INCR n", "success all, from n3").receives("success false, from n3").hasResetMatchIndexOfN3()
-    }
-  })
-
   test("11h.56", "compaction waits for nothing else", { rules: [62, 65] }, () => {
     new Leader(maxChunk).n3NeedsSnapshot().applies(12).hasCompacted(true)
 
@@ -152,5 +141,16 @@ group("11h", "Followers that are behind", () => {
     dropped.receives("received 20, from n3").applies(12).hasCompacted(true)
 
     new Leader().n3NeedsSnapshot().applies(12).receives("success false, term 9").hasCompacted(true)
+  })
+
+  test("11h.57", "a server that is joining or leaving is a follower like any other", { rules: [59, 62, 65] }, () => {
+    for (const roleOfN3 of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
+      const n1 = new Leader(maxChunk + 1, roleOfN3, ["flow"]).receives("success 10, from n3")
+      n1.receives(...Array.from({ length: 12 }, () => "a: INCR n"))
+        .applies(1)
+        .hasCompacted(false)
+      n1.n3NeedsSnapshot().hasResetMatchIndexOfN3().hasCompacted(false).n3Lacks(2).hasCompacted(true)
+      n1.receives("a: INCR n", "success all, from n3").receives("success false, from n3").hasResetMatchIndexOfN3()
+    }
   })
 })

@@ -143,6 +143,58 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   )
 
   test(
+    "11i.16",
+    "a leader being removed hands over first and redirects its clients",
+    { rules: [68] },
+    async ({ after }) => {
+      const cluster = await startCluster(after)
+      const first = await cluster.leader()
+      const others = cluster.ids.filter((id) => id !== first)
+      await changeMembers(cluster, ...others)
+
+      const wire = await cluster.connect(first)
+      const moved = await pollFor(`${first} to know the new leader`, async () => {
+        const reply = await wire.command("SET", "k", "v")
+        return reply.startsWith("-MOVED") ? reply : undefined
+      })
+
+      const port = cluster.port(await cluster.leader())
+      assertEqual(
+        moved.replace(/MOVED \d+/, "MOVED"),
+        `-MOVED 127.0.0.1:${port}\r\n`,
+        `SET k v at ${first}, the former leader, after its removal`,
+      )
+    },
+  )
+
+  test(
+    "11i.17",
+    "a leader being removed does not hand over to a server that is down",
+    { rules: [68] },
+    async ({ after }) => {
+      const cluster = await startCluster(after, {}, 4)
+      const first = await cluster.leader()
+      const gone = cluster.ids.find((id) => id !== first) ?? ""
+      await cluster.stop(gone)
+
+      await pollUntil(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
+        // On a busy machine, the leader may change on its own.
+        const leader = await cluster.leader()
+        const running = cluster.ids.filter((id) => id !== leader)
+        const output = await cluster.console(leader, "members", gone, ...running)
+        if (output.startsWith("refused")) return false
+
+        assertTrue(running.some((id) => output.includes(id)) && !output.includes(gone), {
+          scenario: `${leader} is the leader, and ${gone} is stopped; RAFT members ${gone} ${running.join(" ")}`,
+          expected: `${running.join(" or ")} to take over`,
+          got: show(output),
+        })
+        return true
+      })
+    },
+  )
+
+  test(
     "11i.18",
     "a server does not start on a folder without a log, or on another's",
     { rules: [73] },
@@ -207,58 +259,6 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       got: show(lines),
     })
   })
-
-  test(
-    "11i.16",
-    "a leader being removed hands over first and redirects its clients",
-    { rules: [68] },
-    async ({ after }) => {
-      const cluster = await startCluster(after)
-      const first = await cluster.leader()
-      const others = cluster.ids.filter((id) => id !== first)
-      await changeMembers(cluster, ...others)
-
-      const wire = await cluster.connect(first)
-      const moved = await pollFor(`${first} to know the new leader`, async () => {
-        const reply = await wire.command("SET", "k", "v")
-        return reply.startsWith("-MOVED") ? reply : undefined
-      })
-
-      const port = cluster.port(await cluster.leader())
-      assertEqual(
-        moved.replace(/MOVED \d+/, "MOVED"),
-        `-MOVED 127.0.0.1:${port}\r\n`,
-        `SET k v at ${first}, the former leader, after its removal`,
-      )
-    },
-  )
-
-  test(
-    "11i.17",
-    "a leader being removed does not hand over to a server that is down",
-    { rules: [68] },
-    async ({ after }) => {
-      const cluster = await startCluster(after, {}, 4)
-      const first = await cluster.leader()
-      const gone = cluster.ids.find((id) => id !== first) ?? ""
-      await cluster.stop(gone)
-
-      await pollUntil(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
-        // On a busy machine, the leader may change on its own.
-        const leader = await cluster.leader()
-        const running = cluster.ids.filter((id) => id !== leader)
-        const output = await cluster.console(leader, "members", gone, ...running)
-        if (output.startsWith("refused")) return false
-
-        assertTrue(running.some((id) => output.includes(id)) && !output.includes(gone), {
-          scenario: `${leader} is the leader, and ${gone} is stopped; RAFT members ${gone} ${running.join(" ")}`,
-          expected: `${running.join(" or ")} to take over`,
-          got: show(output),
-        })
-        return true
-      })
-    },
-  )
 })
 
 /** Sends `bytes` to a port and waits until the server closes the connection. */

@@ -20,8 +20,6 @@ export const frame = (payload: string | Uint8Array): Buffer => {
   return Buffer.concat([headerOf(body.length), body])
 }
 
-// ---- Addresses. ----
-
 /** A cluster of the given servers, on free local ports. */
 export async function clusterOf(...ids: readonly ServerId[]): Promise<Cluster> {
   const freeAddress = async () => ({ host: "127.0.0.1", port: await freePort() })
@@ -31,8 +29,6 @@ export async function clusterOf(...ids: readonly ServerId[]): Promise<Cluster> {
 }
 
 export const portOf = (cluster: Cluster, id: ServerId): number => cluster[id]?.raft.port ?? 0
-
-// ---- The suite's own sockets. They use none of the code under test. ----
 
 /** Listens on a peer's raft address and reads frames. */
 export class FrameReceiver {

@@ -7,7 +7,7 @@ import {
   relaxedTiming,
   tempFolder,
   freeAddresses,
-  type TestCluster,
+  TestCluster,
   type StartServer,
   type ClusterOptions,
 } from "../../../support/real-cluster/cluster.ts"
