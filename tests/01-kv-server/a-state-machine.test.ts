@@ -73,17 +73,17 @@ function applyAll(commands: readonly Command[]) {
 
 group("1a", "The state machine", () => {
   rows(`
-    1a.1 [1] PING and ECHO
+    1a.1 [rule 1] PING and ECHO
       PING = PONG | PING hello = "hello" | ECHO hello = "hello"
-    1a.2 [1] SET and GET
+    1a.2 [rule 1] SET and GET
       GET k = null | SET k v = OK | GET k = "v" | GET K = null | SET k w = OK | GET k = "w"
-    1a.3 [1] DEL returns the number of keys deleted, and EXISTS the number that exist
+    1a.3 [rule 1] DEL returns the number of keys deleted, and EXISTS the number that exist
       SET a 1 | SET b 2 | DEL a b c = 2 | GET a = null
       SET a 1 | EXISTS a b = 1 | EXISTS a a = 2 | DEL a a = 1
-    1a.4 [2] INCR and INCRBY start from 0 if the key does not exist
+    1a.4 [rule 2] INCR and INCRBY start from 0 if the key does not exist
       INCR n = 1 | INCR n = 2 | GET n = "2" | SET n 41 | INCR n = 42 | SET n 10 | INCRBY n -15 = -5
       INCRBY n 7 = 7 | GET n = "7" | INCRBY n 0 = 7 | INCRBY n 4294967296 = 4294967303
-    1a.5 [3] CAS changes the value only if it equals the expected one
+    1a.5 [rule 3] CAS changes the value only if it equals the expected one
       SET k a | CAS k x b = 0 | GET k = "a" | CAS k a b = 1 | GET k = "b"
       CAS k a b = 0 | GET k = null
   `)
@@ -106,10 +106,10 @@ group("1a", "The state machine", () => {
   )
 
   rows(`
-    1a.7 [36] a command that returns an error does not change the state
+    1a.7 [rule 36] a command that returns an error does not change the state
       SET n x | INCR n = ERR | GET n = "x" | INCRBY m x = ERR | EXISTS m = 0
       SET k v | SET k = ERR | GET k = "v"
-    1a.8 [37] command names are case-insensitive; keys and values are not
+    1a.8 [rule 37] command names are case-insensitive; keys and values are not
       set k V | gEt k = "V" | ping = PONG
       SET k 007 | GET k = "007" | CAS k 7 x = 0 | SET k a | CAS k A x = 0 | DEL K = 0
   `)
@@ -194,7 +194,7 @@ group("1a", "The state machine", () => {
   })
 
   rows(`
-    1a.15 [1] KEYS * lists all keys, sorted
+    1a.15 [rule 1] KEYS * lists all keys, sorted
       KEYS * = [] | SET b 1 | SET a 1 | INCR c | SET b 2 | KEYS * = [a b c] | DEL b | KEYS * = [a c]
       SET 9 x | SET 10 x | KEYS * = [10 9]
       SET *a x | SET ? x | KEYS * = [*a ?]
@@ -299,7 +299,7 @@ group("1a", "The state machine", () => {
   })
 
   rows(`
-    1a.22 [33] KEYS lists the matching keys in sorted order
+    1a.22 [rule 33] KEYS lists the matching keys in sorted order
       KEYS * = [] | SET b 1 | SET a 1 | SET c 1 | KEYS * = [a b c]
       SET user:2 x | SET user:1 x | SET other x | KEYS user:* = [user:1 user:2]
       SET ab x | SET abc x | KEYS a? = [ab]

@@ -7,20 +7,20 @@ import { project, rows } from "./support/project.ts"
 
 group("5d", "What a leader learns from replies", () => {
   rows(`
-    5d.1 [10] a successful reply sets the follower's matchIndex to the value in the reply
+    5d.1 [rule 10] a successful reply sets the follower's matchIndex to the value in the reply
       leader, log 1 1 2 5 5                                  | success 5 | matchIndex n2=5 n3=0, nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=4                  | success 3 | matchIndex n2=3 n3=0, nextIndex above matchIndex
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success 5 | matchIndex n2=5 n3=0, nextIndex above matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=3                 | success 4 | matchIndex n2=4 n3=0, nextIndex above matchIndex
 
-    5d.2 [10] matchIndex comes from the reply, not from the leader's log
+    5d.2 [rule 10] matchIndex comes from the reply, not from the leader's log
       leader, log 1 1 2 5 5                 | success 2 | matchIndex n2=2 n3=0
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 2 | matchIndex n2=2 n3=0
 
-    5d.3 [6] after a successful reply, the leader sends the next entries
+    5d.3 [rule 6] after a successful reply, the leader sends the next entries
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 3 then answered heartbeat | entry 4 to n2
 
-    5d.4 [6 10] a new command is sent by the time the follower has replied to the next heartbeat
+    5d.4 [rules 6, 10] a new command is sent by the time the follower has replied to the next heartbeat
       leader, log 1, matchIndex n2=1 n3=1 | propose then answered heartbeat | entry 2 to n2 n3
   `)
 
@@ -41,19 +41,19 @@ group("5d", "What a leader learns from replies", () => {
   })
 
   rows(`
-    5d.6 [11] a refusal moves nextIndex back
+    5d.6 [rule 11] a refusal moves nextIndex back
       leader, log 1 1 2 5 5, nextIndex n2=2                  | success false then answered heartbeat | entry 1 to n2
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success false then answered heartbeat | entry 3 to n2
       leader, log 1 1 2 5 5, matchIndex n2=4                 | success false then answered heartbeat | entry 5 to n2
 
-    5d.7 [11] a retry after a refusal starts from the new nextIndex, not from the old one
+    5d.7 [rule 11] a retry after a refusal starts from the new nextIndex, not from the old one
       leader, log 1 1 2 5 5, nextIndex n2=4 | success false | retries before 3
       leader, log 1 1 2 5 5, nextIndex n2=2 | success false | retries before 1
 
-    5d.8 [11] repeated refusals move nextIndex back to the start of the log
+    5d.8 [rule 11] repeated refusals move nextIndex back to the start of the log
       leader, log 1 1 1 1 1 | ${"success false then heartbeatTimeout then ".repeat(6)}answered heartbeat | entry 1 to n2
 
-    5d.9 [11] a refusal never changes matchIndex
+    5d.9 [rule 11] a refusal never changes matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=2 | success false 5 | matchIndex n2=2 n3=0
       leader, log 1 1 2 5 5, matchIndex n2=5 | success false   | matchIndex n2=5 n3=0
   `)
@@ -68,11 +68,11 @@ group("5d", "What a leader learns from replies", () => {
   })
 
   rows(`
-    5d.11 [7] if nextIndex falls below the base, the leader returns needSnapshot
+    5d.11 [rule 7] if nextIndex falls below the base, the leader returns needSnapshot
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
       leader, log (5/3) 4 4, nextIndex n2=6, matchIndex n3=7 | success false then propose then heartbeatTimeout | AppendEntries to n3
 
-    5d.12 [5 6] every server with a nextIndex receives the log, even a non-voting one
+    5d.12 [rules 5, 6] every server with a nextIndex receives the log, even a non-voting one
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | heartbeatTimeout              | AppendEntries to n2 n3 n9
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=0 | success 2, from n9            | matchIndex n2=2 n3=2 n9=2
       leader, log 1 2, nextIndex n9=3, matchIndex n2=2 n3=2 n9=2 | propose then answered heartbeat | entry 3 to n9

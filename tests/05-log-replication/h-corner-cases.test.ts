@@ -16,13 +16,13 @@ const formerLeader = "log 1 1 2, nextIndex n2=2, matchIndex n2=1"
 
 group("5h", "Corner cases", () => {
   rows(`
-    5h.1 [20] an AppendEntries changes only the log and the known leader
+    5h.1 [rule 20] an AppendEntries changes only the log and the known leader
       log 1 1 2, votedFor n2, commitIndex 1 | AppendEntries, prevLog 2/1, entries 3 | unchanged but log leader
 
-    5h.2 [1 20] \`lead\` changes no other fields
+    5h.2 [rules 1, 20] \`lead\` changes no other fields
       log 1 2 2, votedFor n1, commitIndex 2, voters n1 n2, oldVoters n1 n3 n4 | lead | unchanged but role leader log nextIndex matchIndex, indexes reset
 
-    5h.3 [2 4] in a cluster of seven, \`lead\` sends an AppendEntries to all other servers, even if this server has been the leader before
+    5h.3 [rules 2, 4] in a cluster of seven, \`lead\` sends an AppendEntries to all other servers, even if this server has been the leader before
       servers 7, log 1 1 2, nextIndex n2=9 n7=9, matchIndex n2=8 n7=8 | lead | AppendEntries to n2 n3 n4 n5 n6 n7
   `)
 
@@ -52,42 +52,42 @@ group("5h", "Corner cases", () => {
   })
 
   rows(`
-    5h.5 [9 20] refusing a command changes nothing, and votedFor is not reported as the leader
+    5h.5 [rules 9, 20] refusing a command changes nothing, and votedFor is not reported as the leader
       log 1, leader n2, votedFor n3 | propose | unchanged, refused n2
       log 1, votedFor n3            | propose | unchanged, refused null
       candidate                     | propose | unchanged, refused null
 
-    5h.6 [12 20] on a leader, an event changes only the fields that the rules mention
+    5h.6 [rules 12, 20] on a leader, an event changes only the fields that the rules mention
       ${activeLeader}, matchIndex n2=1 | propose                           | unchanged but log nextIndex matchIndex, matchIndex n2=1 n3=0
       ${activeLeader}, matchIndex n2=1 | heartbeatTimeout or success false | unchanged but nextIndex
       ${activeLeader}, matchIndex n3=3 | success 2                         | unchanged but nextIndex matchIndex, matchIndex n2=2 n3=3
 
-    5h.7 [5] a former leader sends no AppendEntries
+    5h.7 [rule 5] a former leader sends no AppendEntries
       ${formerLeader}                            | AppendEntries, prevLog 3/2    | AppendEntries to none
       ${formerLeader} or candidate, ${formerLeader} | heartbeatTimeout then propose | AppendEntries to none
       ${formerLeader} or candidate, ${formerLeader} | success 3 or success false    | unchanged, effects none
 
-    5h.8 [5] a leader sends an AppendEntries to all followers on every heartbeatTimeout, even after a proposal
+    5h.8 [rule 5] a leader sends an AppendEntries to all followers on every heartbeatTimeout, even after a proposal
       leader, log 1, matchIndex n2=1 n3=1 | propose then heartbeatTimeout | AppendEntries to n2 n3 | again | AppendEntries to n2 n3
 
-    5h.9 [2] leaderCommit is the leader's commitIndex, even if the follower lacks that entry
+    5h.9 [rule 2] leaderCommit is the leader's commitIndex, even if the follower lacks that entry
       leader, log 1 1 2 5 5, commitIndex 4, nextIndex n2=2, matchIndex n2=1 n3=5 | heartbeatTimeout | messages consistent
 
-    5h.10 [7] needSnapshot is repeated at every heartbeat; the follower receives no AppendEntries
+    5h.10 [rule 7] needSnapshot is repeated at every heartbeat; the follower receives no AppendEntries
       leader, log (5/3) 5, nextIndex n2=3                  | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
       leader, log (5/3) 5, nextIndex n2=3, matchIndex n2=2 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
       leader, log (5/3) 5, nextIndex n2=5, matchIndex n2=4 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
 
-    5h.11 [16 19] the reply goes to the sender and follows project 4's rules, even if the message starts below commitIndex
+    5h.11 [rules 16, 19] the reply goes to the sender and follows project 4's rules, even if the message starts below commitIndex
       log 1 1, commitIndex 1            | AppendEntries, prevLog 2/1, entries 5       | success 3
       log 1 1, commitIndex 1            | AppendEntries, entries 1 1 5                | success 3
       log 1 1, commitIndex 1            | AppendEntries, prevLog 3/3, entries 5       | success false 0
       log (4/2) 2, commitIndex 5        | AppendEntries, prevLog 4/2, entries 2 5     | log (4/2) 2 5, success 6
 
-    5h.12 [17] a heartbeat also makes its sender the known leader
+    5h.12 [rule 17] a heartbeat also makes its sender the known leader
       log 1 or log 1, leader n3 | AppendEntries, prevLog 1/1 or AppendEntries, prevLog 2/1 | leader n2
 
-    5h.13 [18] a leader does not acknowledge an AppendEntries from its own term
+    5h.13 [rule 18] a leader does not acknowledge an AppendEntries from its own term
       leader, log 1 5 | AppendEntries, prevLog 1/1, entries 4 5 | unchanged, at most a refusal
   `)
 
@@ -130,7 +130,7 @@ group("5h", "Corner cases", () => {
   })
 
   rows(`
-    5h.17 [19] a message with 100 entries is acknowledged in full; a refusal has matchIndex 0, regardless of what is committed
+    5h.17 [rule 19] a message with 100 entries is acknowledged in full; a refusal has matchIndex 0, regardless of what is committed
       log 1 1 2, commitIndex 2 | AppendEntries, prevLog 3/3, entries 5     | success false 0
       log none                 | AppendEntries, entries${" 1".repeat(100)} | success 100
   `)

@@ -16,7 +16,7 @@ const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
 
 group("6h", "Corner cases", () => {
   rows(`
-    6h.1 [2] during a membership change, a majority of only one voter list is not enough
+    6h.1 [rule 2] during a membership change, a majority of only one voter list is not enough
       leader, ${joint}, log 5, matchIndex n3=1              | success 1          | commitIndex 0
       leader, ${joint}, log 5, matchIndex n2=1 n3=1         | success 1, from n5 | commitIndex 1
       leader, ${joint}, log 2, matchIndex n2=1 n3=1 n4=1    | success 1, from n5 | commitIndex 0
@@ -99,7 +99,7 @@ group("6h", "Corner cases", () => {
   )
 
   rows(`
-    6h.7 [5 6] committing and applying entries changes no other fields
+    6h.7 [rules 5, 6] committing and applying entries changes no other fields
       log 1 5, votedFor n3, leader n2 | AppendEntries, prevLog 2/5, leaderCommit 2 | unchanged but commitIndex lastApplied
       leader, log 1 5, nextIndex n3=2 | success 2 | unchanged but nextIndex matchIndex commitIndex lastApplied
   `)

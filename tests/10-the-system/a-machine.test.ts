@@ -10,7 +10,7 @@ import { rows } from "./support/machine/rows.ts"
 
 group("10a", "The machine", () => {
   rows(`
-    10a.1 [1] a plain command is always passed to project 1's \`apply\`
+    10a.1 [rule 1] a plain command is always passed to project 1's \`apply\`
       SET k v = OK | GET k = "v" | get k = "v" | INCR n = 1 | INCR n = 2 | DEL k n = 2 | NOPE = ERR
   `)
 

@@ -2,18 +2,17 @@
  * Tests unusual membership changes (chapter 4): repeated and replaced requests, servers that join or leave, and changes
  * together with other chapters. `configurations.test.ts` has the basic cases.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
- * `../support/clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
-import { test, group, assertEqual } from "#suite"
+import { test, group, assertEqual, forSeeds } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
 import { checkInterleavings } from "../support/rows/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
 import { rowsWith } from "../support/rows/rows.ts"
-import { schedules } from "../support/clusters/schedule.ts"
 import { clusterWithLeader, clusterFromText } from "../support/rows/initial-states.ts"
+import { runFullSchedule } from "../support/clusters/schedule.ts"
 
 // In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.
 
@@ -60,20 +59,20 @@ group("11d", "Every kind of change", () => {
   )
 
   rowsWith(["membership"])(`
-    11d.33 [26] requesting the list that is in effect is a change like any other
+    11d.33 [rule 26] requesting the list that is in effect is a change like any other
       leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
               | 4x heartbeat                                           | all configurations 2, all oldVoters none
       leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
               | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
-    11d.34 [26 28] a request that is declined does not disturb the change that is waiting
+    11d.34 [rules 26, 28] a request that is declined does not disturb the change that is waiting
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4               | not declined
-                               | changeMembership or changeMembership n1 n1 | declined
+                               | changeMembership none or changeMembership n1 n1 | declined
                                | 6x heartbeat                               | voters n1 n2 n3 n4, oldVoters none
-    11d.35 [28] a new server need not have the entries that were appended after the request
+    11d.35 [rule 28] a new server need not have the entries that were appended after the request
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
                                | success 2, from n4                                                   | configurations 1
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose then success 3 then success 2, from n4 | configurations 1
-    11d.36 [28] a change that is requested again replaces the first request, and starts anew
+    11d.36 [rule 28] a change that is requested again replaces the first request, and starts anew
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose | not declined
                                | changeMembership n1 n2 n3 n4              | declined
                                | success 2, from n4                        | configurations 0
@@ -102,40 +101,40 @@ group("11d", "Every kind of change", () => {
   })
 
   rowsWith(["membership", "snapshots"])(`
-    11d.38 [23 26] a change starts and ends even if the whole log was compacted
+    11d.38 [rules 23, 26] a change starts and ends even if the whole log was compacted
       leads 3 | compact then changeMembership n1 n2 | not declined, oldVoters n1 n2 n3
       voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
   `)
 
   rowsWith(["membership"])(`
-    11d.39 [24 28] a leader accepts commands during every phase of a change, even one that removes it
+    11d.39 [rules 24, 28] a leader accepts commands during every phase of a change, even one that removes it
       leads 4, voters n1 n2 n3 | changeMembership n2 n3 n4 | takes proposals
                                | until 1 configurations    | takes proposals
                                | until 2 configurations    | takes proposals
   `)
 
   rowsWith(["membership", "prevote"])(`
-    11d.40 [28] a waiting change is also declined if the leader steps down in its own term
+    11d.40 [rule 28] a waiting change is also declined if the leader steps down in its own term
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 2x timeout | follower, declined
   `)
 
   rowsWith(["membership"])(`
-    11d.41 [21 26] a configuration that was removed from the log does not hold up the next change
+    11d.41 [rules 21, 26] a configuration that was removed from the log does not hold up the next change
       leads 3 | 3x propose then changeMembership n1 n2 then lose           | configurations 1
               | n2 elect then 3x n2 heartbeat then elect then 3x heartbeat | configurations 0, leader, commitIndex 4
               | changeMembership n1 n3                                     | not declined
-    11d.49 [29] a new server starts no election while it catches up, even if it has other servers' uncommitted changes
+    11d.49 [rule 29] a new server starts no election while it catches up, even if it has other servers' uncommitted changes
       configured 4, voters n1 n2, oldVoters n2 n3 | n4 timeout | n4 follower, no RequestVote
-    11d.50 [29] a server that is being added starts elections before its configuration is committed
+    11d.50 [rule 29] a server that is being added starts elections before its configuration is committed
       configured 4, voters n4, oldVoters n1 n2 n3 | n4 timeout | n4 candidate, RequestVote to n1 n2 n3
-    11d.51 [29] a server that is not a voter still votes and accepts entries, even from a server that it does not know
+    11d.51 [rule 29] a server that is not a voter still votes and accepts entries, even from a server that it does not know
       voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
                                   | AppendEntries, from n4, entries 6        | success 1, leader n4
       voters n1                   | RequestVote, from n4, term 6             | voteGranted
   `)
 
   rowsWith(["membership", "snapshots"])(`
-    11d.52 [21 28 29] if no configuration is left in the log, the snapshot's is in effect
+    11d.52 [rules 21, 28, 29] if no configuration is left in the log, the snapshot's is in effect
       n1 | InstallSnapshot 7/4, voters n2 n4, oldVoters n1 n2 | voters n2 n4, oldVoters n1 n2
          | InstallSnapshot 9/4, voters n2 n4                  | voters n2 n4, oldVoters none
          | timeout                                            | follower, no RequestVote
@@ -147,7 +146,7 @@ group("11d", "Every kind of change", () => {
   `)
 
   rowsWith(["membership"])(`
-    11d.53 [30] a server that is leaving starts elections after a crash too, when it does not know what is committed
+    11d.53 [rule 30] a server that is leaving starts elections after a crash too, when it does not know what is committed
       leads 4, voters n1 n2 n3
         | changeMembership n1 n2 n3 n4 then 6x heartbeat then n4 elect then 3x n4 heartbeat | n4 leader
         | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose | n4 voters n1 n2 n3, n4 oldVoters none
@@ -155,14 +154,20 @@ group("11d", "Every kind of change", () => {
   `)
 
   rowsWith(["membership", "prevote"])(`
-    11d.55 [29] a server that is not a voter still answers a PreVote
+    11d.55 [rule 29] a server that is not a voter still answers a PreVote
       voters none, leaderSilent or voters n2 n3, leaderSilent | PreVote, from n4 | would vote
   `)
 
-  schedules(`
-    11d.57 [20 21 23 25 26 28 29 30] random schedules with membership changes and snapshots
-      71-82 | voters 3, spare 2, steps 250, chapters membership snapshots
-  `)
+  test(
+    "11d.57",
+    "random schedules with membership changes and snapshots",
+    { rules: [20, 21, 23, 25, 26, 28, 29, 30], timeFactor: 5 },
+    () => {
+      forSeeds({ first: 71, count: 12 }, (seed) => {
+        runFullSchedule({ seed, voters: 3, spare: 2, steps: 250, chapters: ["membership", "snapshots"] })
+      })
+    },
+  )
 
   test(
     "11d.58",

@@ -2,8 +2,7 @@
  * Tests elections while the membership changes (chapter 4). `../support/membership/rules.ts` also checks
  * every step.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
- * `../support/clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, group, assertEqual } from "#suite"
 import { appendEntries, leader } from "../../support/raft/build.ts"
@@ -13,9 +12,9 @@ import { clusterFromText } from "../support/rows/initial-states.ts"
 
 group("11d", "Starting an election", () => {
   rowsWith(["membership"])(`
-    11d.44 [29] a server that is not a voter never starts an election
+    11d.44 [rule 29] a server that is not a voter never starts an election
       leads 4, voters n1 n2 n3 | n4 timeout | n4 follower, n4 currentTerm 0, no RequestVote
-    11d.45 [29] a server that knows that its removal is committed does not start an election
+    11d.45 [rule 29] a server that knows that its removal is committed does not start an election
       configured 3, voters n1 n2
         | elect then 2x heartbeat then n3 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n3 commitIndex 2
         | lose then n3 timeout | n3 follower, no RequestVote
@@ -51,7 +50,7 @@ group("11d", "Starting an election", () => {
   })
 
   rowsWith(["membership"])(`
-    11d.47 [29] a server in the old list remains a voter as long as the joint configuration is in effect
+    11d.47 [rule 29] a server in the old list remains a voter as long as the joint configuration is in effect
       configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
         | timeout then deliverExcept AppendEntries               | leader
         | n2 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n2 commitIndex 2
@@ -59,10 +58,10 @@ group("11d", "Starting an election", () => {
   `)
 
   rowsWith(["membership", "transfer"])(`
-    11d.48 [29] a non-voter does not start an election even after TimeoutNow
+    11d.48 [rule 29] a non-voter does not start an election even after TimeoutNow
       leads 4, voters n1 n2 n3 | n4 TimeoutNow, from n1, term 1 | n4 follower, no RequestVote
-      voters                   | TimeoutNow                     | follower, no RequestVote
-    11d.54 [29 30] a server that is joining or leaving starts an election after TimeoutNow
+      voters none | TimeoutNow                     | follower, no RequestVote
+    11d.54 [rules 29, 30] a server that is joining or leaving starts an election after TimeoutNow
       configured 3, voters n2 n3 or configured 3, voters n2 n3, oldVoters n1 n2 or configured 3, oldVoters n2 n3
         | TimeoutNow | candidate
   `)

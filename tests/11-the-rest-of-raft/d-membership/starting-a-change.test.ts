@@ -2,8 +2,7 @@
  * Tests when a leader starts a membership change (chapter 4). `../support/membership/rules.ts` also checks
  * every step.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
- * `../support/clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, group, assertEqual } from "#suite"
 import { project } from "../support/project.ts"
@@ -12,23 +11,23 @@ import { clusterWithLeader } from "../support/rows/initial-states.ts"
 
 group("11d", "Starting a change", () => {
   rowsWith(["membership"])(`
-    11d.12 [26] only a leader can start a change
+    11d.12 [rule 26] only a leader can start a change
       leads 3 | n2 changeMembership n1 n2 | declined, n2 lastIndex 2
       n1      | changeMembership n1 n2    | declined, lastIndex 0
-    11d.13 [26] no change starts before an entry from the leader's own term is committed
+    11d.13 [rule 26] no change starts before an entry from the leader's own term is committed
       leads 3 | n2 timeout then deliverExcept AppendEntries                | n2 leader
               | n2 changeMembership n1 n2                                  | declined, n2 configurations 0
               | settle then 3x n2 heartbeat then n2 changeMembership n1 n2 | not declined, n2 configurations 1
-    11d.14 [26] only one change can be in progress at a time
+    11d.14 [rule 26] only one change can be in progress at a time
       leads 4 | changeMembership n1 n2 n3                            | not declined, configurations 1
               | changeMembership n1 n2                               | declined, configurations 1
               | settle then 4x heartbeat then changeMembership n1 n2 | not declined, configurations 3
-    11d.15 [26] no change starts until the previous change's final configuration is committed
+    11d.15 [rule 26] no change starts until the previous change's final configuration is committed
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then until 2 configurations | configurations 2
                                | changeMembership n1 n2 n3                                | declined, configurations 2
-    11d.16 [26] a change is declined if the list of voters is empty or contains a duplicate
-      leads 3 | changeMembership or changeMembership n1 n2 n2 or changeMembership n2 n1 n2 | declined, configurations 0
-    11d.17 [25 28] a leader sends messages only to voters and to servers about to become voters
+    11d.16 [rule 26] a change is declined if the list of voters is empty or contains a duplicate
+      leads 3 | changeMembership none or changeMembership n1 n2 n2 or changeMembership n2 n1 n2 | declined, configurations 0
+    11d.17 [rules 25, 28] a leader sends messages only to voters and to servers about to become voters
       leads 5, voters n1 n2 n3 | heartbeatTimeout                                | AppendEntries to n2 n3
                                | changeMembership n1 n2 n4 then heartbeatTimeout | AppendEntries to n2 n3 n4
                                | settle then 6x heartbeat                        |
@@ -52,7 +51,7 @@ group("11d", "Starting a change", () => {
   })
 
   rowsWith(["membership"])(`
-    11d.32 [23 26] a change does not wait for entries that clients wrote in the meantime
+    11d.32 [rules 23, 26] a change does not wait for entries that clients wrote in the meantime
       leads 3 | propose then changeMembership n1 n2   | not declined, configurations 1
       leads 3 | changeMembership n1 n2 then propose   | configurations 1
               | success 3, from n2 n3                 | configurations 2

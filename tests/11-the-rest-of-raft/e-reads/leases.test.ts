@@ -11,40 +11,40 @@ import { TimedCluster } from "../support/clusters/timed-cluster.ts"
 
 group("11e", "Leases", () => {
   rowsWith(["reads"])(`
-    11e.35 [38] during the lease, reads are served immediately; once it expires, they are not
+    11e.35 [rule 38] during the lease, reads are served immediately; once it expires, they are not
       leads 3, lease 100 | read 1000 then settle                                  | readsServed 1
                          | read 1000 then read 1001 then read 1050 then read 1099 | readsServed 2 3 4 5
                          | read 1100 then read 1101                               | readsWaiting 6 7
-    11e.36 [38] a lease starts with the read, not when the reply arrives
+    11e.36 [rule 38] a lease starts with the read, not when the reply arrives
       leads 3, lease 100 | read 1000 then read 1090       | readsWaiting 1 2
                          | ConfirmResponse then read 1150 | readsWaiting 3
-    11e.37 [38] a round's lease starts at the \`now\` of the first read that waited for that round
+    11e.37 [rule 38] a round's lease starts at the \`now\` of the first read that waited for that round
       leads 3, lease 100 | read 1000 then read 1090 then ConfirmResponse | readsServed 1, readsWaiting 2
                          | heartbeatTimeout then ConfirmResponse         | readsServed 2
                          | read 1150 then read 1189                      | readsServed 3 4
                          | read 1190                                     | readsWaiting 5
-    11e.38 [38] during the first round, there is no lease yet
+    11e.38 [rule 38] during the first round, there is no lease yet
       leads 3, lease 100 | read 1000 then read 1001 | readsWaiting 1 2
-    11e.39 [38] when a lease has ended, the next round starts another one
+    11e.39 [rule 38] when a lease has ended, the next round starts another one
       leads 3, lease 100 | read 1000 then settle then read 1200 then settle | readsServed 1 2
                          | read 1299                                        | readsServed 3
                          | read 1300                                        | readsWaiting 4
-    11e.40 [38] a lease is not extended by heartbeats or by reads served under it
+    11e.40 [rule 38] a lease is not extended by heartbeats or by reads served under it
       leads 3, lease 100 | read 1000 then settle then read 1040 then read 1080 then read 1099 | readsServed 1 2 3 4
                          | 3x heartbeat then read 1120                                        | readsWaiting 5
-    11e.41 [38] a read without \`now\` neither uses nor starts a lease
+    11e.41 [rule 38] a read without \`now\` neither uses nor starts a lease
       leads 3, lease 100 | read then settle then read 1    | readsServed 1, readsWaiting 2
       leads 3, lease 100 | read 1000 then settle then read | readsServed 1, readsWaiting 2
       leads 3, lease 100 | read then read then read 1000 then 3x heartbeat then read 1010 | readsServed 1 2 3, readsWaiting 4
-    11e.42 [38] if \`stepWith\` was given no lease, every read needs a round
+    11e.42 [rule 38] if \`stepWith\` was given no lease, every read needs a round
       leads 3 | read 1000 then settle then read 1000 then read 1001 | readsServed 1, readsWaiting 2 3
-    11e.43 [38] without a majority, there is no lease
+    11e.43 [rule 38] without a majority, there is no lease
       leads 5, lease 100 | read 1000 then ConfirmResponse then read 1001 | readsWaiting 1 2
-    11e.44 [38] a lease ends with the term, so a re-elected leader needs a new round
+    11e.44 [rule 38] a lease ends with the term, so a re-elected leader needs a new round
       leads 3, lease 100 | read 1000 then settle                                         | readsServed 1
                          | deposed then lose then elect then 3x heartbeat then read 1010 | readsWaiting 2
                          | 3x heartbeat then read 1020                                   | readsServed 2 3
-    11e.45 [33 38] even with a lease, an entry from the leader's own term must be committed first
+    11e.45 [rules 33, 38] even with a lease, an entry from the leader's own term must be committed first
       leads 3, lease 100 | deposed then lose then timeout then deliverExcept AppendEntries | leader
                          | read 1000 then ConfirmResponse then read 1010                   | readsWaiting 1 2
                          | lose                                                            |
@@ -52,14 +52,14 @@ group("11e", "Leases", () => {
   `)
 
   rowsWith(["reads", "transfer"])(`
-    11e.46 [38] there is no lease in a term in which the leader sent TimeoutNow
+    11e.46 [rule 38] there is no lease in a term in which the leader sent TimeoutNow
       leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
                          | read 1010                                           | readsWaiting 2
-    11e.47 [38] there is no lease after a failed transfer either, because the successor may still start an election
+    11e.47 [rule 38] there is no lease after a failed transfer either, because the successor may still start an election
       leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
                          | electionTimeout then read 1010                      | readsWaiting 2
                          | heartbeatTimeout then deliverExcept TimeoutNow then read 1020 | readsWaiting 3
-    11e.48 [38] leases resume in a later term
+    11e.48 [rule 38] leases resume in a later term
       leads 3, lease 100 | transferLeadership to n2                       | eventualTimeoutNow n2
                          | deposed then lose then elect then 3x heartbeat |
                          | read 1000 then settle then read 1010           | readsServed 1 2
@@ -96,7 +96,7 @@ group("11e", "Leases", () => {
   )
 
   rowsWith(["reads"])(`
-    11e.50 [36 38] a read within the lease overtakes one that is waiting, and both are served
+    11e.50 [rules 36, 38] a read within the lease overtakes one that is waiting, and both are served
       leads 3, lease 100 | read 1000 then settle then read then read 1010 | readsServed 1 3, readsWaiting 2
                          | 3x heartbeat                                   | readsServed 2
   `)

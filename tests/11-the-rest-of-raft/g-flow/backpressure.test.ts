@@ -5,10 +5,9 @@
  * Most rows start with `log 1 2, replicating n2 n3`: n1 leads in term 6, its log ends at index 3, and entry 3 is in
  * flight to n2 and n3. So the first `propose` appends entry 4. `propose 70000` proposes an entry of 70,000 characters.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`. The notation of `schedules` is explained in
- * `../support/clusters/schedule.ts`.
+ * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
-import { test, group, assertTrue, assertEqual } from "#suite"
+import { test, group, assertTrue, assertEqual, forSeeds } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { logOf } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
@@ -19,16 +18,16 @@ import { checkInterleavings } from "../support/rows/interleavings.ts"
 import { project, stepWith } from "../support/project.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
 import { rowsWith } from "../support/rows/rows.ts"
-import { schedules } from "../support/clusters/schedule.ts"
 import { clusterWithLeader, savedStateWith, clusterFromText } from "../support/rows/initial-states.ts"
 import { sizeTo } from "../support/flow/sizes.ts"
+import { runFullSchedule } from "../support/clusters/schedule.ts"
 
 group("11g", "Backpressure and message sizes", () => {
   // The bounds on `charactersSent` are maxInFlight with a margin, since a leader may stop a batch earlier or later.
   // In 11g.33, the margin is a batch and an entry: 1,048,576 ± (65,536 + 100,000) = 1,214,112 and 883,040.
   // In 11g.34, it is two batches: 1,048,576 ± 2 × 65,536 = 1,179,648 and 917,504.
   rowsWith(["flow"])(`
-    11g.17 [50 54] heartbeats carry no entries, so a server that is down is not sent the same ones again and again
+    11g.17 [rules 50, 54] heartbeats carry no entries, so a server that is down is not sent the same ones again and again
       voters n1 n2 n3, elected | 80x propose 30000     |
                                | 100x heartbeatTimeout | messages n2 >= 100, messagesWithEntries n2 = 0
       log 1 2, replicating n2 n3 | propose 70000 then propose 30000 or propose 70000 then success false |
@@ -85,25 +84,25 @@ group("11g", "Backpressure and message sizes", () => {
   })
 
   rowsWith(["flow"])(`
-    11g.33 [55] once maxInFlight characters are in flight, no more are sent
+    11g.33 [rule 55] once maxInFlight characters are in flight, no more are sent
       log 1 2, replicating n2 n3 | 20x propose 100000 | charactersSent n2 <= 1214112, charactersSent n2 >= 883040
-    11g.34 [55] many small entries are also limited by maxInFlight
+    11g.34 [rule 55] many small entries are also limited by maxInFlight
       log 1 2, voters n1 n2 n3, replicating n2 n3 | 700x propose 2000 | charactersSent n2 <= 1179648, charactersSent n2 >= 917504
-    11g.35 [50 55] a follower that has reached the limit still receives heartbeats, but without entries
+    11g.35 [rules 50, 55] a follower that has reached the limit still receives heartbeats, but without entries
       log 1 2, replicating n2 n3 | 20x propose 100000  |
                                  | heartbeatTimeout    | messages n2 >= 1, messagesWithEntries n2 = 0
                                  | 2x heartbeatTimeout | messages n2 >= 2, messagesWithEntries n2 = 0
-    11g.36 [55] a follower that has reached the limit does not slow down the others
+    11g.36 [rule 55] a follower that has reached the limit does not slow down the others
       log 1 2, replicating n2 n3
         | 20x: propose 100000 then success all, from n3                                | commitIndex 23
         | propose 100000                                                               | lastIndexSent n3 = 24, messagesWithEntries n2 = 0
         | propose then heartbeatTimeout then success 24, from n3 then heartbeatTimeout | lastIndexSent n3 = 25
         | 5x propose 100000                                                            | lastIndexSent n3 = 30
-    11g.37 [53 55] after an acknowledgement, more entries are sent
+    11g.37 [rules 53, 55] after an acknowledgement, more entries are sent
       log 1 2, replicating n2 n3 | 20x propose 100000 | lastIndexSent n2 <= 15
                                  | success 8          | lastIndexSent n2 >= 17, prevLogIndex n2 <= 19
                                  | success 18 then success all then 8x propose 100000 | lastIndexSent n2 = 31
-    11g.38 [51 52 55] if a follower at the limit received none of the entries, its refusal makes the leader resend them
+    11g.38 [rules 51, 52, 55] if a follower at the limit received none of the entries, its refusal makes the leader resend them
       leads 3 | partition n3                    |
               | 14x: propose 100000 then settle | commitIndex 15
               | heal then 20x heartbeat         | all lastIndex 15, all commitIndex 15
@@ -112,7 +111,7 @@ group("11g", "Backpressure and message sizes", () => {
   // The bounds on `charactersSent` are those of 11g.33. The lower one also allows for the 70,000 characters that are in
   // flight but compacted, which a leader may count, and is rounded down.
   rowsWith(["flow", "snapshots"])(`
-    11g.39 [54 55] pipelining works in a compacted log, even if entries in flight were removed
+    11g.39 [rules 54, 55] pipelining works in a compacted log, even if entries in flight were removed
       log (5/2) 3 4, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 | log (9/6)
                                        | 3x propose 70000                                       | lastIndexSent n3 = 12
       log (5/2) 3 4, voters n1 n2 n3, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 |
@@ -221,19 +220,29 @@ group("11g", "Backpressure and message sizes", () => {
 
   // 1,004,112 is the upper bound of 11g.33, less the 3 × 70,000 characters that are already in flight to n4.
   rowsWith(["flow", "membership"])(`
-    11g.43 [54 55] a server that is not yet a voter is treated like any other follower
+    11g.43 [rules 54, 55] a server that is not yet a voter is treated like any other follower
       leads 5, voters n1 n2 n3 or leads 5, voters n1
         | partition n5 then changeMembership n1 n4 n5 then 6x heartbeat | configurations 0, n4 lastIndex 2
         | 3x propose 70000                                              | lastIndexSent n4 = 5
         | 20x propose 100000 then 3x heartbeatTimeout                   | charactersSent n4 <= 1004112
   `)
 
-  schedules(`
-    11g.45 [52 54 55] random schedules, together with backtracking and snapshots
-      11700-11705 | voters 3, steps 150, chapters flow
-      11706-11711 | voters 3, steps 150, chapters flow backtracking snapshots
-      11712       | voters 1, steps 100, chapters flow
-  `)
+  test(
+    "11g.45",
+    "random schedules, together with backtracking and snapshots",
+    { rules: [52, 54, 55], timeFactor: 5 },
+    () => {
+      forSeeds({ first: 11700, count: 6 }, (seed) => {
+        runFullSchedule({ seed, voters: 3, steps: 150, chapters: ["flow"] })
+      })
+      forSeeds({ first: 11706, count: 6 }, (seed) => {
+        runFullSchedule({ seed, voters: 3, steps: 150, chapters: ["flow", "backtracking", "snapshots"] })
+      })
+      forSeeds({ first: 11712, count: 1 }, (seed) => {
+        runFullSchedule({ seed, voters: 1, steps: 100, chapters: ["flow"] })
+      })
+    },
+  )
 
   test("11g.46", "random events on one server", { rules: [50, 51, 52, 53, 54, 55], timeFactor: 3 }, () => {
     // A random walk gives one server random events, and a model compares each step with the spec. The second argument

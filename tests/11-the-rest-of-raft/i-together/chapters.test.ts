@@ -1,24 +1,30 @@
 /**
  * Runs random schedules with all chapters switched on, and with random subsets of them (rule 69).
- *
- * The notation of `schedules` is explained in `../support/clusters/schedule.ts`.
  */
 import { test, forSeeds, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { project } from "../support/project.ts"
-import { runFullSchedule, schedules } from "../support/clusters/schedule.ts"
+import { runFullSchedule } from "../support/clusters/schedule.ts"
 
 group("11i", "Everything at once", () => {
-  schedules(`
-    11i.6 [69] all chapters: three servers, and two more that can be added
-      1-60 | voters 3, spare 2, steps 300
+  test("11i.6", "all chapters: three servers, and two more that can be added", { rules: [69], timeFactor: 5 }, () => {
+    forSeeds({ first: 1, count: 60 }, (seed) => {
+      runFullSchedule({ seed, voters: 3, spare: 2, steps: 300 })
+    })
+  })
 
-    11i.7 [69] all chapters: clusters of five, one and two servers
-      101-115 | voters 5, spare 1, steps 250
-      116-130 | voters 1, spare 1, steps 250
-      131-145 | voters 2, spare 1, steps 250
-  `)
+  test("11i.7", "all chapters: clusters of five, one and two servers", { rules: [69], timeFactor: 5 }, () => {
+    forSeeds({ first: 101, count: 15 }, (seed) => {
+      runFullSchedule({ seed, voters: 5, spare: 1, steps: 250 })
+    })
+    forSeeds({ first: 116, count: 15 }, (seed) => {
+      runFullSchedule({ seed, voters: 1, spare: 1, steps: 250 })
+    })
+    forSeeds({ first: 131, count: 15 }, (seed) => {
+      runFullSchedule({ seed, voters: 2, spare: 1, steps: 250 })
+    })
+  })
 
   test("11i.8", "random combinations of chapters", { rules: [69], timeFactor: 5 }, () => {
     forSeeds({ first: 201, count: 80 }, (seed) => {

@@ -3,6 +3,7 @@ import fc from "fast-check"
 import type { Term } from "../../../projects/03-planning/contract.ts"
 import { logOf } from "./build.ts"
 import { canCoexist } from "../reference.ts"
+import { formatList } from "../tables/words.ts"
 
 export { merge, termLists } from "../reference.ts"
 
@@ -43,7 +44,7 @@ export const logPairs = fc
     const index = Math.min(prev, leaderTerms.length)
     const term = leaderTerms[index - 1] ?? 0
     const newEntries = leaderTerms.slice(index, index + count)
-    const message = `AppendEntries, prevLog ${index}/${term}, entries ${newEntries.join(" ")}`
+    const message = `AppendEntries, prevLog ${index}/${term}, entries ${formatList(newEntries)}`
     const fits = index === 0 || followerTerms[index - 1] === term
     return { followerTerms, leaderTerms, message, fits, lastNew: index + newEntries.length }
   })

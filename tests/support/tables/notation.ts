@@ -1,21 +1,22 @@
 /** Parses servers and events from text, in the notation described in `rows.ts`. */
-import type { Index, RaftEvent, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import type { Index, Log, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import * as build from "../raft/build.ts"
 import { lastIndex } from "../reference.ts"
-
-/** One comma-separated item in a cell of a test's table. It has a name and values, such as `votedFor n3`. */
-export interface Phrase {
-  readonly name: string
-  readonly values: readonly string[]
-}
-
-/** Splits a cell such as `leader, log 1 3` into phrases. `none` stands for no values. */
-export function phrasesOf(text: string): readonly Phrase[] {
-  return text.split(", ").map((phrase) => {
-    const [name = "", ...values] = phrase.trim().split(" ")
-    return { name, values: values.filter((value) => value !== "none") }
-  })
-}
+import {
+  indexAndTermOf,
+  lookUp,
+  natural,
+  phrasesOf,
+  readDetails,
+  readWords,
+  requireDistinct,
+  serverId,
+  serverIdOrNull,
+  unreadable,
+  type Detail,
+  type Phrase,
+  type Words,
+} from "./words.ts"
 
 /** Maps the name of each phrase to its values. */
 export function valuesByName(phrases: readonly Phrase[]): ReadonlyMap<string, readonly string[]> {
@@ -24,8 +25,11 @@ export function valuesByName(phrases: readonly Phrase[]): ReadonlyMap<string, re
 
 /** Parses a server, such as `leader, log 1 3, commitIndex 1`. */
 export function serverOf(text: string): RaftNode {
+  const parts = phrasesOf(text).map((phrase) => fieldOf(phrase))
+  requireDistinct(parts.flatMap((part) => Object.keys(part)))
+
   let given: Partial<RaftNode> = { currentTerm: 5 }
-  for (const phrase of phrasesOf(text)) given = { ...given, ...fieldOf(phrase) }
+  for (const part of parts) given = { ...given, ...part }
 
   // Only committed entries are ever discarded.
   const { id = "n1", role = "follower", commitIndex = given.log?.base.index ?? 0 } = given
@@ -33,98 +37,108 @@ export function serverOf(text: string): RaftNode {
   return make(id, { commitIndex, lastApplied: commitIndex, ...given })
 }
 
-/** For each phrase that can describe a server, a function from the phrase's values to the fields that it sets. */
-const fields: Readonly<Record<string, (values: readonly string[]) => Partial<RaftNode>>> = {
-  id: ([id = ""]) => ({ id }),
-  servers: ([count]) => ({ voters: build.servers(natural(count)) }),
-  voters: (voters) => ({ voters }),
-  oldVoters: (oldVoters) => ({ oldVoters }),
-  currentTerm: ([term]) => ({ currentTerm: natural(term) }),
-  votedFor: ([id = ""]) => ({ votedFor: orNull(id) }),
-  log: ([first = "", ...more]) => {
-    const base = /^\((.+)\)$/.exec(first)?.[1] // the `4/2` of `log (4/2) 3`
-    const terms = base === undefined && first !== "" ? [first, ...more] : more
-    return { log: build.compacted(...indexAndTermOf(base ?? "0/0"), ...terms.map(natural)) }
-  },
-  commitIndex: ([index]) => ({ commitIndex: natural(index) }),
-  lastApplied: ([index]) => ({ lastApplied: natural(index) }),
+/** For each phrase that can describe a server, a function from the phrase's words to the field that it sets. */
+const fields: Readonly<Record<string, (words: Words) => Partial<RaftNode>>> = {
+  id: (words) => ({ id: words.take(serverId) }),
+  servers: (words) => ({ voters: build.servers(words.take(natural)) }),
+  voters: (words) => ({ voters: words.takeList(serverId) }),
+  oldVoters: (words) => ({ oldVoters: words.takeList(serverId) }),
+  currentTerm: (words) => ({ currentTerm: words.take(natural) }),
+  votedFor: (words) => ({ votedFor: words.take(serverIdOrNull) }),
+  log: (words) => ({ log: logOf(words) }),
+  commitIndex: (words) => ({ commitIndex: words.take(natural) }),
+  lastApplied: (words) => ({ lastApplied: words.take(natural) }),
   follower: () => ({ role: "follower" }),
   candidate: () => ({ role: "candidate" }),
-  leader: ([id]) => (id === undefined ? { role: "leader" } : { leader: orNull(id) }),
-  votesGranted: (votesGranted) => ({ votesGranted }),
-  nextIndex: (values) => ({ nextIndex: indexes(values) }),
-  matchIndex: (values) => ({ matchIndex: indexes(values) }),
+  leader: (words) => (words.next === undefined ? { role: "leader" } : { leader: words.take(serverIdOrNull) }),
+  votesGranted: (words) => ({ votesGranted: words.takeList(serverId) }),
+  nextIndex: (words) => ({ nextIndex: indexesOf(words) }),
+  matchIndex: (words) => ({ matchIndex: indexesOf(words) }),
 }
 
 /**
- * The fields that a phrase describes.
+ * The field that a phrase describes.
  * @param others  other valid phrases, to list in the error message
  */
-export function fieldOf({ name, values }: Phrase, others: readonly string[] = []): Partial<RaftNode> {
-  return fields[name]?.(values) ?? unreadable(name, [...Object.keys(fields), ...others].join(", "))
+export function fieldOf(phrase: Phrase, others: readonly string[] = []): Partial<RaftNode> {
+  const read = lookUp(fields, phrase.name) ?? unreadable(phrase.name, [...Object.keys(fields), ...others].join(", "))
+  return readWords(phrase, read)
+}
+
+/** Parses `1 3`, or `(4/2) 3` for a compacted log. */
+function logOf(words: Words): Log {
+  const hasBase = /^\(.*\)$/.test(words.next ?? "")
+  const [index, term] = hasBase ? words.take((word) => indexAndTermOf(word.slice(1, -1))) : [0, 0]
+  const terms = hasBase && words.next === undefined ? [] : words.takeList(natural)
+  return build.compacted(index, term, ...terms)
+}
+
+/** Parses an index for each server, such as `n2=4 n3=1`. */
+function indexesOf(words: Words): Readonly<Record<ServerId, Index>> {
+  const pairs = words.takeList((word) => {
+    const [, id = "", index] = /^(.+)=(\d+)$/.exec(word) ?? unreadable(word, "a server's index, such as n2=4")
+    return [serverId(id), Number(index)] as const
+  })
+
+  requireDistinct(pairs.map(([id]) => id))
+  return Object.fromEntries(pairs)
 }
 
 /** Parses an event for the given server, such as `AppendEntries, from n3, prevLog 2/1, entries 5`. */
-export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftEvent {
-  const [head, ...details] = phrasesOf(text)
-  const { name, values } = head ?? { name: "", values: [] }
-  const given = valuesByName(details)
-  const valueOf = (field: string, fallback = "0") => given.get(field)?.[0] ?? fallback
+export function eventOf(text: string, receiver: RaftNode): RaftEvent {
+  const [head = { name: "", values: [] }, ...details] = phrasesOf(text)
+  const read =
+    lookUp<(text: EventText) => RaftEvent>(events, head.name) ?? unreadable(head.name, Object.keys(events).join(", "))
+  return readWords(head, (words) => readDetails(details, (detail) => read({ words, detail, receiver })))
+}
 
-  const from = valueOf("from", "n2")
-  const to = id
-  const term = natural(valueOf("term", String(currentTerm)))
+export interface EventText {
+  /** The words after the event's name: `4` in `success 4, from n3`. */
+  readonly words: Words
+  /** Reads one of the phrases after that, such as `from n3`. */
+  readonly detail: Detail
+  readonly receiver: RaftNode
+}
 
-  const events: Readonly<Record<string, () => RaftEvent>> = {
-    propose: () => ({ type: "propose", command: build.entryOf(lastIndex(log) + 1, currentTerm).command ?? "x" }),
-    heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
-    electionTimeout: () => ({ type: "electionTimeout" }),
-    AppendEntries: () => {
-      const [prevLogIndex, prevLogTerm] = indexAndTermOf(valueOf("prevLog", "0/0"))
-      const entries = build.entries(prevLogIndex + 1, (given.get("entries") ?? []).map(natural))
-      const leaderCommit = natural(valueOf("leaderCommit"))
-      return { type: "AppendEntries", from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit }
-    },
-    success: () => ({ ...build.successReply(from, to, term, 0), ...successOf(values) }),
-    RequestVote: () => build.requestVote(from, to, term, ...indexAndTermOf(valueOf("lastLog", "0/0"))),
-    voteGranted: () => build.vote(from, to, term, values[0] !== "false"),
+/** A parser for each event, by its first word. */
+export const events = {
+  propose: ({ receiver: { log, currentTerm } }) => {
+    return { type: "propose", command: build.entryOf(lastIndex(log) + 1, currentTerm).command ?? "x" }
+  },
+  heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
+  electionTimeout: () => ({ type: "electionTimeout" }),
+
+  AppendEntries: (text) => {
+    const [prevLogIndex, prevLogTerm] = text.detail("prevLog", (words) => words.take(indexAndTermOf)) ?? [0, 0]
+    const entries = build.entries(prevLogIndex + 1, text.detail("entries", (words) => words.takeList(natural)) ?? [])
+    const leaderCommit = text.detail("leaderCommit", (words) => words.take(natural)) ?? 0
+    return { type: "AppendEntries", ...envelopeOf(text), prevLogIndex, prevLogTerm, entries, leaderCommit }
+  },
+  success: (text) => {
+    const { success, matchIndex = 0 } = successOf(text.words)
+    return { type: "AppendEntriesResponse", ...envelopeOf(text), success, matchIndex }
+  },
+
+  RequestVote: (text) => {
+    const [lastLogIndex, lastLogTerm] = text.detail("lastLog", (words) => words.take(indexAndTermOf)) ?? [0, 0]
+    return { type: "RequestVote", ...envelopeOf(text), lastLogIndex, lastLogTerm }
+  },
+  voteGranted: (text) => ({ type: "RequestVoteResponse", ...envelopeOf(text), voteGranted: text.words.takeBoolean() }),
+} satisfies Record<string, (text: EventText) => RaftEvent>
+
+export function envelopeOf({ detail, receiver }: EventText) {
+  return {
+    from: detail("from", (words) => words.take(serverId)) ?? "n2",
+    to: receiver.id,
+    term: detail("term", (words) => words.take(natural)) ?? receiver.currentTerm,
   }
-  const event = events[name]?.() ?? unreadable(name, Object.keys(events).join(", "))
-
-  for (const { name: field } of details) {
-    // A prefix is enough, because `prevLog` stands for prevLogIndex and prevLogTerm.
-    const isKnown = Object.keys(event).some((key) => key.startsWith(field))
-    if (!isKnown) unreadable(field, `a field of ${event.type}`)
-  }
-  return event
 }
 
-/** Parses `success 4` (a success with matchIndex 4) or `success false`. */
-export function successOf(values: readonly string[]): { success: boolean; matchIndex?: Index } {
-  const success = !values.includes("false")
-  const matchIndex = values.find((value) => value !== "false")
-  return matchIndex ? { success, matchIndex: natural(matchIndex) } : { success }
-}
-
-/** Parses `7/3` as index 7 and term 3. */
-export function indexAndTermOf(text: string): readonly [Index, Term] {
-  const [index, term] = text.split("/")
-  return [natural(index), natural(term)]
-}
-
-/** Parses per-server indexes, such as `n2=4 n3=1`. */
-function indexes(values: readonly string[]): Readonly<Record<ServerId, Index>> {
-  const pairs = values.map((value) => value.split("="))
-  return Object.fromEntries(pairs.map(([id = "", index]) => [id, natural(index)]))
+/** Parses the words of `success 4` (a success with matchIndex 4), `success false` or `success false 0`. */
+export function successOf(words: Words): { readonly success: boolean; readonly matchIndex?: Index } {
+  const success = words.takeBoolean()
+  const matchIndex = words.takeOptional(natural)
+  return matchIndex === undefined ? { success } : { success, matchIndex }
 }
 
 export const orNull = (text: string): string | null => (text === "null" ? null : text)
-
-export function natural(text = ""): number {
-  return /^\d+$/.test(text) ? Number(text) : unreadable(text, "a number")
-}
-
-/** Throws a SyntaxError for invalid notation. This indicates a bug in the suite. */
-export function unreadable(text: string, expected: string): never {
-  throw new SyntaxError(`"${text}" cannot be read: expected ${expected}`)
-}

@@ -3,7 +3,7 @@
  * and its title), followed by rows. A row is: a server | what happens to it | what must be true afterwards. Each cell
  * is a comma-separated list of *phrases*. A phrase in the third cell is an assertion, which the code calls a *claim*.
  *
- *     5c.1 [8] a leader appends a command to its log, with its current term
+ *     5c.1 [rule 8] a leader appends a command to its log, with its current term
  *       leader, log 1 3 | propose | log 1 3 5, accepted 3/5
  *
  * Read: a leader, whose two entries have the terms 1 and 3, receives a command. Afterwards its log has a third entry,
@@ -43,8 +43,8 @@
  *     matchIndex n2=4 n3=0   every follower
  *     success false 0        here `success` and `voteGranted` are the server's own reply: a refusal with matchIndex 0
  *     at most a refusal      it refuses, or has no effects at all
- *     unchanged but log      no other field has changed; `unchanged log` means the same
- *     nextIndex              a field without values is empty, like `nextIndex none`
+ *     unchanged but log      the last event has changed no other field; or `unchanged`, for none at all
+ *     nextIndex none         it is empty
  *     apply 1/1 2/5          it applies entry 1 of term 1, then entry 2 of term 5
  *     accepted 3/5           it returns the effect `accepted` for a proposal, with index 3 and term 5
  *     refused n2             it refuses a proposal, and names n2 as the leader; or `refused null`
@@ -64,8 +64,10 @@
  *
  * A row may continue with more cells: events and results alternate. A line that starts with `|` continues the row
  * above; `"` repeats the cell above it.
+ *
+ * Every word of a row must mean something. Otherwise the row is refused, with its file and line.
  */
-import { test, resetCallTrace, lastCall, assertMatches, settings, type TestOptions } from "#suite"
+import { resetCallTrace, lastCall, assertMatches, settings, failOnSlip } from "#suite"
 import type { Change, Effect, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Failure, CallTrace } from "../../../workshop/test-runner/suite/protocol.ts"
 import { currentRun } from "../../../workshop/test-runner/suite/runs.ts"
@@ -74,11 +76,13 @@ import { claimOf, type RowOutcome } from "./claims.ts"
 import { findSpecViolation, type ObservedStep } from "../raft/spec-violations.ts"
 import { formatEventAt, formatNode } from "../raft/format.ts"
 import { findLogHint } from "./log-hints.ts"
-import { eventOf, phrasesOf, serverOf } from "./notation.ts"
+import { eventOf, serverOf } from "./notation.ts"
+import { phrasesOf } from "./words.ts"
 import { beginRun, branchFrom } from "../raft/recording.ts"
 import { hasWorkLeft, refusalWithIndex, twoLeaders, whyImpossible } from "../reference.ts"
 import type { Stepper } from "../simulated-cluster/stepped-cluster.ts"
 import { Trace, type TracedStep } from "../raft/trace.ts"
+import { testsOf, withCells } from "./table.ts"
 
 type Project = Stepper & Partial<Record<"lead" | "campaign", (node: RaftNode) => Change<RaftNode, Effect>>>
 
@@ -92,45 +96,12 @@ interface CellOutcome extends RowOutcome {
 /** Returns a function that defines tests of `project` from headings and rows. */
 export const rowTestsFor = (project: Project) => testsOf(rowCheckerFor(project))
 
-const continuationLine = /\n\s*\|/g
-const breakBeforeHeading = /\n\s*(?=\d+[a-z]\.\d+ )/
-const headingPattern = /^(?<id>\S+) \[(?<rules>[\d ]+)\] (?<title>.+)$/
-
-/** Returns a function that defines tests from text. Each test is a heading, followed by rows for `checkRow`. */
-export function testsOf(checkRow: (text: string, rules: readonly number[]) => void, defaults: TestOptions = {}) {
-  return (text: string, options = defaults) => {
-    const sections = text.trim().replaceAll(continuationLine, " |").split(breakBeforeHeading)
-    for (const section of sections) {
-      const { id, rules, title, rows } = parseTest(section)
-      test(id, title, { rules, ...options }, () => {
-        for (const row of rows) checkRow(row, rules)
-      })
-    }
-  }
-}
-
-function parseTest(section: string) {
-  const [heading = "", ...lines] = section.split("\n").map((line) => line.trim())
-  const { id, rules = "", title = "" } = headingPattern.exec(heading)?.groups ?? {}
-  const rows = withRepeatedCells(lines.filter((line) => line !== ""))
-  if (id === undefined || rows.length === 0) throw new Error(`"${heading}": expected "5c.1 [8] a title", then rows`)
-
-  return { id, rules: rules.split(" ").map(Number), title, rows }
-}
-
-/** Replaces each `"` with the cell above it. */
-function withRepeatedCells(rows: readonly string[]): readonly string[] {
-  let above: readonly string[] = []
-  return rows.map((row) => {
-    above = row.split("|").map((cell, i) => (cell.trim() === '"' ? (above[i] ?? "") : cell))
-    return above.join("|")
-  })
-}
-
 /** Returns a function that checks a single row, for tests that generate their rows. */
 export function rowCheckerFor(project: Project) {
   return (row: string, rules: readonly number[] = []): void => {
     const checkRow = withCells(([servers = "", ...cells]) => {
+      if (cells.length === 0 || cells.length % 2 === 1) failOnSlip("expected a server | an event | what must be true")
+
       for (const state of servers.split(" or ").map(serverOf)) {
         requirePossible(state, cells[0] ?? "", rules)
         beginRun()
@@ -160,7 +131,7 @@ function requirePossible(server: RaftNode, events: string, rules: readonly numbe
   const { stage } = settings()
   // From project 6 on, each step commits and applies all that it can, so no step begins with such work left over.
   // (`stage` is the project's number.)
-  if (stage > 5 && hasWorkLeft(server)) throw new SyntaxError("a correct server would have left this state")
+  if (stage > 5 && hasWorkLeft(server)) failOnSlip("a correct server would have left this state")
 
   const named = rules.map((rule) => situationsByRule[`${stage}.${rule}`])
   for (const alternative of events.split(" or ")) {
@@ -168,17 +139,7 @@ function requirePossible(server: RaftNode, events: string, rules: readonly numbe
     if (["lead", "campaign", "answered heartbeat"].includes(first)) continue
 
     const why = whyImpossible(server, eventOf(first, server))
-    if (why !== null && !named.includes(why)) throw new SyntaxError(`this cannot happen: ${why}`)
-  }
-}
-
-/** Returns a function that passes a row's cells to `read`. If a cell is invalid, the error quotes the row. */
-export const withCells = (read: (cells: readonly string[]) => void) => (row: string) => {
-  try {
-    read(row.split("|").map((cell) => cell.trim()))
-  } catch (error) {
-    if (error instanceof SyntaxError) throw new Error(`in the row "${row}": ${error.message}`, { cause: error })
-    throw error
+    if (why !== null && !named.includes(why)) failOnSlip(`this cannot happen: ${why}`)
   }
 }
 
@@ -257,11 +218,11 @@ function playEvent(project: Project, start: CellOutcome, text: string): CellOutc
   const { state: before, event: last, effects } = start
   if (text === "lead" || text === "campaign") {
     const call = { id: before.id, before, formatEvent: () => `a call of \`${text}\`` }
-    const { set = {}, effects = [] } = callIn([...start.played, call], () => project[text]?.(before)) ?? {}
+    const { set = {}, effects: added = [] } = callIn([...start.played, call], () => project[text]?.(before)) ?? {}
 
     const state = { ...before, ...set }
-    const played = [...start.played, { ...call, reaction: { after: state, effects } }]
-    return { before, state, effects, steps: [], played }
+    const played = [...start.played, { ...call, reaction: { after: state, effects: added } }]
+    return { before, state, effects: [...effects, ...added], steps: [], played }
   }
 
   const event = text === "again" && last ? last : eventOf(text, before)

@@ -1,9 +1,6 @@
 /** Bundles a project's suite into one JavaScript file, which is the program that a suite's process runs. */
 import { readFileSync } from "node:fs"
-import { isBuiltin } from "node:module"
-import { isAbsolute } from "node:path"
-import type { Plugin } from "esbuild"
-import { join, relative, sep } from "#host/files"
+import { join, relative } from "#host/files"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { kit, sealedPath } from "../../course/sealed/kit-info.ts"
 import { unseal } from "../../course/sealed/seal.ts"
@@ -14,6 +11,8 @@ import { root, stateFolder } from "../../lib/root.ts"
 import { toLoadFailure, minified } from "./bundle.ts"
 import { referenceSource } from "../compile/code-source.ts"
 import { compile, type CompileResult } from "../compile/compile.ts"
+import { entryFolder, instructorsFiles, isWorkshopCode, suitePolicy } from "./suite-imports.ts"
+import { withAdviceOnMoves } from "./moved-imports.ts"
 
 /** A suite that does not load. The exit code is 1 because the command was used correctly. */
 export class BrokenSuite extends UsageError {
@@ -21,8 +20,6 @@ export class BrokenSuite extends UsageError {
 }
 
 export const suiteName = "suite.mjs"
-
-const entryFolder = join(root, "workshop/test-runner/bundle")
 
 /** The files in a project's suite, relative to the root. Saved results depend on them. */
 export function suiteSources(stage: Stage): readonly string[] {
@@ -71,13 +68,15 @@ async function bundleProgram(entry: string, extraFiles: readonly string[], seale
     // message may be truncated.
     ...(hasPrivateTests && { lineLimit: 500 }),
     formatPath: (path) => (hasPrivateTests && !isWorkshopCode(path) ? JSON.stringify(path) : belowRoot(path)),
+    guardPlugins: [suitePolicy],
     plugins: hasPrivateTests ? [instructorsFiles] : [],
     inject: [join(root, "workshop/test-runner/sandbox/process.ts")],
     external: ["esbuild", "@redis/client"], // these packages call `require`, which ES modules do not have
   })
 
   return await built.catch((error: unknown) => {
-    throw new BrokenSuite(toLoadFailure(error).summary)
+    const { summary } = toLoadFailure(error)
+    throw new BrokenSuite(hasPrivateTests ? withAdviceOnMoves(summary) : summary)
   })
 }
 
@@ -85,42 +84,4 @@ async function bundleProgram(entry: string, extraFiles: readonly string[], seale
 function belowRoot(path: string): string {
   const suffix = `/${relative(root, path).replaceAll("\\", "/")}`
   return `(process.env.WORKSHOP_ROOT + ${JSON.stringify(suffix)})`
-}
-
-/**
- * Whether a file belongs to the workshop or its packages. An instructor's course folder may be in the repository too.
- */
-export const isWorkshopCode = (path: string): boolean =>
-  ["workshop", "tests", "projects", "solutions", "node_modules"].some((name) => path.startsWith(join(root, name, sep)))
-
-/**
- * Resolves the imports of an instructor's files, wherever they are: `#suite`, `#tests/…` and the names of our packages.
- * A file that only defines tests exports nothing, so the bundler would drop it if `sideEffects` in the nearest
- * package.json did not list it.
- */
-const instructorsFiles: Plugin = {
-  name: "the instructor's files",
-  setup: (builder) => {
-    builder.onResolve({ filter: /.*/ }, async ({ path, importer, kind, resolveDir, pluginData }) => {
-      const isEntry = resolveDir === entryFolder && isAbsolute(path)
-      const isFromInstructor = isAbsolute(importer) && !isWorkshopCode(importer)
-      const isRecursive = pluginData === instructorsFiles
-      if (isRecursive || isBuiltin(path) || !(isEntry || isFromInstructor)) return undefined
-
-      const resolveIn = (folder: string, specifier: string) =>
-        builder.resolve(specifier, { kind, resolveDir: folder, pluginData: instructorsFiles })
-
-      const isFilePath = /^[./]/.test(path) || isEntry
-      if (isFilePath) {
-        const found = await resolveIn(resolveDir, path)
-        return found.errors.length > 0 ? undefined : { ...found, sideEffects: true }
-      }
-
-      const expanded = path
-        .replace(/^#suite$/, "./workshop/test-runner/suite/index.ts")
-        .replace(/^#tests\//, "./tests/")
-      const found = await resolveIn(root, expanded)
-      return found.errors.length > 0 ? undefined : found // it may be a package of their own
-    })
-  },
 }

@@ -16,6 +16,7 @@ import { RunResults, skippableAmong } from "./run-results.ts"
 import { ProcessDied, type RunningSuite } from "../process/suite-host.ts"
 import { NotGraded } from "../timeouts/watchdog.ts"
 import { withCitations } from "../suite/citations.ts"
+import { withSlipLocation } from "./locate-slip.ts"
 
 export interface RunOptions {
   /** Selects and orders the tests. Default: all. */
@@ -54,6 +55,8 @@ export interface RunOptions {
   readonly seconds?: number
   /** Runs the suite and an untrusted project in this sandbox. */
   readonly sandbox?: Sandbox
+  /** Lists the files that define the tests. It is called only if a test has a mistake. */
+  readonly testFiles?: () => readonly string[]
   /** The student's functions, if the project was bundled with probes. */
   readonly functions?: readonly StudentFunction[] | undefined
   /** The number of processes that run tests at the same time. Default: 1. */
@@ -278,7 +281,7 @@ export class SuiteRun {
     try {
       const ran = await process.run(test.id, (text) => this.#options.onOutput?.(text, test.id))
       const { ms, leftOut, remark, acted, probes, recorded } = ran
-      const failure = ran.failure && withCitations(ran.failure, this.#settings.stage)
+      const failure = ran.failure && this.#completed(ran.failure, test)
       const { functions } = this.#options
       const coverage = functions && { functions, probes }
       if (leftOut > 0) this.#options.onLeftOut?.(leftOut, test.id)
@@ -295,6 +298,11 @@ export class SuiteRun {
       if (isFirst && !this.#isOver) this.#record({ ...test, failure: error.failure }, 0)
       return false
     }
+  }
+
+  #completed(failure: Failure, { id }: TestInfo): Failure {
+    if (failure.kind === "harness") return withSlipLocation(failure, id, this.#options.testFiles?.() ?? [])
+    return withCitations(failure, this.#settings.stage)
   }
 
   /** Whether a busy machine may have caused this failure. */

@@ -7,12 +7,13 @@
 import { clip } from "../../lib/text/style.ts"
 import { isEqual, isMatch, rejectEmptyPattern } from "./values/compare.ts"
 import { describeDifference } from "./values/difference.ts"
-import { TestFailure, fail } from "./failure.ts"
+import { TestFailure, fail, toTestFailure } from "./failure.ts"
 import type { Failure } from "./protocol.ts"
 import { show } from "./values/show.ts"
 import { awaiting } from "./waiting.ts"
 import { strictFields } from "../../course/contract-fields.ts"
 import { hasOnlyFields, requireUsage } from "./slips.ts"
+import { running } from "./calls.ts"
 
 /** Whether an error, or a class it derives from, has the given name. A bundler may add a number to a class's name. */
 function isNamed(error: Error, name: string): boolean {
@@ -120,11 +121,15 @@ export async function assertRejects(
   requireUsage(isUsable, 'assertRejects(promise, { name: "RangeError", mentions: ["a word"] }, "what the test did")')
 
   const { name = "Error" } = expected
+  const { test } = running
   let returnValue: unknown
   try {
+    test.pendingAssertions++
     returnValue = await awaiting(`${withArticle(name)}: ${scenario}`, promise)
   } catch (thrown) {
     return checkError(thrown, expected, scenario)
+  } finally {
+    test.pendingAssertions--
   }
 
   const rejection = name === "Error" ? "a rejection" : `a rejection with ${name}`
@@ -145,6 +150,10 @@ function checkError(thrown: unknown, { name, mentions = [] }: ExpectedError, sce
   const wrapsError = thrown instanceof TestFailure && ["threw", "cpu-timeout"].includes(thrown.failure.kind)
   const original = wrapsError ? thrown.cause : thrown
   if (!(original instanceof Error) || original instanceof TestFailure) throw thrown
+
+  // A misspelt name in the test throws too.
+  const mayBeSlip = thrown instanceof ReferenceError || thrown instanceof TypeError
+  if (mayBeSlip && toTestFailure(thrown, undefined).failure.kind === "harness") throw thrown
 
   // A stack overflow says "Maximum call stack size exceeded", which must not satisfy a test that looks for "max".
   const message = String(original.message).toLowerCase().replace("maximum call stack", "")

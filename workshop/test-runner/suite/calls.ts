@@ -20,6 +20,8 @@ interface RunningState {
   test: {
     readonly id: string
     readonly rules: readonly number[]
+    /** How many calls of `assertRejects` have no verdict yet. */
+    pendingAssertions: number
     remark?: string
     formatTraffic?: () => string | undefined
   }
@@ -48,7 +50,7 @@ export const now = performance.now.bind(performance)
 
 /** What the current test is doing. */
 export const running: RunningState = {
-  test: { id: "", rules: [] },
+  test: { id: "", rules: [], pendingAssertions: 0 },
   calls: [],
   since: 0,
   callCount: 0,

@@ -14,6 +14,7 @@ import { isMutation } from "./values/freeze.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
 import { formatLocation, isSameLocation } from "../../lib/location.ts"
+import { fieldOf } from "./values/field-of.ts"
 
 /** Thrown when the student's code is at fault. `cause` is the original error, if any. */
 export class TestFailure extends Error {
@@ -131,7 +132,15 @@ export function toTestFailure(thrown: unknown, label: string | undefined): TestF
   const isFromProject =
     thrown instanceof Error && (/^(NotImplemented|DoesNotLoad)$/.test(thrown.name) || locate(thrown) !== undefined)
   if (label !== undefined || isFromProject) return new TestFailure(toFailure(thrown, label), thrown)
-  return lastTypeMismatch() ?? harnessFailure(thrown)
+  return lastTypeMismatch() ?? failedNodeAssertion(thrown) ?? harnessFailure(thrown)
+}
+
+/** A test may use `node:assert`, whose errors are about the code under test, although the suite throws them. */
+function failedNodeAssertion(thrown: unknown): TestFailure | undefined {
+  if (!(thrown instanceof Error) || fieldOf(thrown, "code") !== "ERR_ASSERTION") return undefined
+
+  const summary = clip(thrown.message.trim().replaceAll(/\s+/g, " "), 300)
+  return new TestFailure({ kind: "wrong-result", summary }, thrown)
 }
 
 /**

@@ -89,6 +89,8 @@ export interface Failure {
   readonly isCutShort?: boolean
   /** For `not-written`: the project that lacks the code, if that is known. */
   readonly project?: number
+  /** For `harness`: how far below the test's id the mistake is, if it is in a table's row. */
+  readonly linesBelowId?: number
 }
 
 /** The parts of a failure that a report shows, with their labels. The summary is omitted for a failed comparison. */

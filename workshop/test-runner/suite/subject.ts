@@ -15,6 +15,7 @@ import { anything, isData, objectWith, returns, type FunctionShape, type ObjectS
 import { recordCall, recordResult, stepSoFar } from "./call-trace.ts"
 import { awaiting } from "./waiting.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
+import { failOnSlip } from "./slips.ts"
 
 type Callable = (...args: readonly unknown[]) => unknown
 type Constructable = new (...args: readonly unknown[]) => object
@@ -44,7 +45,7 @@ export function subject<P extends object>(shapes: Shapes<P>, how?: "sampled"): P
       if (cached !== undefined) return cached
 
       const shape = byName[name]
-      if (shape === undefined) throw new Error(`the suite asked for ${name}, which is not in the contract`)
+      if (shape === undefined) failOnSlip(`it uses \`${name}\`, which is not in the contract`)
       wrapped.set(name, wrapExport(name, shape, how))
       return wrapped.get(name)
     },

@@ -14,7 +14,7 @@ import { currentRun, forgetRuns } from "./runs.ts"
 import { settings } from "./settings.ts"
 import { cancelPendingWaits, neverAborted, turn, withDeadline } from "./waiting.ts"
 import { keepAlive } from "./keep-alive.ts"
-import { requireNoVerdict } from "./slips.ts"
+import { requireNoVerdict, requireUsage } from "./slips.ts"
 
 export interface Test {
   readonly info: TestInfo
@@ -102,7 +102,7 @@ async function runTest({ id, rules, timeFactor }: TestInfo, body: Body): Promise
   keepAlive()
   startCallTrace()
   forgetRuns()
-  running.test = { id, rules }
+  running.test = { id, rules, pendingAssertions: 0 }
   running.unvalidated = undefined
   running.isMuted = false // a timeout in an earlier test may have skipped the `finally` in `muted`
 
@@ -133,6 +133,7 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
     requireNoVerdict(await withDeadline(Promise.resolve(work), uncaught.error, timeFactor))
     // An unhandled rejection is reported only on the next turn of the event loop.
     await Promise.race([turn(), uncaught.error])
+    requireUsage(running.test.pendingAssertions === 0, "`await` before each assertRejects")
   } catch (thrown) {
     // The failure is described from the latest calls, so this must come before the clean-up, which makes more calls.
     const error = toTestFailure(thrown, undefined)

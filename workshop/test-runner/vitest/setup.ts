@@ -17,6 +17,7 @@ import { loadProject } from "../suite/load-project.ts"
 import { defaultConfig, type TestInfo, type TimeLimits } from "../suite/protocol.ts"
 import { collector, type Test } from "../suite/test.ts"
 import { formatFailure, nameOf, type SuiteVerdicts, type Verdict } from "./verdict.ts"
+import { withSlipLocation } from "../run/locate-slip.ts"
 
 /** No time limits, since the process may be paused at a breakpoint. */
 const endless: TimeLimits = { computing: 1e9, waiting: 1e9 }
@@ -27,7 +28,7 @@ if (!stageOfFile) throw new Error(`${testPath} is not part of a suite`)
 
 const providedVerdicts = inject("verdicts")?.[stageOfFile.n]
 if (providedVerdicts) reportTests(providedVerdicts)
-else runTests(stageOfFile, inject("whose"))
+else await runTests(stageOfFile, inject("whose"))
 
 function reportTests(verdicts: SuiteVerdicts): void {
   if ("error" in verdicts) throw new Error(verdicts.error)
@@ -50,7 +51,14 @@ function report(verdict: Verdict | undefined, skip: TestContext["skip"]): void {
   throw Object.assign(new Error(verdict.message), { name: "TestFailure", stack })
 }
 
-function runTests(stage: Stage, whose: CodeOwner): void {
+async function runTests(stage: Stage, whose: CodeOwner): Promise<void> {
+  // Here, Node imports the test file, but only the bundler refuses the imports that a suite must not have. `npm test`
+  // leaves that to `verify`.
+  if (!inject("onlyRequired")) {
+    const { bundleSuite } = await import("../bundle/bundle-suite.ts")
+    await bundleSuite(stage)
+  }
+
   const tests: TestInfo[] = []
   collector.add = (added) => {
     if (inject("onlyRequired") && isOptional(readSpec(stage), added.info)) return
@@ -78,7 +86,11 @@ async function run(stage: Stage, suiteTest: Test): Promise<void> {
   try {
     await suiteTest.run()
   } catch (error) {
-    if (error instanceof TestFailure) error.message = formatFailure(stage, error.failure, suiteTest.info.rules)
+    if (!(error instanceof TestFailure)) throw error
+
+    const { id, rules } = suiteTest.info
+    const failure = error.failure.kind === "harness" ? withSlipLocation(error.failure, id, [testPath]) : error.failure
+    error.message = formatFailure(stage, failure, rules)
     throw error
   }
 }

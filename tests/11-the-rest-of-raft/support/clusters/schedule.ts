@@ -1,14 +1,11 @@
 /**
  * Random schedules for project 11. A schedule is a seeded sequence of random events and faults in a simulated cluster.
- * `schedules` explains their notation.
  */
-import { forSeeds } from "#suite"
+import { hasOnlyFields, requireUsage } from "#suite"
 import type { Json, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Chapter, FullNode, Saved } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
-import { natural, phrasesOf, valuesByName } from "../../../support/tables/notation.ts"
-import { testsOf, withCells } from "../../../support/tables/rows.ts"
 import {
   randomEventRunner,
   leadersOf,
@@ -40,39 +37,16 @@ interface FullSchedule {
 }
 
 /**
- * Defines tests with random schedules as rows: seeds | the schedule's settings. By default, all chapters are included.
- *
- *     11e.28 [29 34] random schedules
- *       11500-11507 | voters 3, steps 250, chapters reads
- *
- * Read: for each seed from 11500 to 11507, three servers with only the chapter on reads get 250 random events. The
- * settings are the fields of `FullSchedule`.
- */
-export const schedules = testsOf(
-  withCells(([seeds = "", settings = ""]) => {
-    const [first = 0, last = first] = seeds.split("-").map(natural)
-    const valuesOf = valuesByName(phrasesOf(settings))
-    const numberOf = (name: string) => natural(valuesOf.get(name)?.[0] ?? "0")
-
-    const chapters = project.chapters.filter((chapter) => valuesOf.get("chapters")?.includes(chapter) ?? true)
-    const schedule = {
-      voters: numberOf("voters"),
-      spare: numberOf("spare"),
-      steps: numberOf("steps"),
-      chapters,
-      snapshotLength: valuesOf.has("snapshotLength") ? numberOf("snapshotLength") : undefined,
-    }
-    forSeeds({ first, count: last - first + 1 }, (seed) => runFullSchedule({ seed, ...schedule }))
-  }),
-  { timeFactor: 5 },
-)
-
-/**
  * Drives a cluster through a random schedule, with all the faults from projects 5 to 7. In addition, logs are
  * compacted, the membership changes, clients read and leaders hand over. Then all faults end, and the cluster must
  * recover.
  */
 export function runFullSchedule(schedule: FullSchedule): void {
+  const fields = ["seed", "voters", "spare", "steps", "chapters", "snapshotLength"]
+  const hasKnownChapters = schedule.chapters?.every((chapter) => project.chapters.includes(chapter)) ?? true
+  const isUsable = hasOnlyFields(schedule, fields) && schedule.steps > 0 && hasKnownChapters
+  requireUsage(isUsable, `runFullSchedule({ ${fields.join(", ")} })`)
+
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
   const random = new Random(seed)
   const names = servers(voters + spare)

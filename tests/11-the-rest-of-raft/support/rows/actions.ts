@@ -12,10 +12,20 @@ import type {
   InstallSnapshot,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { successReply, refusalReply, sentOfType, vote } from "../../../support/raft/build.ts"
-import { natural } from "../../../support/tables/notation.ts"
+import {
+  natural,
+  indexAndTermOf,
+  lookUp,
+  oneOf,
+  readWords,
+  serverId,
+  isServerId,
+  unreadable,
+  type Words,
+} from "../../../support/tables/words.ts"
 import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { parseEvents, handleText } from "./notation.ts"
+import { parseEvents, handleText, messageTypes } from "./notation.ts"
 
 /** A cluster, and the results of the most recent cell's events. */
 export interface RowState {
@@ -26,22 +36,27 @@ export interface RowState {
   stepsBefore: number
   /** The effects of all events in the most recent cell. */
   effects: readonly FullEffect[]
+  /** The servers that these effects can come from. It is empty after `settle`, for example. */
+  observed: readonly ServerId[]
   lastEvent: FullEvent | undefined
   /** The row's last `changeMembership` or `transferLeadership` event. */
   lastOperatorRequest: FullEvent | undefined
 }
 
 /** Matches `3x: propose then heartbeat`, a cell that is repeated. */
-const repeatedCell = /^(?<rounds>\d+)x: (?<text>.+)$/
+const repeatedCell = /^(?<rounds>[1-9]\d*)x: (?<text>.+)$/
 
 /** Matches `3x n2 electionTimeout`. The count and the server are optional. */
-const eventPattern = /^(?:(?<times>\d+)x )?(?:(?<target>n\d|all) )?(?<event>.+)$/
+const eventPattern = /^(?:(?<times>[1-9]\d*)x )?(?:(?<target>n\d|all) )?(?<event>.+)$/
+
+const actionOnNetwork = /^(settle|partition|heal|lose|duplicate|deliverExcept)\b/
 
 /** Plays the events in a cell, and records their results in `row`. */
 export function playCell(row: RowState, cell: string): void {
   row.before = row.cluster.nodes
   row.stepsBefore = row.cluster.history.length
   row.effects = []
+  row.observed = []
   if (cell !== "") resetCallTrace()
 
   const { rounds = "1", text = cell } = repeatedCell.exec(cell)?.groups ?? {}
@@ -52,17 +67,25 @@ export function playCell(row: RowState, cell: string): void {
 }
 
 function playEvent(row: RowState, text: string): void {
-  const { times = "1", target = "n1", event = "" } = eventPattern.exec(text)?.groups ?? {}
-  const ids = target === "all" ? row.cluster.ids : [target]
+  const { times = "1", target, event = "" } = eventPattern.exec(text)?.groups ?? {}
+  const ids = target === "all" ? row.cluster.ids : [target ?? "n1"]
+  if (target !== undefined && actionOnNetwork.test(event)) unreadable(text, "no server before an action on the network")
+
   for (let time = 0; time < natural(times); time++) {
     for (const id of ids) handle(row, id, event)
   }
 }
 
 function handle(row: RowState, id: ServerId, text: string): void {
-  const [name = "", ...words] = text.split(" ")
-  const effects = actions[name]?.(row.cluster, id, words) ?? deliverEvents(row, id, text)
+  const [name = "", ...values] = text.trim().split(/\s+/)
+  const action = lookUp(actions, name)
+  const effects = action
+    ? readWords({ name, values }, (words) => action(row.cluster, id, words))
+    : deliverEvents(row, id, text)
+  if (!effects) return
+
   row.effects = [...row.effects, ...effects]
+  row.observed = [...row.observed, name === "has" ? "n1" : id]
 }
 
 function deliverEvents(row: RowState, id: ServerId, text: string): readonly FullEffect[] {
@@ -74,14 +97,14 @@ function deliverEvents(row: RowState, id: ServerId, text: string): readonly Full
   })
 }
 
-type Action = (cluster: FullCluster, id: ServerId, words: readonly string[]) => readonly FullEffect[]
+type Action = (cluster: FullCluster, id: ServerId, words: Words) => readonly FullEffect[] | undefined
 
 /** Turns a function that returns nothing into an `Action`. The row's results do not see the effects that it causes. */
 const withoutEffects =
   (action: (...args: Parameters<Action>) => void): Action =>
   (...args) => {
     action(...args)
-    return []
+    return undefined
   }
 
 /** The actions, by their first word in a row. Each gets the server that the row names, and the remaining words. */
@@ -90,8 +113,8 @@ const actions: Readonly<Record<string, Action>> = {
   timeout: (cluster, id) => cluster.timeout(id),
 
   /** Sends a read, optionally with a time. If the read's round has not started yet, a heartbeat starts it. */
-  read: (cluster, id, [now]) => {
-    const effects = cluster.read(id, now === undefined ? undefined : natural(now))
+  read: (cluster, id, words) => {
+    const effects = cluster.read(id, words.takeOptional(natural))
     const hasStarted =
       cluster.machines.readResults.has(cluster.reads) || cluster.inFlight.some(({ type }) => type === "Confirm")
     return hasStarted ? effects : [...effects, ...cluster.heartbeat(id)]
@@ -101,7 +124,9 @@ const actions: Readonly<Record<string, Action>> = {
    * `answered heartbeat`: fires the heartbeat timer, and answers each AppendEntries without entries with a success. A
    * leader may send new entries only after such a reply, and project 5 allows that.
    */
-  answered: (cluster, id) => {
+  answered: (cluster, id, words) => {
+    words.expect("heartbeat")
+
     const effects = cluster.heartbeat(id)
     const empty = sentOfType(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
     const replies = empty.map(({ to, term, prevLogIndex }) => successReply(to, id, term, prevLogIndex))
@@ -111,16 +136,16 @@ const actions: Readonly<Record<string, Action>> = {
   /** The server learns that another server is in a newer term. */
   deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
   /** `compact 3`: the server compacts its log up to that index (default: lastApplied). */
-  compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
+  compact: (cluster, id, words) => cluster.compact(id, words.takeOptional(natural)),
 
   /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
-  has: (cluster, id, [end]) => replyOnBehalfOf(cluster, id, natural(end)),
+  has: (cluster, id, words) => replyOnBehalfOf(cluster, id, words.take(natural)),
 
   /** The server is sent a snapshot from the beginning and acknowledges every chunk except the last one. */
-  acksChunks: (cluster, id) => acknowledgeChunks(cluster, id),
+  acksChunks: withoutEffects(acknowledgeChunks),
 
   /** `remainingChunks 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
-  remainingChunks: (cluster, id, [indexAndTerm]) => sendRemainingChunks(cluster, id, String(indexAndTerm)),
+  remainingChunks: (cluster, id, words) => sendRemainingChunks(cluster, id, words.take(indexAndTermOf).join("/")),
 
   /** Fires the heartbeat timer, and delivers messages until none is in flight. */
   heartbeat: withoutEffects((cluster, id) => cluster.heartbeatRounds(id, 1)),
@@ -131,13 +156,14 @@ const actions: Readonly<Record<string, Action>> = {
   /** Delivers messages until none is in flight. */
   settle: withoutEffects((cluster) => cluster.settleOrFail()),
   /** `partition n2 n3`: a network partition separates those servers from the others, until `heal`. */
-  partition: withoutEffects((cluster, _, ids) => cluster.partition(...ids)),
+  partition: withoutEffects((cluster, _, words) => cluster.partition(...words.takeSome(serverId))),
   heal: withoutEffects((cluster) => cluster.heal()),
 
   /** Drops the messages in flight that have the given types or receivers (default: all messages). */
-  lose: withoutEffects((cluster, _, names) =>
-    cluster.loseWhere(({ type, to }) => names.length === 0 || names.includes(type) || names.includes(to)),
-  ),
+  lose: withoutEffects((cluster, _, words) => {
+    const names = words.next === undefined ? [] : words.takeSome(typeOrReceiver)
+    cluster.loseWhere(({ type, to }) => names.length === 0 || names.includes(type) || names.includes(to))
+  }),
 
   /** Delivers copies of all messages in flight, newest first; the originals stay in flight. */
   duplicate: withoutEffects((cluster) => {
@@ -145,18 +171,24 @@ const actions: Readonly<Record<string, Action>> = {
   }),
 
   /** Delivers all messages in flight, except those with the given types or receivers. */
-  deliverExcept: withoutEffects((cluster, _, names) =>
-    cluster.deliverWhere(({ type, to }) => !names.includes(type) && !names.includes(to)),
-  ),
+  deliverExcept: withoutEffects((cluster, _, words) => {
+    const names = words.takeSome(typeOrReceiver)
+    cluster.deliverWhere(({ type, to }) => !names.includes(type) && !names.includes(to))
+  }),
 
   /** `until 2 configurations`: delivers messages until the server's log has that many configurations. */
-  until: withoutEffects((cluster, id, [count]) => {
-    for (let i = 0; i < 200 && configurationsIn(cluster.node(id)).length < natural(count); i++) {
+  until: withoutEffects((cluster, id, words) => {
+    const count = words.take(natural)
+    words.take(oneOf(["configuration", "configurations"]))
+
+    for (let i = 0; i < 200 && configurationsIn(cluster.node(id)).length < count; i++) {
       if (cluster.inFlight.length === 0) cluster.heartbeat(id)
       cluster.deliver()
     }
   }),
 }
+
+const typeOrReceiver = (word: string): string => (isServerId(word) ? word : oneOf(messageTypes)(word))
 
 /** Removes and returns the oldest message to the given server. */
 function takeMessageTo(cluster: FullCluster, id: ServerId): FullMessage | undefined {
@@ -214,7 +246,7 @@ function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | un
 /**
  * Acknowledges n1's snapshot chunks on behalf of `id` until n1 sends the last one, and checks that they have no gaps.
  */
-function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
+function acknowledgeChunks(cluster: FullCluster, id: ServerId): void {
   cluster.loseAll()
 
   let end = 0
@@ -222,13 +254,13 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
     const message = chunkInFlight(cluster, id)
     if (!message) break
     assertEqual(message.offset, end, `${cluster.trace()}\nwhere the next chunk for ${id} starts`)
-    if (message.done) return []
+    if (message.done) return
 
     end += message.data.length
     handleText(cluster, "n1", `received ${end}, from ${id}`)
   }
 
-  return fail("wrong-result", `${id} acknowledges each chunk of the snapshot, but never receives the last one`, {
+  fail("wrong-result", `${id} acknowledges each chunk of the snapshot, but never receives the last one`, {
     scenario: cluster.trace(),
     expected: "a chunk with `done` set",
     got: "none",

@@ -2,12 +2,12 @@
  * The functions from which `claims.ts` builds its claims. A claim is the assertion that one phrase in the result of a
  * row stands for: an actual and an expected value. `rows.ts` explains the notation.
  */
-import { isEqual } from "#suite"
+import { isEqual, failOnSlip } from "#suite"
 import type { AppendEntries, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { sentOfType } from "../../../support/raft/build.ts"
 import type { RowClaim } from "../../../support/tables/claims.ts"
-import { natural } from "../../../support/tables/notation.ts"
+import { natural, oneOf, serverId, type Words } from "../../../support/tables/words.ts"
 import type { RowState } from "./actions.ts"
 
 /**
@@ -20,8 +20,8 @@ export interface ClaimSubject extends RowState {
   readonly stateBefore: FullNode
 }
 
-/** Turns the values of a phrase into a comparison. */
-export type ClaimBuilder = (subject: ClaimSubject, values: readonly string[]) => RowClaim
+/** Turns the words of a phrase into a comparison. */
+export type ClaimBuilder = (subject: ClaimSubject, words: Words) => RowClaim
 
 /** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */
 export const claimInWords = (label: string, isTrue: boolean, expected: string, got: unknown): RowClaim => ({
@@ -108,8 +108,12 @@ export const takesProposals =
 /** Claims that the reads with the given numbers (the row's first read is 1) have this result. */
 export const readsHaveResult =
   (result: string): ClaimBuilder =>
-  ({ cluster }, numbers) => {
-    const got = numbers.map((read) => `${read}: ${cluster.machines.readResults.get(natural(read)) ?? "no reply yet"}`)
+  ({ cluster }, words) => {
+    const numbers = words.takeSome(natural)
+    const unknown = numbers.find((read) => read < 1 || read > cluster.reads)
+    if (unknown !== undefined) failOnSlip(`there has been no read number ${unknown}`)
+
+    const got = numbers.map((read) => `${read}: ${cluster.machines.readResults.get(read) ?? "no reply yet"}`)
     return { label: "the replies to reads", got, expected: numbers.map((read) => `${read}: ${result}`) }
   }
 
@@ -119,12 +123,16 @@ export const readsHaveResult =
  */
 export const compareAppends =
   (label: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
-  ({ effects }, [id = "", sign = "", limit]) => {
+  ({ effects }, words) => {
+    const id = words.take(serverId)
+    const sign = words.take(oneOf(["<=", "=", ">="]))
+    const limit = words.take(natural)
+
     const got = numbersIn(sentOfType(effects, "AppendEntries", id))
     const isTrue = got.every((value) => {
-      if (sign === "<=") return value <= natural(limit)
-      if (sign === ">=") return value >= natural(limit)
-      return value === natural(limit)
+      if (sign === "<=") return value <= limit
+      if (sign === ">=") return value >= limit
+      return value === limit
     })
     return claimInWords(`${label} ${id}`, isTrue, `${sign} ${limit}`, got.join(", "))
   }
@@ -136,13 +144,9 @@ export const sizeOf = (message: FullMessage): number =>
 /**
  * Claims that the last InstallSnapshotResponse is about the snapshot that ends at `index`, and has the given fields.
  */
-export function chunkReplyClaim(
-  { effects, lastEvent }: ClaimSubject,
-  index: string | undefined,
-  fields: object,
-): RowClaim {
+export function chunkReplyClaim({ effects, lastEvent }: ClaimSubject, index: number, fields: object): RowClaim {
   const to = lastEvent && "from" in lastEvent ? lastEvent.from : ""
-  const reply = { to, lastIncludedIndex: natural(index), ...fields }
+  const reply = { to, lastIncludedIndex: index, ...fields }
   return {
     label: "the reply to the chunk",
     got: sentOfType(effects, "InstallSnapshotResponse").at(-1),

@@ -2,16 +2,26 @@
  * The phrases that project 11 adds to the results of a row. Each phrase stands for an assertion, here called a claim.
  * `rows.ts` explains the notation.
  */
-import { exactly, assertMatches } from "#suite"
+import { exactly, assertMatches, failOnSlip } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { requestVote, sent, sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
-import { natural, type Phrase } from "../../../support/tables/notation.ts"
-import { claimOf, type RowClaim } from "../../../support/tables/claims.ts"
+import {
+  natural,
+  type Phrase,
+  formatPhrase,
+  indexAndTermOf,
+  oneOf,
+  readWords,
+  serverId,
+  unreadable,
+  type Words,
+} from "../../../support/tables/words.ts"
+import { claimOf, type RowClaim, claimIn, effectTypes } from "../../../support/tables/claims.ts"
 import type { RowState } from "./actions.ts"
 import { configurationsIn } from "./configurations.ts"
-import { parseFields } from "./notation.ts"
+import { parseFields, leadingServers, messageTypes } from "./notation.ts"
 import { isBasicEvent } from "./format.ts"
 import {
   chunkReplyClaim,
@@ -32,20 +42,32 @@ import {
 
 /** Checks one phrase of a result. It is about n1, unless it begins with a server's id or with `all`. */
 export function checkPhrase(row: RowState, phrase: Phrase): void {
-  if (phrase.name === "") return
-
   const [name = "", ...values] = phrase.values
   if (phrase.name === "all") checkOnServers(row, row.cluster.ids, { name, values })
   else if (/^n\d$/.test(phrase.name)) checkOnServers(row, [phrase.name], { name, values })
-  else checkOnServers(row, ["n1"], phrase)
+  else checkOnServers(row, undefined, phrase)
 }
 
-function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase): void {
+/** @param named  the servers that the phrase begins with, if any */
+function checkOnServers(row: RowState, named: readonly ServerId[] | undefined, phrase: Phrase): void {
   const { cluster, before } = row
-  for (const id of ids) {
+  for (const id of named ?? ["n1"]) {
     const state = cluster.node(id)
     const stateBefore = before.find((node) => node.id === id) ?? state
-    const { label, got, expected } = claimOn({ ...row, id, state, stateBefore }, phrase)
+
+    const subject = {
+      ...row,
+      id,
+      state,
+      stateBefore,
+      // A claim such as `no PreVote` could not fail if there were no effects to look at.
+      get effects() {
+        const isObserved = named ? row.observed.includes(id) : row.observed.length > 0
+        if (!isObserved) failOnSlip(`"${formatPhrase(phrase)}" is about effects, but no event before it shows ${id}'s`)
+        return row.effects
+      },
+    }
+    const { label, got, expected } = claimOn(subject, phrase)
 
     try {
       assertMatches(got, expected, `${id}: ${label}`)
@@ -56,18 +78,31 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
 }
 
 /** Turns a phrase into a claim. A phrase that project 11 does not define is left to `tests/support/tables/claims.ts`. */
-function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
-  const { cluster, effects, stateBefore, state, lastEvent } = subject
-  const wholePhrase = [name, ...values].join(" ")
-  const special = claims[wholePhrase] ?? claims[name]
-  if (special) return special(subject, values)
+function claimOn(subject: ClaimSubject, phrase: Phrase): RowClaim {
+  const special = claimIn(claims, phrase, subject)
+  if (special) return special
 
-  const isMessageType = /^[A-Z]/.test(name)
-  if (isMessageType) return sentClaim(subject, name, parseFields(values, cluster))
+  const isMessageType = /^[A-Z]/.test(phrase.name)
+  if (isMessageType) return readWords(phrase, (words) => sentClaim(subject, oneOf(messageTypes)(phrase.name), words))
 
-  const event = lastEvent && isBasicEvent(lastEvent) ? { event: lastEvent } : {}
-  return claimOf({ name, values }, { before: stateBefore, state, effects: effects.filter(isShared), ...event })
+  const { stateBefore, state, lastEvent } = subject
+  return claimOf(phrase, {
+    before: stateBefore,
+    state,
+    ...(lastEvent && isBasicEvent(lastEvent) && { event: lastEvent }),
+    get effects() {
+      return subject.effects.filter(isShared)
+    },
+  })
 }
+
+const fullEffectTypes: readonly FullEffect["type"][] = [
+  ...effectTypes,
+  "restore",
+  "readable",
+  "notReadable",
+  "declined",
+]
 
 /** Whether this effect type also exists in projects 3 to 7. */
 function isShared(effect: FullEffect): effect is FullEffect & Effect {
@@ -75,14 +110,13 @@ function isShared(effect: FullEffect): effect is FullEffect & Effect {
   return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
 }
 
-/** Claims that messages of `type` go to exactly the servers in `to`, and that the first one to each has `fields`. */
-function sentClaim(
-  { effects }: ClaimSubject,
-  type: string,
-  { to, ...fields }: Readonly<Record<string, unknown>>,
-): RowClaim {
+/** `PreVote to n2 n3 term 5`: such messages go to exactly these servers, and the first to each has these fields. */
+function sentClaim({ cluster, effects }: ClaimSubject, type: string, words: Words): RowClaim {
+  words.expect("to")
+  const receivers = leadingServers(words)
+  const fields = parseFields(words, cluster)
+
   const found = sent(effects).filter((message) => message.type === type)
-  const receivers = [to].flat()
   const others = found.filter((message) => !receivers.includes(message.to))
   const first = receivers.map((id) => found.find((message) => message.to === id))
   return {
@@ -99,13 +133,17 @@ function sentClaim(
 const claims: Readonly<Record<string, ClaimBuilder>> = {
   // ---- Any chapter.
   /** `no PreVote`: no message of that type is sent. */
-  no: ({ effects }, [type]) => {
+  no: ({ effects }, words) => {
+    const type = words.take(oneOf(messageTypes))
     const found = sent(effects).filter((message) => message.type === type)
     return { label: `the ${type}s sent`, got: found, expected: [] }
   },
 
   /** `effects send apply`: the types of all effects, in order. `effects none` means that there are none. */
-  effects: ({ effects }, types) => ({ label: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
+  effects: ({ effects }, words) => {
+    const types = words.takeList(oneOf(fullEffectTypes))
+    return { label: "the effects", got: effects, expected: types.map((type) => ({ type })) }
+  },
 
   /** The server sends no message with an older term than its own. */
   "no stale messages": ({ effects, state }) => {
@@ -117,10 +155,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   /** `lastIndex 3`: its log ends at index 3. */
-  lastIndex: ({ state }, [index]) => ({
+  lastIndex: ({ state }, words) => ({
     label: "the end of its log",
     got: lastIndex(state.log),
-    expected: natural(index),
+    expected: words.take(natural),
   }),
 
   /** All servers' logs have the same length. */
@@ -130,28 +168,26 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   /** `peers n2 n3`: the servers in its `nextIndex`. */
-  peers: ({ state }, ids) => ({
+  peers: ({ state }, words) => ({
     label: "the servers in nextIndex",
     got: Object.keys(state.nextIndex).toSorted(),
-    expected: ids,
+    expected: words.takeList(serverId),
   }),
 
   /** `prevLogIndex n2 >= 5` must hold for every AppendEntries to n2. After a heartbeatTimeout, there must be one. */
-  prevLogIndex: (subject, values) => {
-    const [id] = values
-    if (
-      subject.lastEvent?.type === "heartbeatTimeout" &&
-      sentOfType(subject.effects, "AppendEntries", id).length === 0
-    ) {
-      return { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" }
-    }
-
+  prevLogIndex: (subject, words) => {
+    const id = words.next
     const prevLogIndexes = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
-    return compareAppends("prevLogIndex in the messages to", prevLogIndexes)(subject, values)
+    const claim = compareAppends("prevLogIndex in the messages to", prevLogIndexes)(subject, words)
+
+    const mustSend = subject.lastEvent?.type === "heartbeatTimeout"
+    const isMissing = mustSend && sentOfType(subject.effects, "AppendEntries", id).length === 0
+    return isMissing ? { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" } : claim
   },
 
   /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
-  startsNoLater: (subject, [id = ""]) => {
+  startsNoLater: (subject, words) => {
+    const id = words.take(serverId)
     const limit = (subject.stateBefore.nextIndex[id] ?? 1) - 1
     return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
   },
@@ -163,12 +199,13 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   // ---- Chapter 2: fast backtracking.
   /** `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5. */
-  conflict: ({ effects }, [text]) => {
+  conflict: ({ effects }, words) => {
     const conflicts = sent(effects).map((message) => ("conflict" in message ? message.conflict : undefined))
     const got = conflicts.filter((conflict) => !!conflict)
-    if (text === undefined) return { label: "conflicts in its replies", got, expected: [] }
+    if (words.takeIf("none")) return { label: "conflicts in its replies", got, expected: [] }
 
-    const [indexes = "", term] = text.split("/")
+    const pattern = /^(\d+(?:-\d+)?)\/(\d+|null)$/
+    const [, indexes = "", term] = words.take((word) => pattern.exec(word) ?? unreadable(word, "4/2, 4-5/2 or 4/null"))
     const [first = 0, highest = first] = indexes.split("-").map(natural)
     const isTrue = got.some(
       (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= highest,
@@ -178,12 +215,14 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   // ---- Chapter 3: snapshots.
   /** `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration. */
-  snapshot: ({ cluster, state: { snapshot } }, [indexAndTerm = "", ...words]) => {
-    const [lastIncludedIndex, lastIncludedTerm] = indexAndTerm.split("/").map(natural)
+  snapshot: ({ state: { snapshot } }, words) => {
+    const [lastIncludedIndex, lastIncludedTerm] = words.take(indexAndTermOf)
     const expected: Record<string, unknown> = { lastIncludedIndex, lastIncludedTerm }
 
-    const { voters, oldVoters } = parseFields(words, cluster)
-    if (voters !== undefined) expected.configuration = { voters: [voters].flat(), oldVoters: [oldVoters ?? []].flat() }
+    if (words.takeIf("voters")) {
+      const voters = leadingServers(words)
+      expected.configuration = { voters, oldVoters: words.takeIf("oldVoters") ? words.takeList(serverId) : [] }
+    }
     return { label: "its snapshot", got: snapshot, expected }
   },
 
@@ -195,36 +234,43 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   }),
 
   /** `restore 7`: a `restore` effect has the snapshot that ends at index 7. */
-  restore: ({ effects }, indexes) => {
+  restore: ({ effects }, words) => {
     const got = effects.filter((effect) => effect.type === "restore").map(({ snapshot }) => snapshot.lastIncludedIndex)
-    return { label: "the last index of each restored snapshot", got, expected: indexes.map(natural) }
+    return { label: "the last index of each restored snapshot", got, expected: words.takeList(natural) }
   },
 
   /** `received 100 of 7`: the last reply to a chunk of the snapshot that ends at index 7. */
-  received: (subject, [received, , index]) =>
-    chunkReplyClaim(subject, index, { received: natural(received), installed: false }),
+  received: (subject, words) => {
+    const received = words.take(natural)
+    words.expect("of")
+    return chunkReplyClaim(subject, words.take(natural), { received, installed: false })
+  },
   /** `installed 7`: its last reply to a chunk says that the snapshot that ends at index 7 is installed. */
-  installed: (subject, [index]) => chunkReplyClaim(subject, index, { installed: true }),
+  installed: (subject, words) => chunkReplyClaim(subject, words.take(natural), { installed: true }),
 
   /** `offset n2 1000`: all chunks sent to n2 start at 1000; `offset n2 none`: no chunk is sent to n2. */
-  offset: ({ effects }, [id, ...offsets]) => {
+  offset: ({ effects }, words) => {
+    const id = words.take(serverId)
     const chunks = sentOfType(effects, "InstallSnapshot", id)
     const got = [...new Set(chunks.map(({ offset }) => offset))]
-    return { label: `where the chunks for ${id} start`, got, expected: offsets.map(natural) }
+    return { label: `where the chunks for ${id} start`, got, expected: words.takeList(natural) }
   },
 
   /** `chunks n2 1`: n2 is sent at most one chunk. */
-  chunks: ({ effects }, [id, most]) => {
+  chunks: ({ effects }, words) => {
+    const id = words.take(serverId)
+    const most = words.take(natural)
+
     const { length } = sentOfType(effects, "InstallSnapshot", id)
-    return claimInWords(`the number of chunks sent to ${id}`, length <= natural(most), `at most ${most}`, length)
+    return claimInWords(`the number of chunks sent to ${id}`, length <= most, `at most ${most}`, length)
   },
 
   // ---- Chapter 4: membership changes.
   /** `configurations 2`: the number of configuration entries in its log. */
-  configurations: ({ state }, [count]) => ({
+  configurations: ({ state }, words) => ({
     label: "the number of configurations in its log",
     got: configurationsIn(state).length,
-    expected: natural(count),
+    expected: words.take(natural),
   }),
 
   /** It refuses a command that is proposed now, and does not name itself as the leader. */
@@ -240,16 +286,19 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   readsWaiting: readsHaveResult("no reply yet"),
 
   /** `notReadable read 1 leader n1`: the fields of its only `notReadable` effect. */
-  notReadable: ({ cluster, effects }, values) => {
+  notReadable: ({ cluster, effects }, words) => {
     return {
       label: "the reply",
       got: effects.filter(({ type }) => type === "notReadable"),
-      expected: [parseFields(values, cluster)],
+      expected: [parseFields(words, cluster)],
     }
   },
 
   /** `redirects to n2`: each of its `notReadable` effects names either n2 or no leader. */
-  redirects: ({ effects }, [, id]) => {
+  redirects: ({ effects }, words) => {
+    words.expect("to")
+    const id = words.take(serverId)
+
     const named = effects.filter((effect) => effect.type === "notReadable").map(({ leader }) => leader)
     const isTrue = named.every((leader) => leader === null || leader === id)
     return claimInWords("the leaders named in its replies", isTrue, `${id}, or none`, named)
@@ -322,13 +371,13 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   "refuses proposals": takesProposals(false),
 
   /** `eventualTimeoutNow n2`: after two more heartbeats and their replies, a TimeoutNow is in flight to n2 only. */
-  eventualTimeoutNow: ({ cluster }, ids) => {
+  eventualTimeoutNow: ({ cluster }, words) => {
     for (let round = 0; round < 2; round++) {
       cluster.heartbeat("n1")
       cluster.deliverWhere(({ type }) => type !== "TimeoutNow")
     }
     const receivers = cluster.inFlight.filter(({ type }) => type === "TimeoutNow").map(({ to }) => to)
-    return { label: "servers that receive TimeoutNow", got: receivers, expected: ids }
+    return { label: "servers that receive TimeoutNow", got: receivers, expected: words.takeList(serverId) }
   },
 
   /** No TimeoutNow is in flight now. Unlike `eventualTimeoutNow`, this phrase delivers no messages first. */

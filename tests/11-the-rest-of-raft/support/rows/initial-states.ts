@@ -3,7 +3,16 @@ import type { Log, ServerId, Term } from "../../../../projects/03-planning/contr
 import type { Chapter, Saved } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { logOf, servers, vote } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
-import { fieldOf, natural, phrasesOf, valuesByName, type Phrase } from "../../../support/tables/notation.ts"
+import { fieldOf } from "../../../support/tables/notation.ts"
+import {
+  natural,
+  phrasesOf,
+  type Phrase,
+  readWords,
+  requireDistinct,
+  serverId,
+  unreadable,
+} from "../../../support/tables/words.ts"
 import type { ConfigurationKind } from "./every-configuration.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { uniqueText } from "../clusters/machines.ts"
@@ -79,29 +88,34 @@ function clusterWithConfiguration(chapters: readonly Chapter[], n: number, optio
   return clusterOf(chapters, servers(n), saved, options)
 }
 
-/** The words in a row's first cell that are not fields of a server. `rows.ts` explains each. */
-const keywords = [
-  "n1",
-  "leads",
-  "configured",
-  "lease",
-  "snapshotLength",
-  "leaderSilent",
-  "inPreVote",
-  "elected",
-  "replicating",
-] as const
+/** The words that say in which state a cluster starts. `rows.ts` explains each. */
+const states = ["n1", "leads", "configured", "leaderSilent", "inPreVote", "elected", "replicating"]
+
+/** The fields and settings that a row's first cell may have with each state. Any other would be ignored. */
+function optionsFor(state: string): readonly string[] {
+  const common = ["voters", "oldVoters", "lease", "snapshotLength"]
+  if (state === "leads" || state === "configured") return common
+  return [...common, "servers", "log", "currentTerm", "votedFor", "commitIndex"]
+}
 
 /** Collects the fields and settings in a row's first cell. */
-function parseOptions(phrases: readonly Phrase[]): StartOptions {
-  const options: StartOptions = {}
-  for (const { name, values } of phrases) {
-    const isKeyword = keywords.some((keyword) => keyword === name)
-    if (!isKeyword) Object.assign(options, fieldOf({ name, values }, keywords))
-    if (name === "lease" || name === "snapshotLength") Object.assign(options, { [name]: natural(values[0]) })
-  }
+function parseOptions(phrases: readonly Phrase[], state: string): StartOptions & { readonly commitIndex?: number } {
+  const allowed = optionsFor(state)
+  const parts = phrases.map((phrase) => {
+    if (!allowed.includes(phrase.name))
+      unreadable(phrase.name, `${allowed.join(", ")}, and one of ${states.join(", ")}`)
+
+    const isSetting = phrase.name === "lease" || phrase.name === "snapshotLength"
+    return isSetting ? { [phrase.name]: numberIn(phrase) } : fieldOf(phrase)
+  })
+  requireDistinct(parts.flatMap((part) => Object.keys(part)))
+
+  const options = {}
+  for (const part of parts) Object.assign(options, part)
   return options
 }
+
+const numberIn = (phrase: Phrase): number => readWords(phrase, (words) => words.take(natural))
 
 /**
  * Builds the cluster that `text` describes, in the notation of a row's first cell (see `rows.ts`). With `kind`, the
@@ -109,26 +123,27 @@ function parseOptions(phrases: readonly Phrase[]): StartOptions {
  */
 export function clusterFromText(chapters: readonly Chapter[], text: string, kind?: ConfigurationKind): FullCluster {
   const phrases = phrasesOf(text)
-  const valuesOf = valuesByName(phrases)
-  const numberOf = (name: (typeof keywords)[number]) =>
-    valuesOf.has(name) ? natural(valuesOf.get(name)?.[0]) : undefined
+  const state = phrases.find(({ name }) => states.includes(name)) ?? { name: "n1", values: [] }
+  const others = phrases.filter((phrase) => phrase !== state)
 
-  const clusterSize = numberOf("leads")
-  const options = parseOptions(phrases)
+  const clusterSize = state.name === "leads" ? numberIn(state) : undefined
+  const options = parseOptions(others, state.name)
   if (kind) Object.assign(options, kind.of(options.voters ?? servers(clusterSize ?? 3)))
 
   if (clusterSize !== undefined) return clusterWithLeader(chapters, clusterSize, options)
-  if (valuesOf.has("configured")) return clusterWithConfiguration(chapters, numberOf("configured") ?? 0, options)
+  if (state.name === "configured") return clusterWithConfiguration(chapters, numberIn(state), options)
 
   // n1 is on its own: no server receives what it sends.
   const cluster = clusterOf(chapters, ["n1"], savedStateWith(options), options)
-  if ("commitIndex" in options) commitUpTo(cluster, natural(valuesOf.get("commitIndex")?.[0]))
+  if (options.commitIndex !== undefined) commitUpTo(cluster, options.commitIndex)
 
   // Deliver the events that lead to the requested state. For example, `replicating` needs an election first.
-  if (/leaderSilent|inPreVote/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
-  if (/inPreVote|elected|replicating/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
-  if (/elected|replicating/.test(text)) grantAllVotes(cluster)
-  if (valuesOf.has("replicating")) startReplicating(cluster, valuesOf.get("replicating") ?? [])
+  if (/leaderSilent|inPreVote/.test(state.name)) cluster.handle("n1", { type: "minimumElectionTimeout" })
+  if (/inPreVote|elected|replicating/.test(state.name)) cluster.handle("n1", { type: "electionTimeout" })
+  if (/elected|replicating/.test(state.name)) grantAllVotes(cluster)
+
+  const followers = readWords(state, (words) => (state.name === "replicating" ? words.takeList(serverId) : undefined))
+  if (followers) startReplicating(cluster, followers)
   return cluster
 }
 

@@ -1,26 +1,32 @@
 /** Parses the events and fields that project 11 adds to `tests/support/tables/notation.ts`. `rows.ts` explains the notation. */
-import type { AppendEntriesResponse, Conflict, RaftEvent, ServerId } from "../../../../projects/03-planning/contract.ts"
+import type { Conflict, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type {
   Configuration,
   FullEffect,
   FullEvent,
   FullNode,
-  FullRequestVote,
+  FullMessage,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import {
-  eventOf,
   natural,
   phrasesOf,
   indexAndTermOf,
-  valuesByName,
   type Phrase,
-} from "../../../support/tables/notation.ts"
+  lookUp,
+  oneOf,
+  readDetails,
+  readWords,
+  requireDistinct,
+  serverId,
+  serverIdOrNull,
+  isServerId,
+  unreadable,
+  type Words,
+} from "../../../support/tables/words.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-
-/** The fields that project 11 adds to the Figure 2 messages. */
-type AddedFields = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
+import { envelopeOf, events, type EventText } from "../../../support/tables/notation.ts"
 
 /** What the parser needs to know about a cluster in order to fill in an event's default values. */
 interface ClusterView extends Pick<FullCluster, "node"> {
@@ -30,29 +36,20 @@ interface ClusterView extends Pick<FullCluster, "node"> {
 
 /** Parses `text` as an event for server `id`. A message from several servers becomes one event per sender. */
 export function parseEvents(text: string, cluster: ClusterView, id: ServerId): readonly FullEvent[] {
-  const node = cluster.node(id)
-  const [head, ...details] = phrasesOf(text.replace("success all", `success ${lastIndex(node.log)}`))
-  const { name, values } = head ?? { name: "", values: [] }
-  const valuesOf = valuesByName(details)
+  const receiver = cluster.node(id)
+  const [head = { name: "", values: [] }, ...details] = phrasesOf(text)
+  const read =
+    lookUp(fullEvents, head.name) ?? unreadable(head.name, `an action, or ${Object.keys(fullEvents).join(", ")}`)
 
-  const senders = valuesOf.get("from") ?? ["n2"]
-  return senders.map((from) => {
-    const words = { values, valuesOf, from, node, cluster }
-    const parse = eventParsers(words)[name]
-    const event = parse?.()
-    if (event) return event
-
-    const hasSender = name !== "propose" && !name.endsWith("Timeout")
-    const basicText = hasSender ? formatBasicMessage({ name, values }, details, from) : text
-    return withAddedFields(eventOf(basicText, node), words)
-  })
+  return forEachSender(details).map((phrases) =>
+    readWords(head, (words) => readDetails(phrases, (detail) => read({ words, detail, receiver, cluster }))),
+  )
 }
 
-/** Writes a message as `tests/support/tables/notation.ts` reads it: with one sender, and without project 11's fields. */
-function formatBasicMessage(head: Phrase, details: readonly Phrase[], from: ServerId): string {
-  const basic = details.filter(({ name }) => !["from", "conflict", "refusedIndex", "leadershipTransfer"].includes(name))
-  const phrases = [head, ...basic].map(({ name, values }) => [name, ...values].join(" "))
-  return `${phrases.join(", ")}, from ${from}`
+/** Turns `from n2 n3, term 6` into `from n2, term 6` and `from n3, term 6`. */
+function forEachSender(details: readonly Phrase[]): readonly (readonly Phrase[])[] {
+  const at = details.findIndex(({ name, values }) => name === "from" && values.length > 1)
+  return details[at]?.values.map((id) => details.with(at, { name: "from", values: [id] })) ?? [details]
 }
 
 /** Delivers the events described by `text` to a server. */
@@ -60,78 +57,108 @@ export function handleText(cluster: FullCluster, id: ServerId, text: string): re
   return parseEvents(text, cluster, id).flatMap((event) => cluster.handle(id, event))
 }
 
-/** Adds project 11's fields (`conflict`, `leadershipTransfer` and `refusedIndex`) to a message of Figure 2. */
-function withAddedFields(basic: RaftEvent, { valuesOf, from, node }: EventText): FullEvent {
-  const [conflict] = valuesOf.get("conflict") ?? []
-  let added: AddedFields = {}
-  if (conflict) added = { conflict: conflictOf(conflict) }
-  if (valuesOf.has("leadershipTransfer")) added = { ...added, leadershipTransfer: true }
-
-  const event = { ...basic, ...added }
-  if (event.type !== "AppendEntriesResponse" || event.success) return event
-
-  // Unless the row says otherwise, a refusal answers the heartbeat that the leader would send now.
-  const prevLogIndex = (node.nextIndex[from] ?? 1) - 1
-  return { ...event, refusedIndex: natural(valuesOf.get("refusedIndex")?.[0] ?? String(prevLogIndex)) }
-}
-
-/** An event's text, split into words, and what is needed to interpret it. */
-interface EventText {
-  /** The words after the event's name: `["7/4"]` in `InstallSnapshot 7/4, term 6`. */
-  readonly values: readonly string[]
-  /** The words after each field's name: `term` has `["6"]` in the same example. */
-  readonly valuesOf: ReadonlyMap<string, readonly string[]>
-  readonly from: ServerId
-  readonly node: FullNode
+interface FullEventText extends EventText {
+  readonly receiver: FullNode
   readonly cluster: ClusterView
 }
 
-/** Returns a parser for each event that project 11 adds, by the event's first word. */
-function eventParsers(words: EventText): Readonly<Record<string, () => FullEvent | undefined>> {
-  const { values, valuesOf, from, node, cluster } = words
-  const numberOf = (field: string, otherwise: number) => natural(valuesOf.get(field)?.[0] ?? String(otherwise))
-  const envelope = { from, to: node.id, term: numberOf("term", node.currentTerm) }
-  const proposedTerm = numberOf("proposedTerm", envelope.term + 1)
-  const round = (otherwise: number) => roundOf(valuesOf.get("round")?.[0] ?? String(otherwise), cluster)
+/** A parser for each event, by its first word. */
+const fullEvents: Readonly<Record<string, (text: FullEventText) => FullEvent>> = {
+  ...events,
 
-  const snapshotReply = (received: number, installed: boolean): FullEvent => {
-    const lastIncludedIndex = numberOf("lastIncludedIndex", node.snapshot.lastIncludedIndex)
-    return { type: "InstallSnapshotResponse", ...envelope, lastIncludedIndex, received, installed }
-  }
+  propose: (text) => {
+    const length = text.words.takeOptional(natural)
+    return length === undefined ? events.propose(text) : { type: "propose", command: commandOfLength(length) }
+  },
+  success: appendReplyOf,
+  RequestVote: (text) => ({
+    ...events.RequestVote(text),
+    ...text.detail("leadershipTransfer", () => ({ leadershipTransfer: true }) as const),
+  }),
 
-  return {
-    minimumElectionTimeout: () => ({ type: "minimumElectionTimeout" }),
-    transferLeadership: () => ({ type: "transferLeadership", to: values[1] ?? "" }),
-    changeMembership: () => ({ type: "changeMembership", voters: values }),
-    propose: () =>
-      values.length === 0 ? undefined : { type: "propose", command: commandOfLength(natural(values[0])) },
-    TimeoutNow: () => ({ type: "TimeoutNow", ...envelope }),
-    Confirm: () => ({ type: "Confirm", ...envelope, round: round(1) }),
-    ConfirmResponse: () => ({ type: "ConfirmResponse", ...envelope, round: round([...cluster.rounds].at(-1) ?? 1) }),
-    PreVote: () => {
-      const [lastLogIndex, lastLogTerm] = indexAndTermOf(valuesOf.get("lastLog")?.[0] ?? "0/0")
-      return { type: "PreVote", ...envelope, proposedTerm, lastLogIndex, lastLogTerm }
-    },
-    PreVoteResponse: () => ({ type: "PreVoteResponse", ...envelope, proposedTerm, voteGranted: values[0] !== "false" }),
-    InstallSnapshot: () => ({ type: "InstallSnapshot", ...envelope, ...chunkOf(words) }),
-    received: () => snapshotReply(natural(values[0]), false),
-    installed: () => snapshotReply(0, true),
-  }
+  minimumElectionTimeout: () => ({ type: "minimumElectionTimeout" }),
+  changeMembership: ({ words }) => ({ type: "changeMembership", voters: words.takeList(serverId) }),
+  transferLeadership: ({ words }) => {
+    words.expect("to")
+    return { type: "transferLeadership", to: words.takeIf('""') ? "" : words.take(serverId) }
+  },
+  TimeoutNow: (text) => ({ type: "TimeoutNow", ...envelopeOf(text) }),
+
+  Confirm: (text) => ({ type: "Confirm", ...envelopeOf(text), round: roundIn(text) ?? 1 }),
+  ConfirmResponse: (text) => {
+    const round = roundIn(text) ?? [...text.cluster.rounds].at(-1) ?? 1
+    return { type: "ConfirmResponse", ...envelopeOf(text), round }
+  },
+
+  PreVote: (text) => {
+    const { lastLogIndex, lastLogTerm } = events.RequestVote(text)
+    return { type: "PreVote", ...preVoteEnvelopeOf(text), lastLogIndex, lastLogTerm }
+  },
+  PreVoteResponse: (text) => ({
+    type: "PreVoteResponse",
+    ...preVoteEnvelopeOf(text),
+    voteGranted: text.words.takeBoolean(),
+  }),
+
+  InstallSnapshot: chunkOf,
+  received: (text) => chunkReplyOf(text, { received: text.words.take(natural), installed: false }),
+  installed: (text) => chunkReplyOf(text, { received: 0, installed: true }),
 }
 
-/** Parses the values of `InstallSnapshot 7/4 0-100 of 300`. */
-function chunkOf({ values, valuesOf, from, node, cluster }: EventText) {
-  const [indexAndTerm = "3/1", chunk = "0-300", _of, length = "300"] = values
-  const [lastIncludedIndex, lastIncludedTerm] = indexAndTermOf(indexAndTerm)
-  const [offset = 0, end = 0] = chunk.split("-").map(natural)
-  const data = cluster.machines.externalSnapshotData(from, lastIncludedIndex, lastIncludedTerm, natural(length))
+const aNumber = (words: Words): number => words.take(natural)
+const someServers = (words: Words): readonly ServerId[] => words.takeList(serverId)
 
-  const voters = valuesOf.get("voters")
+/** Parses `success 4`, `success all`, or `success false, conflict 3/2, refusedIndex 4`. */
+function appendReplyOf(text: FullEventText): FullEvent {
+  const { words, detail, receiver } = text
+  if (words.takeIf("all")) {
+    return { type: "AppendEntriesResponse", ...envelopeOf(text), success: true, matchIndex: lastIndex(receiver.log) }
+  }
+
+  const reply = { ...events.success(text), ...detail("conflict", (value) => ({ conflict: value.take(conflictOf) })) }
+  if (reply.success) return reply
+
+  // Unless the row says otherwise, a refusal answers the heartbeat that the leader would send now.
+  const prevLogIndex = (receiver.nextIndex[reply.from] ?? 1) - 1
+  return { ...reply, refusedIndex: detail("refusedIndex", aNumber) ?? prevLogIndex }
+}
+
+function preVoteEnvelopeOf(text: FullEventText) {
+  const envelope = envelopeOf(text)
+  return { ...envelope, proposedTerm: text.detail("proposedTerm", aNumber) ?? envelope.term + 1 }
+}
+
+function roundIn({ detail, cluster }: FullEventText): number | undefined {
+  return detail("round", (words) => words.take((word) => roundOf(word, cluster)))
+}
+
+function chunkReplyOf(text: FullEventText, progress: { received: number; installed: boolean }): FullEvent {
+  const lastIncludedIndex = text.detail("lastIncludedIndex", aNumber) ?? text.receiver.snapshot.lastIncludedIndex
+  return { type: "InstallSnapshotResponse", ...envelopeOf(text), lastIncludedIndex, ...progress }
+}
+
+/** Parses `InstallSnapshot 7/4 0-100 of 300`. */
+function chunkOf(text: FullEventText): FullEvent {
+  const { words, detail, receiver, cluster } = text
+  const [lastIncludedIndex, lastIncludedTerm] = words.takeOptional(indexAndTermOf) ?? [3, 1]
+  const [offset, end] = words.takeOptional(rangeOf) ?? [0, 300]
+  const length = words.takeIf("of") ? words.take(natural) : 300
+
+  const voters = detail("voters", someServers)
   const configuration = voters
-    ? { voters, oldVoters: valuesOf.get("oldVoters") ?? [] }
-    : defaultSnapshotConfiguration(node)
-  const done = end === data.length
-  return { lastIncludedIndex, lastIncludedTerm, configuration, offset, data: data.slice(offset, end), done }
+    ? { voters, oldVoters: detail("oldVoters", someServers) ?? [] }
+    : defaultSnapshotConfiguration(receiver)
+
+  const envelope = envelopeOf(text)
+  const data = cluster.machines.externalSnapshotData(envelope.from, lastIncludedIndex, lastIncludedTerm, length)
+  const chunk = { offset, data: data.slice(offset, end), done: end === data.length }
+  return { type: "InstallSnapshot", ...envelope, lastIncludedIndex, lastIncludedTerm, configuration, ...chunk }
+}
+
+/** Parses `0-100`. */
+function rangeOf(word: string): readonly [number, number] {
+  const [, from, to] = /^(\d+)-(\d+)$/.exec(word) ?? unreadable(word, "a range, such as 0-100")
+  return [Number(from), Number(to)]
 }
 
 /**
@@ -158,37 +185,72 @@ function roundOf(text: string, { rounds }: Pick<ClusterView, "rounds">): number 
 
 /** `3/2`: index 3 and term 2; `4/null` if there is no entry. */
 function conflictOf(text: string): Conflict {
-  const [index, term] = text.split("/")
+  const [, index, term] = /^(\d+)\/(\d+|null)$/.exec(text) ?? unreadable(text, "a conflict, such as 3/2 or 4/null")
   return { index: natural(index), term: term === "null" ? null : natural(term) }
 }
 
-const spaceBeforeFieldName = / (?=[a-z][A-Za-z]+\b)(?!true|false|null)/
-const jsonLiteral = /^(\d+|true|false|null)$/
+export const messageTypes: readonly FullMessage["type"][] = [
+  "AppendEntries",
+  "AppendEntriesResponse",
+  "RequestVote",
+  "RequestVoteResponse",
+  "InstallSnapshot",
+  "InstallSnapshotResponse",
+  "Confirm",
+  "ConfirmResponse",
+  "PreVote",
+  "PreVoteResponse",
+  "TimeoutNow",
+]
 
-/**
- * Parses the fields of an expected message or effect, such as `to n2 n3 term 5 lastLog 4/2`. If a field is named
- * without a value, the message or effect must not have that field.
- */
-export function parseFields(
-  words: readonly string[],
-  cluster: Pick<ClusterView, "rounds">,
-): Readonly<Record<string, unknown>> {
-  const phrases = words.join(" ").split(spaceBeforeFieldName).flatMap(phrasesOf)
-  const fields = {}
-  for (const phrase of phrases) Object.assign(fields, expectedField(phrase, cluster))
-  return fields
+/** Reads the servers up to the next word that is not one, as in `n2 n3 term 5`. There must be at least one. */
+export function leadingServers(words: Words): readonly ServerId[] {
+  const ids = [words.take(serverId)]
+  while (isServerId(words.next)) ids.push(words.take(serverId))
+  return ids
 }
 
-function expectedField({ name, values }: Phrase, cluster: Pick<ClusterView, "rounds">): object {
-  const [value = ""] = values
-  if (name === "") return {}
+const numberFields = [
+  "term",
+  "proposedTerm",
+  "prevLogIndex",
+  "prevLogTerm",
+  "leaderCommit",
+  "matchIndex",
+  "refusedIndex",
+  "lastIncludedIndex",
+  "lastIncludedTerm",
+  "offset",
+  "received",
+  "read",
+]
+const booleanFields = ["success", "voteGranted", "leadershipTransfer", "done", "installed"]
+const fieldName = oneOf([...numberFields, ...booleanFields, "from", "leader", "lastLog", "round"])
+
+/**
+ * Parses the fields of an expected message or effect, such as `term 5 lastLog 4/2`. The value `none` means that it must
+ * not have that field.
+ */
+export function parseFields(words: Words, cluster: Pick<ClusterView, "rounds">): object {
+  const fields: (readonly [string, unknown])[] = []
+  while (words.next !== undefined) {
+    const name = words.take(fieldName)
+    fields.push(...Object.entries(words.take((value) => expectedField(name, value, cluster))))
+  }
+
+  requireDistinct(fields.map(([name]) => name))
+  return Object.fromEntries(fields)
+}
+
+function expectedField(name: string, value: string, cluster: Pick<ClusterView, "rounds">): object {
   if (name === "lastLog") {
     const [lastLogIndex, lastLogTerm] = indexAndTermOf(value)
     return { lastLogIndex, lastLogTerm }
   }
   if (name === "round") return { round: roundOf(value, cluster) }
 
-  if (values.length > 1) return { [name]: values }
-  if (value === "") return { [name]: undefined }
-  return { [name]: jsonLiteral.test(value) ? JSON.parse(value) : value }
+  if (value === "none") return { [name]: undefined }
+  if (numberFields.includes(name)) return { [name]: natural(value) }
+  if (booleanFields.includes(name)) return { [name]: oneOf(["true", "false"])(value) === "true" }
+  return { [name]: serverIdOrNull(value) }
 }

@@ -10,7 +10,7 @@
  * end at index 3.
  *
  * After the first cell, events and results alternate, so a phrase's position says which it is: `success false` is a
- * reply that n1 receives in a cell of events, and one that n1 must send in a result. An empty result checks nothing.
+ * reply that n1 receives in a cell of events, and one that n1 must send in a result. A result may be empty, except the last.
  * A comma binds tightest, then `then`, then `or`. `or` means "each of": the row runs once for each alternative, and
  * every run must pass. A line that starts with `|` continues the row above, and `"` repeats the cell above it.
  *
@@ -105,13 +105,14 @@
  * 3 `snapshots`, 4 `membership`, 5 `reads`, 6 `prevote` and `transfer`, 7 `flow` (flow control).
  */
 import type { Chapter } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { phrasesOf } from "../../../support/tables/notation.ts"
-import { testsOf, withCells } from "../../../support/tables/rows.ts"
+import { phrasesOf } from "../../../support/tables/words.ts"
+import { testsOf, withCells } from "../../../support/tables/table.ts"
 import { playCell, type RowState } from "./actions.ts"
 import { checkPhrase } from "./claims.ts"
 import { inOtherConfigurations } from "./every-configuration.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 import { clusterFromText } from "./initial-states.ts"
+import { failOnSlip } from "#suite"
 
 /** Returns a function that defines tests from headings and rows. Their servers have the given chapters. */
 export const rowsWith = (chapters: readonly Chapter[]) => testsOf(rowWith(chapters))
@@ -119,6 +120,9 @@ export const rowsWith = (chapters: readonly Chapter[]) => testsOf(rowWith(chapte
 /** Returns a function that checks a single row. */
 export const rowWith = (chapters: readonly Chapter[]) =>
   withCells((cells) => {
+    const endsWithResult = cells.length >= 3 && cells.length % 2 === 1 && cells.at(-1) !== ""
+    if (!endsWithResult) failOnSlip("expected a cluster | events | what must be true, with a result in the last cell")
+
     for (const [start = "", ...laterCells] of alternatives(cells)) {
       play(clusterFromText(chapters, start), laterCells)
       // With the membership chapter, a leader would end a joint configuration, which could change the row's results.
@@ -139,12 +143,15 @@ function play(cluster: FullCluster, laterCells: readonly string[]): void {
     before: cluster.nodes,
     stepsBefore: 0,
     effects: [],
+    observed: [],
     lastEvent: undefined,
     lastOperatorRequest: undefined,
   }
   for (let i = 0; i < laterCells.length; i += 2) {
     const [events = "", result = ""] = laterCells.slice(i, i + 2)
     playCell(row, events)
+    if (result === "") continue
+
     for (const phrase of phrasesOf(result)) checkPhrase(row, phrase)
   }
 }

@@ -1,7 +1,7 @@
 /** Finds the files of an instructor's own tests in a course folder, and says which of them are used. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { dirname, join, relative, resolve } from "node:path"
-import { isWorkshopCode } from "../../../test-runner/bundle/bundle-suite.ts"
+import { isWorkshopCode } from "../../../test-runner/bundle/suite-imports.ts"
 import { courseFiles } from "./layout.ts"
 
 const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
