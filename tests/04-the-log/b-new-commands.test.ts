@@ -1,5 +1,5 @@
 // Tests of `appendNewCommand`.
-// The shorthand for logs and messages is explained in `logs.ts`.
+// The shorthand for logs and messages is explained in `support/logs.ts`.
 import { test, group, assertMatches, assertEqual } from "#suite"
 import { compacted, logOf, formatLog, emptyLog } from "./support/logs.ts"
 import { project } from "./support/project.ts"

@@ -1,14 +1,35 @@
 // Tests of `appendEntries` on messages that have nothing new, or only some new entries.
-// The shorthand for logs and messages is explained in `logs.ts`.
+// The shorthand for logs and messages is explained in `support/logs.ts`.
 import { test, group, assertMatches, assertEqual } from "#suite"
-import { accepts, append, declines, entries, logOf, sameLog, formatLog, formatCall } from "./support/logs.ts"
+import {
+  append,
+  entries,
+  logOf,
+  assertEqualLogs,
+  formatLog,
+  formatCall,
+  assertAccepts,
+  assertRefuses,
+} from "./support/logs.ts"
 import { project } from "./support/project.ts"
 
 group("4e", "Late, repeated and empty messages", () => {
   test("4e.1", "entries already in the log are kept, along with all that follow them", { rules: [11] }, () => {
-    accepts(logOf(1, 1, 2, 3), 0, 0, [1, 1], logOf(1, 1, 2, 3))
-    accepts(logOf(1, 1, 2, 3), 1, 1, [1, 2], logOf(1, 1, 2, 3))
-    accepts(logOf(1, 1, 2, 3), 3, 2, [3], logOf(1, 1, 2, 3))
+    assertAccepts({
+      log: logOf(1, 1, 2, 3),
+      prevIndex: 0,
+      prevTerm: 0,
+      entryTerms: [1, 1],
+      expected: logOf(1, 1, 2, 3),
+    })
+    assertAccepts({
+      log: logOf(1, 1, 2, 3),
+      prevIndex: 1,
+      prevTerm: 1,
+      entryTerms: [1, 2],
+      expected: logOf(1, 1, 2, 3),
+    })
+    assertAccepts({ log: logOf(1, 1, 2, 3), prevIndex: 3, prevTerm: 2, entryTerms: [3], expected: logOf(1, 1, 2, 3) })
   })
 
   test(
@@ -16,8 +37,14 @@ group("4e", "Late, repeated and empty messages", () => {
     "if the log already has some of the entries, only the missing ones are added",
     { rules: [9, 11] },
     () => {
-      accepts(logOf(1, 1), 0, 0, [1, 1, 2], logOf(1, 1, 2))
-      accepts(logOf(1, 1, 2), 1, 1, [1, 2, 2, 2], logOf(1, 1, 2, 2, 2))
+      assertAccepts({ log: logOf(1, 1), prevIndex: 0, prevTerm: 0, entryTerms: [1, 1, 2], expected: logOf(1, 1, 2) })
+      assertAccepts({
+        log: logOf(1, 1, 2),
+        prevIndex: 1,
+        prevTerm: 1,
+        entryTerms: [1, 2, 2, 2],
+        expected: logOf(1, 1, 2, 2, 2),
+      })
     },
   )
 
@@ -31,25 +58,26 @@ group("4e", "Late, repeated and empty messages", () => {
     const before = logOf(1, 1, 1, 2, 2)
 
     let log = before
-    for (const { prevIndex, prevTerm, terms } of delivered) log = append(log, prevIndex, prevTerm, terms).log
+    for (const { prevIndex, prevTerm, terms } of delivered)
+      log = append({ log, prevIndex, prevTerm, entryTerms: terms }).log
 
     const received = delivered.map(
       ({ prevIndex, prevTerm, terms }) => `(prevIndex ${prevIndex}, prevTerm ${prevTerm}, terms ${terms.join(" ")})`,
     )
     const scenario = `a log with ${formatLog(before)} receives the leader's last three messages again, newest first`
-    sameLog(log, before, `${scenario}: ${received.join(", then ")}`)
+    assertEqualLogs(log, before, `${scenario}: ${received.join(", then ")}`)
   })
 
   test("4e.4", "for a message with no entries, the result says whether it matches the log", { rules: [12] }, () => {
-    declines(logOf(1, 1), 3, 1, [])
-    declines(logOf(1, 1), 2, 2, [])
-    accepts(logOf(1, 1), 2, 1, [], logOf(1, 1))
-    accepts(logOf(), 0, 0, [], logOf())
+    assertRefuses({ log: logOf(1, 1), prevIndex: 3, prevTerm: 1, entryTerms: [] })
+    assertRefuses({ log: logOf(1, 1), prevIndex: 2, prevTerm: 2, entryTerms: [] })
+    assertAccepts({ log: logOf(1, 1), prevIndex: 2, prevTerm: 1, entryTerms: [], expected: logOf(1, 1) })
+    assertAccepts({ log: logOf(), prevIndex: 0, prevTerm: 0, entryTerms: [], expected: logOf() })
   })
 
   test("4e.5", "a message with no entries does not remove the entries after prevIndex", { rules: [12] }, () => {
-    accepts(logOf(1, 1, 2, 3), 2, 1, [], logOf(1, 1, 2, 3))
-    accepts(logOf(1, 1, 2, 3), 0, 0, [], logOf(1, 1, 2, 3))
+    assertAccepts({ log: logOf(1, 1, 2, 3), prevIndex: 2, prevTerm: 1, entryTerms: [], expected: logOf(1, 1, 2, 3) })
+    assertAccepts({ log: logOf(1, 1, 2, 3), prevIndex: 0, prevTerm: 0, entryTerms: [], expected: logOf(1, 1, 2, 3) })
   })
 
   test(
@@ -58,12 +86,12 @@ group("4e", "Late, repeated and empty messages", () => {
     { rules: [13] },
     () => {
       for (const before of [logOf(1), logOf(1, 2, 2), logOf(1, 1, 1, 1)]) {
-        const once = append(before, 1, 1, [1, 3]).log
-        const twice = append(once, 1, 1, [1, 3])
+        const once = append({ log: before, prevIndex: 1, prevTerm: 1, entryTerms: [1, 3] }).log
+        const twice = append({ log: once, prevIndex: 1, prevTerm: 1, entryTerms: [1, 3] })
 
         const scenario = `${formatCall(before, 1, 1, entries(2, [1, 3]))}, twice`
         assertEqual(twice.success, true, scenario)
-        sameLog(twice.log, once, scenario)
+        assertEqualLogs(twice.log, once, scenario)
       }
     },
   )

@@ -1,5 +1,5 @@
 // Tests of the log functions on all small logs and messages, and on very large ones.
-// The shorthand for logs and messages is explained in `logs.ts`.
+// The shorthand for logs and messages is explained in `support/logs.ts`.
 import { test, citing, group, isEqual, assertMatches, rethrow, assertEqual, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -13,8 +13,8 @@ import {
   formatCall,
   formatLog,
   logOf,
-  sameObject,
-  sameResult,
+  assertSameObject,
+  assertResult,
   withCommand,
 } from "./support/logs.ts"
 import { sampledProject } from "./support/project.ts"
@@ -144,9 +144,9 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
 
   // Something is wrong. These slower assertions say what.
   const call = { log: before, prevIndex, prevTerm, sent }
-  sameResult(call, { success, log }, { success: shouldSucceed, log: { ...before, entries: after } })
+  assertResult(call, { success, log }, { success: shouldSucceed, log: { ...before, entries: after } })
   // The contents are right, so the only mistake left is that an unchanged log was copied.
-  citing([15], () => sameObject(log, before, formatCall(before, prevIndex, prevTerm, sent)))
+  citing([15], () => assertSameObject(log, before, formatCall(before, prevIndex, prevTerm, sent)))
 }
 
 /** Checks the functions other than `appendEntries` on one log. */
@@ -266,7 +266,7 @@ group("4h", "Properties of every log and every message", () => {
   test("4h.5", "an index and a term identify an entry, regardless of its command", { rules: [14] }, () => {
     forCases("unchanged", ({ log, prevIndex, prevTerm, sent }) => {
       const copies = sent.map(({ term }, i) => ({ term, command: i === 0 ? "another" : i }))
-      sameObject(
+      assertSameObject(
         sampledProject.appendEntries(log, prevIndex, prevTerm, copies).log,
         log,
         `${formatCall(log, prevIndex, prevTerm, sent)}, with different commands`,

@@ -83,21 +83,29 @@ group("5g", "The whole cluster", () => {
     makeLogsEqual(clusterOf(figure6, 3))
   })
 
-  for (const [i, log] of Object.values(followers).entries()) {
-    test(`5g.${4 + i}`, `a follower with terms ${log.join(" ")} receives the leader's log`, { rules: [21] }, () => {
-      const cluster = clusterOf([leaderTerms, log], 8)
-      makeLogsEqual(cluster)
+  test("5g.4", "a follower with terms 1 1 1 4 4 5 5 6 6 receives the leader's log", { rules: [21] }, () => {
+    assertReceivesLeadersLog(figure7.a)
+  })
 
-      const wanted = [...leaderTerms, 8]
-      const entries = cluster.node("n2").log.entries.filter(({ command }) => command !== null)
-      const got = entries.map(({ term }) => term)
-      assertEqual(
-        got,
-        wanted,
-        `the leader has terms ${leaderTerms.join(" ")} and accepts a command in term 8: the follower's terms`,
-      )
-    })
-  }
+  test("5g.5", "a follower with terms 1 1 1 4 receives the leader's log", { rules: [21] }, () => {
+    assertReceivesLeadersLog(figure7.b)
+  })
+
+  test("5g.6", "a follower with terms 1 1 1 4 4 5 5 6 6 6 6 receives the leader's log", { rules: [21] }, () => {
+    assertReceivesLeadersLog(figure7.c)
+  })
+
+  test("5g.7", "a follower with terms 1 1 1 4 4 5 5 6 6 6 7 7 receives the leader's log", { rules: [21] }, () => {
+    assertReceivesLeadersLog(figure7.d)
+  })
+
+  test("5g.8", "a follower with terms 1 1 1 4 4 4 4 receives the leader's log", { rules: [21] }, () => {
+    assertReceivesLeadersLog(figure7.e)
+  })
+
+  test("5g.9", "a follower with terms 1 1 1 2 2 2 3 3 3 3 3 receives the leader's log", { rules: [21] }, () => {
+    assertReceivesLeadersLog(figure7.f)
+  })
 
   test(
     "5g.10",
@@ -267,3 +275,18 @@ group("5g", "The whole cluster", () => {
     assertEqual(project.maxEntries, 100, "maxEntries")
   })
 })
+
+/** Checks that a follower with these terms ends up with the log of Figure 7's leader. */
+function assertReceivesLeadersLog(log: readonly number[]): void {
+  const cluster = clusterOf([leaderTerms, log], 8)
+  makeLogsEqual(cluster)
+
+  const wanted = [...leaderTerms, 8]
+  const entries = cluster.node("n2").log.entries.filter(({ command }) => command !== null)
+  const got = entries.map(({ term }) => term)
+  assertEqual(
+    got,
+    wanted,
+    `the leader has terms ${leaderTerms.join(" ")} and accepts a command in term 8: the follower's terms`,
+  )
+}

@@ -67,21 +67,65 @@ const learns: MinimumProgress<WatchedStep> = {
 }
 
 group("5i", "Safety", () => {
-  defineSafetyTests(
-    () => [{ run: oneServerRun, seeds: 270 }, { run: wholeClusterRun, seeds: 25 }, ...scriptedRuns()],
-    [
-      { id: "5i.1", findViolation: unconfirmedMatchIndexInLead, progress: leads },
-      { id: "5i.2", findViolation: wrongMessage, progress: sendsHeartbeat },
-      { id: "5i.3", findViolation: wrongAppend, progress: appends },
-      { id: "5i.4", findViolation: unconfirmedMatchIndexInStep, progress: learns },
-      { id: "5i.5", findViolation: wrongLog, progress: stores },
-      { id: "5i.6", findViolation: wrongConfirmation, progress: stores },
+  defineSafetyTests({
+    runs: () => [{ run: oneServerRun, seeds: 270 }, { run: wholeClusterRun, seeds: 25 }, ...scriptedRuns()],
+    invariants: [
+      {
+        id: "5i.1",
+        title: "a new leader never counts copies from an earlier term as leader",
+        rules: [1],
+        findViolation: unconfirmedMatchIndexInLead,
+        progress: leads,
+      },
+      {
+        id: "5i.2",
+        title: "only a leader sends AppendEntries, and never with wrong entries or too high a leaderCommit",
+        rules: [2, 5],
+        findViolation: wrongMessage,
+        progress: sendsHeartbeat,
+      },
+      {
+        id: "5i.3",
+        title: "only a leader appends a command, once, in its own term, and it reports the right entry",
+        rules: [8, 9],
+        findViolation: wrongAppend,
+        progress: appends,
+      },
+      {
+        id: "5i.4",
+        title: "a leader never counts a copy that the follower has not confirmed",
+        rules: [10, 11],
+        findViolation: unconfirmedMatchIndexInStep,
+        progress: learns,
+      },
+      {
+        id: "5i.5",
+        title: "a follower never removes an entry that its leader has, or stores one that does not fit",
+        rules: [16],
+        findViolation: wrongLog,
+        progress: stores,
+      },
+      {
+        id: "5i.6",
+        title: "a follower never confirms an entry that it lacks, or that is not its leader's",
+        rules: [16, 19],
+        findViolation: wrongConfirmation,
+        progress: stores,
+      },
       {
         id: "5i.7",
+        title: "replication never forgets a term or a vote, and makes no leader or commit without reason",
+        rules: [20],
         findViolation: anyOf(forgottenTermOrVote, selfAppointment, wrongCommit, wrongApply),
         progress: anyStep,
       },
-      { id: "5i.8", findViolation: changedInPlace, progress: anyStep },
+      {
+        id: "5i.8",
+        title: "the log, the term and the vote that were passed in are never changed",
+        rules: [20],
+        findViolation: changedInPlace,
+        progress: anyStep,
+      },
     ],
-  )
+  })
 })

@@ -3,13 +3,7 @@ import { test, forSeeds, group, assertEqual } from "#suite"
 import { leader, logOf, server, servers } from "../support/raft/build.ts"
 import { lastIndex } from "../support/reference.ts"
 import { Cluster } from "../support/simulated-cluster/stepped-cluster.ts"
-import {
-  formatSizes,
-  makeLeader,
-  runLongPartition,
-  runSchedule,
-  runSchedules,
-} from "../support/simulated-cluster/schedule.ts"
+import { makeLeader, runLongPartition, runSchedule, runSchedules } from "../support/simulated-cluster/schedule.ts"
 import { sampledProject } from "./support/project.ts"
 
 /** A new cluster led by n1. */
@@ -61,19 +55,29 @@ function figure8b(): Cluster {
 }
 
 group("6e", "The whole cluster", () => {
-  for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
-    test(
-      `6e.${i + 1}`,
-      `${n} ${n === 1 ? "server" : "servers"}: commands are committed and applied everywhere`,
-      { rules: [1, 11] },
-      () => {
-        const cluster = clusterLedByN1(n)
-        for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
-        cluster.heartbeatRounds("n1")
-        requireAppliedUpTo(cluster, 3, "three commands, then heartbeats")
-      },
-    )
-  }
+  test("6e.1", "1 server: commands are committed and applied everywhere", { rules: [1, 11] }, () => {
+    assertCommandsAreApplied({ servers: 1 })
+  })
+
+  test("6e.2", "2 servers: commands are committed and applied everywhere", { rules: [1, 11] }, () => {
+    assertCommandsAreApplied({ servers: 2 })
+  })
+
+  test("6e.3", "3 servers: commands are committed and applied everywhere", { rules: [1, 11] }, () => {
+    assertCommandsAreApplied({ servers: 3 })
+  })
+
+  test("6e.4", "4 servers: commands are committed and applied everywhere", { rules: [1, 11] }, () => {
+    assertCommandsAreApplied({ servers: 4 })
+  })
+
+  test("6e.5", "5 servers: commands are committed and applied everywhere", { rules: [1, 11] }, () => {
+    assertCommandsAreApplied({ servers: 5 })
+  })
+
+  test("6e.6", "7 servers: commands are committed and applied everywhere", { rules: [1, 11] }, () => {
+    assertCommandsAreApplied({ servers: 7 })
+  })
 
   test("6e.7", "300 consecutive commands are applied everywhere", { rules: [1, 11] }, () => {
     const cluster = clusterLedByN1(3)
@@ -186,16 +190,37 @@ group("6e", "The whole cluster", () => {
     },
   )
 
-  const schedules = [
-    { id: "6e.13", sizes: [3] },
-    { id: "6e.14", sizes: [5, 7, 9] },
-    { id: "6e.15", sizes: [4, 6, 8] },
-  ] as const
+  test(
+    "6e.13",
+    "random events in clusters of 3, with appointed leaders: all servers agree, and everything is eventually committed",
+    { rules: [5, 11], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [3], seeds: 12, steps: 200, elections: "suite" })
+    },
+  )
 
-  for (const { id, sizes } of schedules) {
-    const title = `random events in clusters of ${formatSizes(sizes)}, with appointed leaders: all servers agree, and everything is eventually committed`
-    test(id, title, { rules: [5, 11], timeFactor: 5 }, () => {
-      runSchedules(sampledProject, { sizes, seeds: 12, steps: 200, elections: "suite" })
-    })
-  }
+  test(
+    "6e.14",
+    "random events in clusters of 5, 7 and 9, with appointed leaders: all servers agree, and everything is eventually committed",
+    { rules: [5, 11], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [5, 7, 9], seeds: 12, steps: 200, elections: "suite" })
+    },
+  )
+
+  test(
+    "6e.15",
+    "random events in clusters of 4, 6 and 8, with appointed leaders: all servers agree, and everything is eventually committed",
+    { rules: [5, 11], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [4, 6, 8], seeds: 12, steps: 200, elections: "suite" })
+    },
+  )
 })
+
+function assertCommandsAreApplied({ servers: n }: { readonly servers: number }): void {
+  const cluster = clusterLedByN1(n)
+  for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
+  cluster.heartbeatRounds("n1")
+  requireAppliedUpTo(cluster, 3, "three commands, then heartbeats")
+}

@@ -23,31 +23,13 @@ group("6h", "Corner cases", () => {
       leader, log (4/1) 2 2, commitIndex 4, matchIndex n2=6 | success 6, from n3 | commitIndex 4
   `)
 
-  const longLogs = [
-    { id: "6h.2", count: 350 },
-    { id: "6h.3", count: 20_000 },
-  ]
+  test("6h.2", "350 entries are committed and applied in one step", { rules: [3, 6] }, () => {
+    assertAppliedInOneStep({ entries: 350 })
+  })
 
-  for (const { id, count } of longLogs) {
-    test(id, `${count} entries are committed and applied in one step`, { rules: [3, 6] }, () => {
-      const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
-      const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
-
-      const sampled: Stepper = sampledProject
-      // `sampledProject` always checks the type of its first result, which is slow for a long log. So make the first
-      // call with an empty log.
-      sampled.step(server("n1"), { type: "heartbeatTimeout" })
-      const { state, effects } = sampled.step(node, eventOf(message, node))
-
-      const applied = effects.filter((effect) => effect.type === "apply").map(({ index }) => index)
-      const isInOrder = applied.every((index, i) => index === i + 1)
-      assertEqual(
-        [state.commitIndex, state.lastApplied, applied.length, isInOrder],
-        [count, count, count, true],
-        `a heartbeat that commits ${count} entries: commitIndex, lastApplied, how many are applied, and whether they are in order`,
-      )
-    })
-  }
+  test("6h.3", "20000 entries are committed and applied in one step", { rules: [3, 6] }, () => {
+    assertAppliedInOneStep({ entries: 20_000 })
+  })
 
   test("6h.4", "every command is applied unchanged, even null, 0 or false", { rules: [6, 7] }, () => {
     const entries = [null, 0, "", false, { set: ["x", 1] }].map((command) => ({ term: 5, command }))
@@ -104,3 +86,23 @@ group("6h", "Corner cases", () => {
       leader, log 1 5, nextIndex n3=2 | success 2 | unchanged but nextIndex matchIndex commitIndex lastApplied
   `)
 })
+
+/** Sends a follower a heartbeat that commits its whole log. */
+function assertAppliedInOneStep({ entries: count }: { readonly entries: number }): void {
+  const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
+  const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
+
+  const sampled: Stepper = sampledProject
+  // `sampledProject` always checks the type of its first result, which is slow for a long log. So make the first
+  // call with an empty log.
+  sampled.step(server("n1"), { type: "heartbeatTimeout" })
+  const { state, effects } = sampled.step(node, eventOf(message, node))
+
+  const applied = effects.filter((effect) => effect.type === "apply").map(({ index }) => index)
+  const isInOrder = applied.every((index, i) => index === i + 1)
+  assertEqual(
+    [state.commitIndex, state.lastApplied, applied.length, isInOrder],
+    [count, count, count, true],
+    `a heartbeat that commits ${count} entries: commitIndex, lastApplied, how many are applied, and whether they are in order`,
+  )
+}

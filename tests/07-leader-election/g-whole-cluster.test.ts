@@ -3,7 +3,7 @@ import { test, forSeeds, group, assertTrue, assertEqual } from "#suite"
 import { commands, logOf, server, servers } from "../support/raft/build.ts"
 import { lastIndex } from "../support/reference.ts"
 import { Cluster } from "../support/simulated-cluster/stepped-cluster.ts"
-import { formatSizes, runLongPartition, runSchedule, runSchedules } from "../support/simulated-cluster/schedule.ts"
+import { runLongPartition, runSchedule, runSchedules } from "../support/simulated-cluster/schedule.ts"
 import { elect, sampledProject } from "./support/project.ts"
 
 function newCluster(n: number): Cluster {
@@ -29,15 +29,29 @@ function requireAllCommitted(cluster: Cluster): void {
 const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" || type === "RequestVoteResponse"
 
 group("7g", "The whole cluster", () => {
-  for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
-    test(`7g.${i + 1}`, `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, { rules: [10, 23] }, () => {
-      const cluster = newCluster(n)
-      elect(cluster, "n1")
-      cluster.propose("n1", "set x 1")
-      cluster.heartbeatRounds("n1")
-      requireAllFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
-    })
-  }
+  test("7g.1", "1 server: a leader is elected", { rules: [10, 23] }, () => {
+    assertLeaderIsElected({ servers: 1 })
+  })
+
+  test("7g.2", "2 servers: a leader is elected", { rules: [10, 23] }, () => {
+    assertLeaderIsElected({ servers: 2 })
+  })
+
+  test("7g.3", "3 servers: a leader is elected", { rules: [10, 23] }, () => {
+    assertLeaderIsElected({ servers: 3 })
+  })
+
+  test("7g.4", "4 servers: a leader is elected", { rules: [10, 23] }, () => {
+    assertLeaderIsElected({ servers: 4 })
+  })
+
+  test("7g.5", "5 servers: a leader is elected", { rules: [10, 23] }, () => {
+    assertLeaderIsElected({ servers: 5 })
+  })
+
+  test("7g.6", "7 servers: a leader is elected", { rules: [10, 23] }, () => {
+    assertLeaderIsElected({ servers: 7 })
+  })
 
   test(
     "7g.7",
@@ -244,19 +258,65 @@ group("7g", "The whole cluster", () => {
     },
   )
 
-  const schedules = [
-    { id: "7g.16", sizes: [3], seeds: 18, steps: 250 },
-    { id: "7g.17", sizes: [5], seeds: 10, steps: 300 },
-    { id: "7g.18", sizes: [4, 6, 8], seeds: 12, steps: 250 },
-    { id: "7g.19", sizes: [2], seeds: 20, steps: 100 },
-    { id: "7g.20", sizes: [1], seeds: 5, steps: 40 },
-    { id: "7g.21", sizes: [7, 9], seeds: 4, steps: 300 },
-  ] as const
+  test(
+    "7g.16",
+    "random events in clusters of 3: every step is safe, and the cluster recovers",
+    { rules: [20, 23, 24], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [3], seeds: 18, steps: 250, elections: "project" })
+    },
+  )
 
-  for (const { id, sizes, seeds, steps } of schedules) {
-    const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`
-    test(id, title, { rules: [20, 23, 24], timeFactor: 5 }, () => {
-      runSchedules(sampledProject, { sizes, seeds, steps, elections: "project" })
-    })
-  }
+  test(
+    "7g.17",
+    "random events in clusters of 5: every step is safe, and the cluster recovers",
+    { rules: [20, 23, 24], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [5], seeds: 10, steps: 300, elections: "project" })
+    },
+  )
+
+  test(
+    "7g.18",
+    "random events in clusters of 4, 6 and 8: every step is safe, and the cluster recovers",
+    { rules: [20, 23, 24], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [4, 6, 8], seeds: 12, steps: 250, elections: "project" })
+    },
+  )
+
+  test(
+    "7g.19",
+    "random events in clusters of 2: every step is safe, and the cluster recovers",
+    { rules: [20, 23, 24], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [2], seeds: 20, steps: 100, elections: "project" })
+    },
+  )
+
+  test(
+    "7g.20",
+    "random events in clusters of 1: every step is safe, and the cluster recovers",
+    { rules: [20, 23, 24], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [1], seeds: 5, steps: 40, elections: "project" })
+    },
+  )
+
+  test(
+    "7g.21",
+    "random events in clusters of 7 and 9: every step is safe, and the cluster recovers",
+    { rules: [20, 23, 24], timeFactor: 5 },
+    () => {
+      runSchedules(sampledProject, { sizes: [7, 9], seeds: 4, steps: 300, elections: "project" })
+    },
+  )
 })
+
+function assertLeaderIsElected({ servers: n }: { readonly servers: number }): void {
+  const cluster = newCluster(n)
+  elect(cluster, "n1")
+  cluster.propose("n1", "set x 1")
+  cluster.heartbeatRounds("n1")
+  requireAllFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
+}

@@ -7,22 +7,23 @@ import {
   findFalsePositive,
   referenceRaft,
   instructorBugs,
-  correctVariants,
   score,
   inCatalogue,
   type FailedTest,
   type MutantRaft,
+  correctVariants,
 } from "./support/scores.ts"
 
 /** Checks that none of the student's tests throws on a correct Raft. */
 function requireNoFailure(failure: FailedTest | null, description: string): void {
   if (failure?.hung) fail("cpu-timeout", `your test "${failure.test}" did not finish on ${description}`)
-  if (failure)
-    assertTrue(false, {
-      scenario: description,
-      expected: "all of your tests to pass",
-      got: `"${failure.test}" throws: ${failure.message}`,
-    })
+  if (!failure) return
+
+  assertTrue(false, {
+    scenario: description,
+    expected: "all of your tests to pass",
+    got: `"${failure.test}" throws: ${failure.message}`,
+  })
 }
 
 /**
@@ -52,7 +53,8 @@ async function findCaughtBug(): Promise<MutantRaft> {
 /** The CPU time budget, in milliseconds, for each test in this file that runs the student's tests on many Rafts. */
 const budgetMs = 24_000
 
-const raftProjects = [4, 5, 6, 7] as const
+const variantsOf = (project: number) => correctVariants.filter(({ stage }) => stage === project)
+const catalogueOf = (project: number) => inCatalogue.filter(({ stage }) => stage === project)
 
 group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
   test("8h.1", "your tests pass on the reference Raft", { rules: [41] }, async () => {
@@ -60,75 +62,106 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
     await firstFound().bug
   })
 
-  for (const [i, stage] of raftProjects.entries()) {
-    const variants = correctVariants.filter((variant) => variant.stage === stage)
-    test(
-      `8h.${2 + i}`,
-      `your tests pass on ${variants.length} correct Rafts that differ from the reference in project ${stage}`,
-      { rules: [41], points: 2 },
-      async () => {
-        const end = cpuTime() + budgetMs
-        for (const variant of variants) {
-          const { what, why } = variant
-          const scenario = `a correct Raft, which differs from the reference in project ${stage}: ${what}\n(this is allowed: ${why})`
-          const expected = "your tests to take at most a second on each Raft"
-          assertTrue(cpuTime() < end, { scenario, expected, got: "time ran out before this Raft was tried" })
-          requireNoFailure(await findFalsePositive(variant), scenario)
-        }
-        await firstFound().bug
-      },
-    )
-  }
+  test(
+    "8h.2",
+    `your tests pass on ${variantsOf(4).length} correct Rafts that differ from the reference in project 4`,
+    { rules: [41], points: 2 },
+    async () => {
+      await assertTestsPassOnVariants({ project: 4 })
+    },
+  )
 
-  for (const [i, stage] of raftProjects.entries()) {
-    const bugs = inCatalogue.filter((bug) => bug.stage === stage)
-    test(
-      `8h.${6 + i}`,
-      `your tests find all ${bugs.length} bugs in the catalogue for project ${stage}`,
-      { rules: [42], points: 2 },
-      async () => {
-        const end = cpuTime() + budgetMs
-        await requirePassOnReference()
+  test(
+    "8h.3",
+    `your tests pass on ${variantsOf(5).length} correct Rafts that differ from the reference in project 5`,
+    { rules: [41], points: 2 },
+    async () => {
+      await assertTestsPassOnVariants({ project: 5 })
+    },
+  )
 
-        const missed: MutantRaft[] = []
-        for (const bug of bugs) {
-          const hasTime = cpuTime() <= end
-          const failure = hasTime ? await runTestsOn(bug) : null
-          if (!failure) missed.push(bug)
-        }
+  test(
+    "8h.4",
+    `your tests pass on ${variantsOf(6).length} correct Rafts that differ from the reference in project 6`,
+    { rules: [41], points: 2 },
+    async () => {
+      await assertTestsPassOnVariants({ project: 6 })
+    },
+  )
 
-        const descriptions = missed.map(({ id, what }) => `${id} (${what})`)
-        assertTrue(missed.length === 0, {
-          scenario: `the reference Raft with each project ${stage} bug in the catalogue, one at a time`,
-          expected: "for each bug, a test that throws",
-          got: `none for ${descriptions.join("; ")}`,
-        })
-      },
-    )
-  }
+  test(
+    "8h.5",
+    `your tests pass on ${variantsOf(7).length} correct Rafts that differ from the reference in project 7`,
+    { rules: [41], points: 2 },
+    async () => {
+      await assertTestsPassOnVariants({ project: 7 })
+    },
+  )
 
-  for (const [i, enough] of [50, 70, 85].entries()) {
-    test(
-      `8h.${10 + i}`,
-      `your tests find ${enough} of 100 bugs that are not in the catalogue`,
-      { rules: [43], points: 4, afterPrevious: i > 0 }, // each test reuses the previous test's results
-      async () => {
-        await requirePassOnReference()
+  test(
+    "8h.6",
+    `your tests find all ${catalogueOf(4).length} bugs in the catalogue for project 4`,
+    { rules: [42], points: 2 },
+    async () => {
+      await assertTestsFindCatalogue({ project: 4 })
+    },
+  )
 
-        const { caught, tried, all, projects } = await score(enough, budgetMs)
-        const got =
-          tried < all
-            ? `${caught} of the ${tried} that could be tried in ${budgetMs / 1000} s (${projects}): your tests take too long`
-            : `${caught} (${projects})`
-        assertTrue(caught >= enough, {
-          scenario: `the reference Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
-          expected: `at least ${enough} that make a test throw`,
-          got,
-        })
-      },
-    )
-  }
+  test(
+    "8h.7",
+    `your tests find all ${catalogueOf(5).length} bugs in the catalogue for project 5`,
+    { rules: [42], points: 2 },
+    async () => {
+      await assertTestsFindCatalogue({ project: 5 })
+    },
+  )
 
+  test(
+    "8h.8",
+    `your tests find all ${catalogueOf(6).length} bugs in the catalogue for project 6`,
+    { rules: [42], points: 2 },
+    async () => {
+      await assertTestsFindCatalogue({ project: 6 })
+    },
+  )
+
+  test(
+    "8h.9",
+    `your tests find all ${catalogueOf(7).length} bugs in the catalogue for project 7`,
+    { rules: [42], points: 2 },
+    async () => {
+      await assertTestsFindCatalogue({ project: 7 })
+    },
+  )
+
+  test(
+    "8h.10",
+    "your tests find 50 of 100 bugs that are not in the catalogue",
+    { rules: [43], points: 4 },
+    async () => {
+      await assertTestsFindOtherBugs({ atLeast: 50 })
+    },
+  )
+
+  test(
+    "8h.11",
+    "your tests find 70 of 100 bugs that are not in the catalogue",
+    { rules: [43], points: 4, afterPrevious: true },
+    async () => {
+      await assertTestsFindOtherBugs({ atLeast: 70 })
+    },
+  )
+
+  test(
+    "8h.12",
+    "your tests find 85 of 100 bugs that are not in the catalogue",
+    { rules: [43], points: 4, afterPrevious: true },
+    async () => {
+      await assertTestsFindOtherBugs({ atLeast: 85 })
+    },
+  )
+
+  // 8h.13, 8h.14 and so on exist only in a course with private bugs.
   for (const [i, { id, raft }] of instructorBugs.entries()) {
     test(`8h.${13 + i}`, `your tests find ${id}, a bug planted by your instructor`, { rules: [43] }, async () => {
       await requirePassOnReference()
@@ -141,3 +174,50 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
     })
   }
 })
+
+async function assertTestsPassOnVariants({ project: stage }: { readonly project: number }): Promise<void> {
+  const end = cpuTime() + budgetMs
+  for (const variant of variantsOf(stage)) {
+    const { what, why } = variant
+    const scenario = `a correct Raft, which differs from the reference in project ${stage}: ${what}\n(this is allowed: ${why})`
+    const expected = "your tests to take at most a second on each Raft"
+    assertTrue(cpuTime() < end, { scenario, expected, got: "time ran out before this Raft was tried" })
+    requireNoFailure(await findFalsePositive(variant), scenario)
+  }
+  await firstFound().bug
+}
+
+async function assertTestsFindCatalogue({ project: stage }: { readonly project: number }): Promise<void> {
+  const end = cpuTime() + budgetMs
+  await requirePassOnReference()
+
+  const missed: MutantRaft[] = []
+  for (const bug of catalogueOf(stage)) {
+    const hasTime = cpuTime() <= end
+    const failure = hasTime ? await runTestsOn(bug) : null
+    if (!failure) missed.push(bug)
+  }
+
+  const descriptions = missed.map(({ id, what }) => `${id} (${what})`)
+  assertTrue(missed.length === 0, {
+    scenario: `the reference Raft with each project ${stage} bug in the catalogue, one at a time`,
+    expected: "for each bug, a test that throws",
+    got: `none for ${descriptions.join("; ")}`,
+  })
+}
+
+/** Goes on from the previous test's results, so a test that follows another has `afterPrevious`. */
+async function assertTestsFindOtherBugs({ atLeast: enough }: { readonly atLeast: number }): Promise<void> {
+  await requirePassOnReference()
+
+  const { caught, tried, all, projects } = await score(enough, budgetMs)
+  const got =
+    tried < all
+      ? `${caught} of the ${tried} that could be tried in ${budgetMs / 1000} s (${projects}): your tests take too long`
+      : `${caught} (${projects})`
+  assertTrue(caught >= enough, {
+    scenario: `the reference Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
+    expected: `at least ${enough} that make a test throw`,
+    got,
+  })
+}

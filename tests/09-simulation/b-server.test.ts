@@ -1,15 +1,13 @@
 // Tests of how `simulate` runs servers: their timers and their messages.
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
+import { test, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../support/raft/build.ts"
 import { withStepCallback } from "../support/protocols/toy-protocol.ts"
 import { expectRun } from "./support/expect-run.ts"
 import { protocols } from "./support/protocols.ts"
-import { constant, between, every, neverMs, run, stepTimes } from "./support/runs.ts"
-import { requireVaried } from "./support/statistical-assertions.ts"
-import { testTwice } from "./support/test-twice.ts"
+import { constant, every, run, stepTimes } from "./support/runs.ts"
 import {
   counter,
   numberedMessage,
@@ -18,6 +16,13 @@ import {
   toyProtocol,
   type RecordedStep,
 } from "./support/toy-protocols.ts"
+import {
+  assertSteadyHeartbeats,
+  assertElectionTimerKeepsFiring,
+  assertResetRestartsOnlyElectionTimer,
+  assertNewSampleAtEachStart,
+  assertNewSampleAtEachReset,
+} from "./support/timers-and-disk.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 
@@ -67,120 +72,25 @@ group("9b", "A server that runs", () => {
     )
   })
 
-  testTwice(
-    "9b.4",
-    [8],
-    { module: "timers", id: "9j.1" },
-    "every server, regardless of role, receives heartbeat timeouts at a steady rate",
-    () => {
-      expectRun(
-        protocols.changingRoles,
-        { heartbeat: 50, duration: 1040 },
-        {
-          heartbeatTimeout: {
-            n1: every(50, { from: 50, to: 1000 }),
-            n2: every(50, { from: 50, to: 1000 }),
-            n3: every(50, { from: 50, to: 1000 }),
-          },
-        },
-      )
-    },
-  )
+  test("9b.4", "every server, regardless of role, receives heartbeat timeouts at a steady rate", { rules: [8] }, () => {
+    assertSteadyHeartbeats()
+  })
 
-  testTwice(
-    "9b.5",
-    [9],
-    { module: "timers", id: "9j.2" },
-    "`electionTimeout` keeps firing, regardless of what else the server does",
-    () => {
-      expectRun(
-        protocols.changingState,
-        { heartbeat: 70, election: 150 },
-        { electionTimeout: { n1: every(150, { from: 150, to: 900 }) } },
-      )
+  test("9b.5", "`electionTimeout` keeps firing, regardless of what else the server does", { rules: [9] }, () => {
+    assertElectionTimerKeepsFiring()
+  })
 
-      expectRun(
-        protocols.gossip,
-        { heartbeat: 70, election: 150 },
-        { electionTimeout: { n2: every(150, { from: 150, to: 900 }) } },
-      )
-    },
-  )
+  test("9b.6", "`resetElectionTimer` restarts only the election timer", { rules: [9] }, () => {
+    assertResetRestartsOnlyElectionTimer()
+  })
 
-  testTwice(
-    "9b.6",
-    [9],
-    { module: "timers", id: "9j.3" },
-    "`resetElectionTimer` restarts only the election timer",
-    () => {
-      expectRun(
-        protocols.resettingEveryOtherHeartbeat,
-        { heartbeat: 70, election: 100 },
-        {
-          electionTimeout: { n1: [100, 240, 380, 520, 660, 800, 940] },
-          heartbeatTimeout: { n1: every(70, { from: 70, to: 980 }) },
-        },
-      )
+  test("9b.7", "the election timer draws a new sample each time it starts", { rules: [9] }, () => {
+    assertNewSampleAtEachStart()
+  })
 
-      expectRun(
-        protocols.resettingOnTimeout,
-        { heartbeat: 70, election: 100 },
-        { heartbeatTimeout: { n1: every(70, { from: 70, to: 980 }) } },
-      )
-
-      expectRun(protocols.resetting, { heartbeat: 70, election: 100 }, { electionTimeout: { n1: [] } })
-    },
-  )
-
-  testTwice(
-    "9b.7",
-    [9],
-    { module: "timers", id: "9j.4" },
-    "the election timer draws a new sample each time it starts",
-    () => {
-      const timers = { election: between(100, 200), heartbeat: neverMs }
-      const result = run({ node: counter, duration: 60_000, timers })
-      const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...stepTimes(result, id)]))
-      const scenario = "election timer uniform from 100 to 200 ms, for a minute"
-
-      for (const ofServer of gaps) {
-        requireVaried(ofServer, 100, 200, `${scenario}: time between timeouts`)
-        const mean = ofServer.reduce((sum, gap) => sum + gap, 0) / ofServer.length
-        assertTrue(mean > 140 && mean < 160, { scenario, expected: "150 ms on average", got: String(mean) })
-      }
-
-      const firsts = gaps.map(([gap]) => gap)
-      assertTrue(new Set(firsts).size === 3, {
-        scenario,
-        expected: "different first timeouts on the three servers",
-        got: show(firsts),
-      })
-    },
-  )
-
-  testTwice(
-    "9b.8",
-    [9],
-    { module: "timers", id: "9j.5" },
-    "the election timer also draws a new sample when it is reset",
-    () => {
-      const { node } = protocols.resetting
-      const timers = { heartbeat: 1_000, election: between(400, 1_200) }
-      const timeouts = stepTimes(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
-
-      const delays: number[] = []
-      for (const resetAt of every(1_000, { from: 1_000, to: 59_000 })) {
-        const first = timeouts.find((time) => time > resetAt && time < resetAt + 1_000)
-        if (first !== undefined) delays.push(first - resetAt)
-      }
-      requireVaried(
-        delays,
-        400,
-        1_000,
-        "election timer uniform from 400 to 1,200 ms, reset every 1,000 ms: time from reset to timeout",
-      )
-    },
-  )
+  test("9b.8", "the election timer also draws a new sample when it is reset", { rules: [9] }, () => {
+    assertNewSampleAtEachReset()
+  })
 
   test("9b.9", "each `send` effect sends one message to its receiver, over the network", { rules: [10] }, () => {
     const got: Readonly<Record<string, RaftEvent[]>> = { n1: [], n2: [], n3: [] }
@@ -239,7 +149,3 @@ group("9b", "A server that runs", () => {
     })
   })
 })
-
-function differences(times: readonly number[]): readonly number[] {
-  return times.slice(1).map((time, i) => time - (times[i] ?? 0))
-}

@@ -7,26 +7,13 @@ import { expectRun, oneClient } from "./support/expect-run.ts"
 import { expectReply, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
 import { constant, every, run, crash } from "./support/runs.ts"
-import { testTwice } from "./support/test-twice.ts"
 import { withStepsRecorded, stepsOf, toyProtocol, instantApplier, type RecordedStep } from "./support/toy-protocols.ts"
+import { assertTimersStopWhileDown } from "./support/timers-and-disk.ts"
 
 group("9c", "Crash a server", () => {
-  testTwice(
-    "9c.1",
-    [12],
-    { module: "timers", id: "9j.6" },
-    "a server does nothing while it is down; both timers start when it restarts",
-    () => {
-      expectRun(
-        protocols.counter,
-        { heartbeat: 100, election: 130, duration: 890, faults: [crash("n1", { at: 250, for: 300 })] },
-        {
-          heartbeatTimeout: { n1: [100, 200, 650, 750, 850], n2: every(100, { from: 100, to: 800 }) },
-          electionTimeout: { n1: [130, 680, 810] },
-        },
-      )
-    },
-  )
+  test("9c.1", "a server does nothing while it is down; both timers start when it restarts", { rules: [12] }, () => {
+    assertTimersStopWhileDown()
+  })
 
   test("9c.2", "after a crash, a server has the state that `restart` returns", { rules: [12] }, () => {
     const seen: RecordedStep[] = []

@@ -2,108 +2,34 @@
 // which delays the end of the step.
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { test, group, assertEqual } from "#suite"
-import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import { observer } from "../support/protocols/toy-properties.ts"
-import { logOf } from "../support/raft/build.ts"
 import { expectRun } from "./support/expect-run.ts"
 import { compareAlone, compareWithModel, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
-import { constant, between, every, run, stepTimes, crash } from "./support/runs.ts"
-import { requireVaried } from "./support/statistical-assertions.ts"
-import { testTwice } from "./support/test-twice.ts"
+import { constant, every, run, stepTimes, crash } from "./support/runs.ts"
 import {
   messagesIn,
   numberedMessage,
   withStepsRecorded,
-  raftThatSavesOn,
   stepsOf,
   toyProtocol,
   type RecordedStep,
 } from "./support/toy-protocols.ts"
+import { assertOnlyPersistentChangesTakeTime, assertOldStateUntilSaved } from "./support/timers-and-disk.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 const messageEvent = "RequestVoteResponse"
 
 group("9d", "Wait for the disk", () => {
-  testTwice(
-    "9d.1",
-    [14],
-    { module: "disk", id: "9j.9" },
-    "only a step that changed the term, the vote or the log takes time to save",
-    () => {
-      const changes: readonly { what: string; saveMs: number; set: (node: RaftNode) => Partial<RaftNode> }[] = [
-        { what: "nothing but a counter", saveMs: 0, set: () => ({}) },
-        { what: "the term", saveMs: 40, set: (node) => ({ currentTerm: node.currentTerm + 1 }) },
-        {
-          what: "role, leader and votes granted",
-          saveMs: 0,
-          set: () => ({ role: "candidate", leader: "n2", votesGranted: ["n1"] }),
-        },
-        { what: "the vote", saveMs: 40, set: () => ({ votedFor: "n2" }) },
-        { what: "the log: a new entry", saveMs: 40, set: () => ({ log: logOf(1) }) },
-        { what: "nothing: the log is replaced by an equal copy", saveMs: 0, set: () => ({ log: logOf(1) }) },
-        { what: "the log: a different last entry", saveMs: 40, set: () => ({ log: logOf(2) }) },
-        { what: "the log: no entries left", saveMs: 40, set: () => ({ log: logOf() }) },
-        { what: "the commit index", saveMs: 0, set: () => ({ commitIndex: 1, lastApplied: 1 }) },
-      ]
+  test("9d.1", "only a step that changed the term, the vote or the log takes time to save", { rules: [14] }, () => {
+    assertOnlyPersistentChangesTakeTime()
+  })
 
-      const node = toyProtocol((self, { type }) => {
-        if (self.id !== "n1" || type !== heartbeatEvent) return undefined
-        const stepIndex = stepsOf(self)
-        return { set: changes[stepIndex]?.set(self) ?? {}, send: [numberedMessage("n1", "n2", stepIndex)] }
-      })
-
-      const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: constant(40), duration: 995 })
-      const leave = stepTimes(result, "n1", heartbeatEvent)
-      const arrive = stepTimes(result, "n2", "RequestVoteResponse")
-
-      for (const [i, { what, saveMs }] of changes.entries()) {
-        const begin = 100 * (i + 1)
-        const scenario = `a disk that takes 40 ms; n1's step at ${begin} changes ${what}`
-        assertEqual(leave[i], begin + saveMs, `${scenario}: when it ends`)
-        assertEqual(arrive[i], begin + saveMs + 5, `${scenario}, and sends a message (5 ms): when it arrives`)
-      }
-    },
-  )
-
-  testTwice(
+  test(
     "9d.2",
-    [14],
-    { module: "disk", id: "9j.10" },
     "a server keeps its old state until a step is saved; each save draws a new sample",
+    { rules: [14] },
     () => {
-      const terms: string[] = []
-      const recorder = observer(({ after, nodes }) => {
-        const allTerms = nodes.map(({ currentTerm }) => currentTerm)
-        terms.push(`${after.id}: ${allTerms.join(" ")}`)
-      })
-      const properties = [recorder]
-      const { node } = protocols.savingSender
-      run({ node, servers: 2, timers: { heartbeat: 100 }, disk: constant(50), duration: 170, properties })
-
-      const scenario =
-        "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
-      assertEqual(
-        terms,
-        ["n2: 0 0", "n1: 1 0", "n2: 1 0"],
-        `${scenario}: the steps that a property sees, each with its server and both servers' terms`,
-      )
-
-      const disk = between(10, 30)
-      const saves = run({
-        node: raftThatSavesOn(heartbeatEvent),
-        servers: 1,
-        timers: { heartbeat: 100 },
-        disk,
-        duration: 20_050,
-      })
-      const took = stepTimes(saves, "n1").map((time, i) => time - 100 * (i + 1))
-      requireVaried(
-        took,
-        10,
-        30,
-        "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes",
-      )
+      assertOldStateUntilSaved()
     },
   )
 

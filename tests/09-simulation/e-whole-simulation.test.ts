@@ -1,5 +1,5 @@
 /** Tests of `simulate` on real Rafts: runs are deterministic, correct Rafts pass, and planted bugs are found. */
-import { test, fail, forSeeds, group, assertTrue, assertEqual, show } from "#suite"
+import { test, fail, forSeeds, group, assertTrue, assertEqual, show, failOnSlip } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import type { FaultPlan, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"
 import { checkLinearizable } from "../../workshop/raft/linearizability/index.ts"
@@ -18,6 +18,16 @@ const bugs = await mutantsWithBugs([
   "vote-twice",
   "vote-not-noted",
 ])
+
+interface DescribedRaft {
+  readonly what: string
+  readonly raft: Raft
+}
+
+/** The reference Raft with one of the variants or planted bugs above. */
+function mutant(id: string): DescribedRaft {
+  return [...variants, ...bugs].find((each) => each.id === id) ?? failOnSlip(`${id} has not been loaded`)
+}
 
 const plan = (until: number): FaultPlan => ({
   from: 0,
@@ -139,25 +149,22 @@ group("9e", "A whole simulation", () => {
     })
   })
 
-  const correctRafts = [{ what: "the reference Raft", raft }, ...variants]
-  for (const [i, { what, raft: right }] of correctRafts.entries()) {
-    const name = i === 0 ? what : `variant ${i}`
-    test(
-      `9e.${4 + i}`,
-      `a correct Raft passes despite all kinds of faults (${name})`,
-      { rules: [18], timeFactor: 5 },
-      () => {
-        forSeeds({ first: 1, count: 3 }, (seed) => {
-          const { statistics } = expectPasses(what, withFaults(seed, right, 12_000))
-          assertTrue(statistics.operations.answered > 10, {
-            scenario: `${what}, seed ${seed}`,
-            expected: "many replies",
-            got: show(statistics.operations),
-          })
-        })
-      },
-    )
-  }
+  test(
+    "9e.4",
+    "a correct Raft passes despite all kinds of faults (the reference Raft)",
+    { rules: [18], timeFactor: 5 },
+    () => {
+      assertPassesWithFaults({ what: "the reference Raft", raft })
+    },
+  )
+
+  test("9e.5", "a correct Raft passes despite all kinds of faults (variant 1)", { rules: [18], timeFactor: 5 }, () => {
+    assertPassesWithFaults(mutant("at-the-heartbeat"))
+  })
+
+  test("9e.6", "a correct Raft passes despite all kinds of faults (variant 2)", { rules: [18], timeFactor: 5 }, () => {
+    assertPassesWithFaults(mutant("no-op"))
+  })
 
   test("9e.7", "a cluster that mixes correct Raft implementations passes", { rules: [6, 18], timeFactor: 5 }, () => {
     const mixed = (id: string): Raft => {
@@ -171,17 +178,58 @@ group("9e", "A whole simulation", () => {
     )
   })
 
-  for (const [i, { id, what, raft: wrong }] of bugs.entries()) {
-    test(`9e.${8 + i}`, `a planted bug is found: ${id}`, { rules: [19], timeFactor: 5 }, () => {
-      for (let seed = 1; seed <= 40; seed++) {
-        const { violation, history } = project.simulate(withFaults(seed, wrong, 8_000))
-        if (violation !== null || !checkLinearizable(history).linearizable) return
-      }
-      assertTrue(false, {
-        scenario: `the reference Raft with a bug: ${what}; 40 runs of 8 s, seeds 1 to 40`,
-        expected: "a violation",
-        got: "none",
-      })
-    })
-  }
+  test("9e.8", "a planted bug is found: propose-old-term", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("propose-old-term"))
+  })
+
+  test("9e.9", "a planted bug is found: follower-takes-commands", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("follower-takes-commands"))
+  })
+
+  test("9e.10", "a planted bug is found: sends-from-prev", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("sends-from-prev"))
+  })
+
+  test("9e.11", "a planted bug is found: log-gap", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("log-gap"))
+  })
+
+  test("9e.12", "a planted bug is found: apply-skip", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("apply-skip"))
+  })
+
+  test("9e.13", "a planted bug is found: leader-keeps-leading", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("leader-keeps-leading"))
+  })
+
+  test("9e.14", "a planted bug is found: vote-twice", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("vote-twice"))
+  })
+
+  test("9e.15", "a planted bug is found: vote-not-noted", { rules: [19], timeFactor: 5 }, () => {
+    assertBugIsFound(mutant("vote-not-noted"))
+  })
 })
+
+function assertPassesWithFaults({ what, raft: right }: DescribedRaft): void {
+  forSeeds({ first: 1, count: 3 }, (seed) => {
+    const { statistics } = expectPasses(what, withFaults(seed, right, 12_000))
+    assertTrue(statistics.operations.answered > 10, {
+      scenario: `${what}, seed ${seed}`,
+      expected: "many replies",
+      got: show(statistics.operations),
+    })
+  })
+}
+
+function assertBugIsFound({ what, raft: wrong }: DescribedRaft): void {
+  for (let seed = 1; seed <= 40; seed++) {
+    const { violation, history } = project.simulate(withFaults(seed, wrong, 8_000))
+    if (violation !== null || !checkLinearizable(history).linearizable) return
+  }
+  assertTrue(false, {
+    scenario: `the reference Raft with a bug: ${what}; 40 runs of 8 s, seeds 1 to 40`,
+    expected: "a violation",
+    got: "none",
+  })
+}

@@ -2,7 +2,6 @@
 // simulated cluster, and must make the bug show in enough runs.
 import { test, fail, group } from "#suite"
 import { NemesisError } from "../../workshop/raft/simulation/hunt/fair-play.ts"
-import { ticketNames } from "../../workshop/raft/loader/ticket.ts"
 import {
   formatCounts,
   isWon,
@@ -16,7 +15,7 @@ import {
 import { loadTicket } from "../../workshop/raft/simulation/hunt/load-ticket.ts"
 import { project } from "./support/project.ts"
 
-const tickets = await Promise.all(ticketNames.map(loadTicket))
+const [ticketA, ticketB, ticketC] = await Promise.all([loadTicket("A"), loadTicket("B"), loadTicket("C")])
 
 /** Runs the student's nemesis with one seed after another, until it is clear whether it reproduces the ticket. */
 function judge(setup: HuntSetup): TicketResult {
@@ -30,15 +29,25 @@ function judge(setup: HuntSetup): TicketResult {
 
 // These three tests are worth extra points, because the hunt is about a third of the work in this project.
 group("9f", "The hunt", { timeFactor: 5, points: 8 }, () => {
-  for (const [i, { name, ...loaded }] of tickets.entries()) {
-    test(`9f.${i + 1}`, `your nemesis reproduces ticket ${name}`, { rules: [20, 21 + i] }, () => {
-      const result = judge({ ...loaded, nemesis: project[`nemesis${name}`] })
-      if (isWon(result)) return
-      fail("wrong-result", `Raft ${name} broke in ${result.broken.length} of the first ${result.runs} runs`, {
-        scenario: [...formatCounts(result), `To see what happened: npx workshop hunt ${name}`].join("\n"),
-        expected: `at least ${runsToWin} of ${runsPerTicket}`,
-        got: `${result.runs - result.broken.length} runs in which it held`,
-      })
-    })
-  }
+  test("9f.1", "your nemesis reproduces ticket A", { rules: [20, 21] }, () => {
+    assertReproduced(ticketA)
+  })
+
+  test("9f.2", "your nemesis reproduces ticket B", { rules: [20, 22] }, () => {
+    assertReproduced(ticketB)
+  })
+
+  test("9f.3", "your nemesis reproduces ticket C", { rules: [20, 23] }, () => {
+    assertReproduced(ticketC)
+  })
 })
+
+function assertReproduced({ name, ...loaded }: Awaited<ReturnType<typeof loadTicket>>): void {
+  const result = judge({ ...loaded, nemesis: project[`nemesis${name}`] })
+  if (isWon(result)) return
+  fail("wrong-result", `Raft ${name} broke in ${result.broken.length} of the first ${result.runs} runs`, {
+    scenario: [...formatCounts(result), `To see what happened: npx workshop hunt ${name}`].join("\n"),
+    expected: `at least ${runsToWin} of ${runsPerTicket}`,
+    got: `${result.runs - result.broken.length} runs in which it held`,
+  })
+}

@@ -12,11 +12,75 @@ import {
   toyProtocol,
   type RecordedStep,
 } from "./support/toy-protocols.ts"
+import {
+  assertSteadyHeartbeats,
+  assertElectionTimerKeepsFiring,
+  assertResetRestartsOnlyElectionTimer,
+  assertNewSampleAtEachStart,
+  assertNewSampleAtEachReset,
+  assertTimersStopWhileDown,
+  assertOnlyPersistentChangesTakeTime,
+  assertOldStateUntilSaved,
+} from "./support/timers-and-disk.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 const messageEvent = "RequestVoteResponse"
 
 group("9j", "Slow servers", () => {
+  test(
+    "9j.1",
+    "with your `TimerPair`: every server, regardless of role, receives heartbeat timeouts at a steady rate",
+    { rules: [8, 44] },
+    () => {
+      assertSteadyHeartbeats()
+    },
+  )
+
+  test(
+    "9j.2",
+    "with your `TimerPair`: `electionTimeout` keeps firing, regardless of what else the server does",
+    { rules: [9, 44] },
+    () => {
+      assertElectionTimerKeepsFiring()
+    },
+  )
+
+  test(
+    "9j.3",
+    "with your `TimerPair`: `resetElectionTimer` restarts only the election timer",
+    { rules: [9, 44] },
+    () => {
+      assertResetRestartsOnlyElectionTimer()
+    },
+  )
+
+  test(
+    "9j.4",
+    "with your `TimerPair`: the election timer draws a new sample each time it starts",
+    { rules: [9, 44] },
+    () => {
+      assertNewSampleAtEachStart()
+    },
+  )
+
+  test(
+    "9j.5",
+    "with your `TimerPair`: the election timer also draws a new sample when it is reset",
+    { rules: [9, 44] },
+    () => {
+      assertNewSampleAtEachReset()
+    },
+  )
+
+  test(
+    "9j.6",
+    "with your `TimerPair`: a server does nothing while it is down; both timers start when it restarts",
+    { rules: [12, 44] },
+    () => {
+      assertTimersStopWhileDown()
+    },
+  )
+
   test("9j.7", "timers that start while the clock is drifting take 1 / rate times as long", { rules: [45] }, () => {
     expectRun(
       protocols.counter,
@@ -68,6 +132,31 @@ group("9j", "Slow servers", () => {
     )
   })
 
+  test("9j.8", "a drift may begin and end during a save, a crash or another of its kind", { rules: [45] }, () => {
+    compareAlone(kinds.drift)
+    compareOverlapping(kinds.drift, kinds.drift)
+    compareOverlapping(kinds.drift, kinds.crash)
+    compareOverlapping(kinds.crash, kinds.drift)
+  })
+
+  test(
+    "9j.9",
+    "with your `Disk`: only a step that changed the term, the vote or the log takes time to save",
+    { rules: [14, 46] },
+    () => {
+      assertOnlyPersistentChangesTakeTime()
+    },
+  )
+
+  test(
+    "9j.10",
+    "with your `Disk`: a server keeps its old state until a step is saved; each save draws a new sample",
+    { rules: [14, 46] },
+    () => {
+      assertOldStateUntilSaved()
+    },
+  )
+
   test("9j.11", "each save that starts while the disk is slow takes `extra` longer", { rules: [47] }, () => {
     expectRun(
       protocols.saving,
@@ -118,24 +207,12 @@ group("9j", "Slow servers", () => {
     )
   })
 
-  const timingFaults = [
-    { id: "9j.12", rule: 47, description: "a slow disk", kind: kinds.slowDisk },
-    { id: "9j.8", rule: 45, description: "a drift", kind: kinds.drift },
-  ]
-
-  for (const { id, rule, description, kind } of timingFaults) {
-    test(
-      id,
-      `${description} may begin and end during a save, a crash or another of its kind`,
-      { rules: [rule] },
-      () => {
-        compareAlone(kind)
-        compareOverlapping(kind, kind)
-        compareOverlapping(kind, kinds.crash)
-        compareOverlapping(kinds.crash, kind)
-      },
-    )
-  }
+  test("9j.12", "a slow disk may begin and end during a save, a crash or another of its kind", { rules: [47] }, () => {
+    compareAlone(kinds.slowDisk)
+    compareOverlapping(kinds.slowDisk, kinds.slowDisk)
+    compareOverlapping(kinds.slowDisk, kinds.crash)
+    compareOverlapping(kinds.crash, kinds.slowDisk)
+  })
 
   test("9j.13", "events that arrive during a pause are queued and handled in order afterwards", { rules: [48] }, () => {
     const seen: RecordedStep[] = []

@@ -1,24 +1,19 @@
 /**
- * The wrapper through which the tests call project 4, and their shorthand for logs and messages. An entry is written as
- * its term:
+ * The shorthand for logs and messages, and assertions about `appendEntries`. An entry is written as its term:
  *
  *     logOf(1, 1, 2)          entries 1 to 3, with the terms 1, 1 and 2
  *     compacted(3, 2, 4, 4)   a base at index 3 with term 2, then entries 4 and 5, both with term 4
  *     entries(5, [2, 4])      entries 5 and 6, with the terms 2 and 4
- *
- * `accepts`, `declines` and `unchanged` take the arguments of `appendEntries`. So in
- *
- *     accepts(logOf(1, 1, 2), 2, 1, [3], logOf(1, 1, 3))
- *
- * the log 1 1 2 receives prevIndex 2, prevTerm 1 and one entry with term 3, and must become the log 1 1 3.
  */
-import { citing, fail, assertTrue, isEqual, assertEqual } from "#suite"
+import { citing, fail, assertTrue, isEqual, assertEqual, requireUsage } from "#suite"
 import type { AppendResult, Entry, Index, Log, Term } from "../../../projects/04-the-log/contract.ts"
 import { entries, logOf } from "../../support/raft/build.ts"
 import { lastIndex, termsOf } from "../../support/reference.ts"
 import { project } from "./project.ts"
 
 export { emptyJsonValues, compacted, entries, logOf, withCommand } from "../../support/raft/build.ts"
+
+export const emptyLog = logOf()
 
 /** Formats a log as a list of its terms, as in the paper's figures. */
 export function formatLog({ base, entries }: Log): string {
@@ -33,21 +28,37 @@ export function formatCall(before: Log, prevIndex: Index, prevTerm: Term, sent: 
   return `a log with ${formatLog(before)}; appendEntries with prevIndex ${prevIndex}, prevTerm ${prevTerm} and ${description}`
 }
 
-/** Calls `appendEntries` with one entry for each of `terms`, right after `prevIndex`. */
-export function append(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[]): AppendResult {
-  return project.appendEntries(before, prevIndex, prevTerm, entries(prevIndex + 1, terms))
+/** A log, and the message that it receives. */
+interface Example {
+  readonly log: Log
+  readonly prevIndex: Index
+  readonly prevTerm: Term
+  /** The message has one entry for each of these terms. */
+  readonly entryTerms: readonly Term[]
 }
 
-/** Checks that the call succeeds and returns exactly `after`. */
-export function accepts(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[], after: Log): void {
-  const call = { log: before, prevIndex, prevTerm, sent: entries(prevIndex + 1, terms) }
-  sameResult(call, append(before, prevIndex, prevTerm, terms), { success: true, log: after })
+function toCall(example: Example): AppendCall {
+  const { log, prevIndex, prevTerm, entryTerms } = example
+  const isComplete = [log, prevIndex, prevTerm, entryTerms].every((field) => field !== undefined)
+  requireUsage(isComplete && Object.keys(example).length === 4, "{ log, prevIndex, prevTerm, entryTerms }")
+
+  return { log, prevIndex, prevTerm, sent: entries(prevIndex + 1, entryTerms) }
 }
 
-/** Checks that the call is refused and leaves the log unchanged. */
-export function declines(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[]): void {
-  const call = { log: before, prevIndex, prevTerm, sent: entries(prevIndex + 1, terms) }
-  sameResult(call, append(before, prevIndex, prevTerm, terms), { success: false, log: before })
+/** Calls `appendEntries`. */
+export function append(example: Example): AppendResult {
+  const { log, prevIndex, prevTerm, sent } = toCall(example)
+  return project.appendEntries(log, prevIndex, prevTerm, sent)
+}
+
+/** Checks that `appendEntries` succeeds, and returns exactly the expected log. */
+export function assertAccepts({ expected, ...example }: Example & { readonly expected: Log }): void {
+  assertResult(toCall(example), append(example), { success: true, log: expected })
+}
+
+/** Checks that `appendEntries` refuses the message, and leaves the log unchanged. */
+export function assertRefuses(example: Example): void {
+  assertResult(toCall(example), append(example), { success: false, log: example.log })
 }
 
 /** The arguments of `appendEntries`. */
@@ -59,7 +70,7 @@ export interface AppendCall {
 }
 
 /** Compares a call's result with the right one. A failure cites the rules for the part that differs. */
-export function sameResult(call: AppendCall, got: AppendResult, expected: AppendResult): void {
+export function assertResult(call: AppendCall, got: AppendResult, expected: AppendResult): void {
   const scenario = formatCall(call.log, call.prevIndex, call.prevTerm, call.sent)
   // Rule 8 says that a refusal changes nothing.
   const aboutLog = expected.success ? ruleForChange(call, expected.log) : 8
@@ -71,7 +82,7 @@ export function sameResult(call: AppendCall, got: AppendResult, expected: Append
   else if (aboutLog === 11) aboutSuccess.push(11)
 
   citing(aboutSuccess, () => assertEqual(got.success, expected.success, `${scenario}: result.success`))
-  citing([aboutLog], () => sameLog(got.log, expected.log, scenario))
+  citing([aboutLog], () => assertEqualLogs(got.log, expected.log, scenario))
 }
 
 /**
@@ -96,7 +107,7 @@ function ruleForChange({ log, sent }: AppendCall, after: Log): number {
 }
 
 /** Compares logs by the fields in the contract. If their terms differ, a failure shows only the terms. */
-export function sameLog(got: Log, expected: Log, scenario: string): void {
+export function assertEqualLogs(got: Log, expected: Log, scenario: string): void {
   const plain = ({ base, entries }: Log) => ({
     base: { index: base.index, term: base.term },
     entries: entries.map(({ term, command }) => ({ term, command })),
@@ -116,13 +127,13 @@ export function sameLog(got: Log, expected: Log, scenario: string): void {
 }
 
 /** Checks that the call returns the same log object it was given. */
-export function unchanged(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[]): void {
-  const { log } = append(before, prevIndex, prevTerm, terms)
-  sameObject(log, before, formatCall(before, prevIndex, prevTerm, entries(prevIndex + 1, terms)))
+export function assertReturnsSameLog(example: Example): void {
+  const { log, prevIndex, prevTerm, sent } = toCall(example)
+  assertSameObject(append(example).log, log, formatCall(log, prevIndex, prevTerm, sent))
 }
 
 /** Checks that `got` is the same object as `given`. A failure says whether it is an equal copy or a different log. */
-export function sameObject(got: Log, given: Log, scenario: string): void {
+export function assertSameObject(got: Log, given: Log, scenario: string): void {
   if (got === given) return
   const isCopy = isEqual(got, given)
   assertTrue(false, {
@@ -131,5 +142,3 @@ export function sameObject(got: Log, given: Log, scenario: string): void {
     got: isCopy ? "a copy of it" : formatLog(got),
   })
 }
-
-export const emptyLog = logOf()

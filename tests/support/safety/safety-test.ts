@@ -7,8 +7,8 @@
  * Most runs are random. The others follow a script, with large logs, commands, clusters or numbers: see `scales.ts`.
  */
 import * as z from "zod"
-import { test, TestFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
-import { safetyTests, type SafetyId } from "../../../workshop/course/safety.ts"
+import { test, TestFailure, fail, inFull, lastCall, perProject, settings, type TestOptions } from "#suite"
+import type { SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
 import type { CallTrace } from "../../../workshop/test-runner/suite/protocol.ts"
 import {
@@ -61,9 +61,11 @@ export function anyOf<T>(...finders: readonly ViolationFinder<T>[]): ViolationFi
   }
 }
 
-/** One safety test: its id, the violation that it looks for, and what the code must do at least once to pass. */
+/** One safety test: the violation that it looks for, and what the code must do at least once to pass. */
 interface Invariant<T> {
   readonly id: SafetyId
+  readonly title: string
+  readonly rules: readonly number[]
   readonly findViolation: ViolationFinder<T>
   readonly progress: MinimumProgress<T>
 }
@@ -84,20 +86,17 @@ export interface ScriptedRun<T> {
 
 type Runs<T> = RandomRuns<T> | ScriptedRun<T>
 
-/**
- * Defines one test for each invariant. Their titles and rules are in `workshop/course/safety.ts`.
- * @param runs  called only if one of the tests runs, since large commands take time to build
- * @param testOptions  passed on to each `test`
- */
-export function defineSafetyTests<T extends Observation>(
-  runs: () => readonly Runs<T>[],
-  invariants: readonly Invariant<T>[],
-  testOptions: { readonly weight?: number } = {},
-): void {
+interface SafetyTests<T> extends Pick<TestOptions, "weight"> {
+  /** Called only if one of the tests runs, since large commands take time to build. */
+  readonly runs: () => readonly Runs<T>[]
+  readonly invariants: readonly Invariant<T>[]
+}
+
+/** Defines one test for each invariant. `workshop/course/safety.ts` says what a violation of each can lead to. */
+export function defineSafetyTests<T extends Observation>({ runs, invariants, ...testOptions }: SafetyTests<T>): void {
   const sharedRuns = perProject(() => new SharedRuns(runs(), invariants))
 
-  for (const [i, { id, progress }] of invariants.entries()) {
-    const { rules, title } = safetyTests[id]
+  for (const [i, { id, title, rules, progress }] of invariants.entries()) {
     // The first test makes the runs. The others follow it in the same process, so that they can reuse the results.
     const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...testOptions }
 

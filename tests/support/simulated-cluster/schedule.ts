@@ -90,9 +90,6 @@ export function runSchedules(project: Stepper, { sizes, seeds, steps, elections 
   })
 }
 
-/** Formats cluster sizes as a list, such as "4, 6 and 8". */
-export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
-
 /**
  * The fields of a server in a long-running cluster, for testing that Raft still works after about a thousand terms and
  * entries. If less random testing than usual was asked for (`thoroughness` below 1), the log has only 98 entries, to

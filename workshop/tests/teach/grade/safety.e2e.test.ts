@@ -10,7 +10,7 @@ import { referenceSubmission } from "../../../teach/grade/run/reference-submissi
 import { toTestRecord, withWhatCounts } from "../../../teach/grade/run/test-records.ts"
 import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
 import { isOptional } from "../../../course/required.ts"
-import { isSafetyId, safetyTests } from "../../../course/safety.ts"
+import { isSafetyId, safetyConsequences } from "../../../course/safety.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { parseStage, raftStages, type Stage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
@@ -173,7 +173,7 @@ test("the suites have every safety test, required and without points, and the gu
     const rules = [...new Set(tests.flatMap((test) => test.rules))].toSorted((a, b) => a - b)
     expect(read("docs/learn/in-a-course.md")).toContain(`- Project ${stage.n}: rules ${formatList(rules.map(String))}.`)
   }
-  expect(found).toEqual(Object.keys(safetyTests))
+  expect(found).toEqual(Object.keys(safetyConsequences))
 
   const allBugs = raftMutants().flatMap(({ bugs }) => bugs)
   const listed = allBugs.filter((bug) => bug.scoreCapReason === "too broken to be judged safe")
