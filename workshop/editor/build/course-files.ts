@@ -54,7 +54,7 @@ export async function courseFiles(): Promise<Texts> {
     "projects/not-implemented.ts": readText(`${root}/projects/not-implemented.ts`),
     "projects/tsconfig.json": "",
     ...editorExamples(),
-    ...Object.fromEntries(readTexts(filesIn("docs/scenes"))),
+    ...Object.fromEntries(readTexts(filesIn("docs/assets/scenes"))),
     ...Object.fromEntries(readTexts(filesIn(entriesFolder))),
     ...suiteVersions(),
     ...(await sealedReferences()),

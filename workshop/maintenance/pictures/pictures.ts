@@ -1,6 +1,6 @@
 /**
- * `npm run pictures` draws `docs/pictures/` from the course's scenes, and gives the hand-drawn files in
- * `docs/diagrams/` the same style sheet. A test fails when a file is out of date. See ADR 8.
+ * `npm run pictures` draws `docs/assets/pictures/` from the course's scenes, and gives the hand-drawn files in
+ * `docs/assets/diagrams/` the same style sheet. A test fails when a file is out of date. See ADR 8.
  */
 import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
@@ -40,10 +40,10 @@ export async function replayOnReference({ raft, servers, actions }: Scene): Prom
   }
 }
 
-/** What the files in `docs/pictures/` and `docs/diagrams/` should contain, by path. */
+/** What the files in `docs/assets/pictures/` and `docs/assets/diagrams/` should contain, by path. */
 export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>()
-  for (const path of filesIn("docs/diagrams")) files.set(path, read(path).replace(/<style>[^]*<\/style>/, styleSheet))
+  for (const path of filesIn("docs/assets/diagrams")) files.set(path, read(path).replace(/<style>[^]*<\/style>/, styleSheet))
 
   for (const [name, scene] of Object.entries(courseScenes())) {
     const groups = pictureGroupsOf(name)
@@ -52,7 +52,7 @@ export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
     try {
       await addPicturesOf(scene, groups, files)
     } catch (error) {
-      throw new Error(`docs/scenes/${name}.json: ${messageOf(error)}`, { cause: error })
+      throw new Error(`docs/assets/scenes/${name}.json: ${messageOf(error)}`, { cause: error })
     }
   }
 
@@ -87,6 +87,6 @@ async function drawAnimation(
 
 if (process.argv[1] === import.meta.filename) {
   const files = await currentPictures()
-  rmSync(join(root, "docs/pictures"), { recursive: true, force: true })
+  rmSync(join(root, "docs/assets/pictures"), { recursive: true, force: true })
   writeFiles(root, files)
 }

@@ -54,8 +54,8 @@ function readSavedBook(): Book | undefined {
 /** The folders whose code and pictures decide how the sources are rendered. */
 const rendererFolders = [
   "docs/.vitepress",
-  "docs/scenes",
-  "docs/pictures",
+  "docs/assets/scenes",
+  "docs/assets/pictures",
   "workshop/pages/book",
   "workshop/pages/shared",
 ]

@@ -1,5 +1,5 @@
 /**
- * Reads the `pictures` field of a scene's file (`docs/scenes/NAME.json`), which says which steps of the scene are drawn
+ * Reads the `pictures` field of a scene's file (`docs/assets/scenes/NAME.json`), which says which steps of the scene are drawn
  * for the book, and how. The servers' states in a picture come from replaying the scene.
  */
 import { readFileSync } from "node:fs"
@@ -77,16 +77,16 @@ const sceneWithPictures = z.object({ pictures: z.array(group).default([]) })
 
 /** @throws Error naming the file and the invalid field */
 export function pictureGroupsOf(scene: string): readonly PictureGroup[] {
-  const path = `docs/scenes/${scene}.json`
+  const path = `docs/assets/scenes/${scene}.json`
   const parsed = sceneWithPictures.safeParse(JSON.parse(readFileSync(join(root, path), "utf8")))
   if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`)
   return parsed.data.pictures
 }
 
-export const pathOf = (picture: string): string => `docs/pictures/${picture}.svg`
+export const pathOf = (picture: string): string => `docs/assets/pictures/${picture}.svg`
 
 /** The file with the drawings of a picture's animations: for each animation, a list of SVG texts. */
-export const animationsPathOf = (picture: string): string => `docs/pictures/animations/${picture}.json`
+export const animationsPathOf = (picture: string): string => `docs/assets/pictures/animations/${picture}.json`
 
 /** An animation's steps, beginning with its picture. */
 export function stepsOf(first: Picture, { steps }: PictureAnimation): readonly Picture[] {

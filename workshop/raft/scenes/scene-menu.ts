@@ -1,4 +1,4 @@
-/** The scenes in `docs/scenes/`, in the order of the course, as the lab's menu lists them. */
+/** The scenes in `docs/assets/scenes/`, in the order of the course, as the lab's menu lists them. */
 export const sceneMenu: readonly (readonly [heading: string, scenes: readonly string[]])[] = [
   ["Introduction", ["replicated-log", "tour", "tour-gap", "tour-stale"]],
   ["1 · Key-value server", ["lost-update"]],

@@ -43,14 +43,14 @@ const copied = [
   "docs/learn/",
   "docs/test-your-raft/",
   "docs/reference/",
-  "docs/pictures/",
-  "docs/diagrams/",
+  "docs/assets/pictures/",
+  "docs/assets/diagrams/",
   "docs/adapters/python/adapter.py", // but not the example Raft in the same folder
   "docs/adapters/go/",
   "docs/adapters/typescript/",
   "docs/examples/",
   "docs/tla/",
-  "docs/scenes/",
+  "docs/assets/scenes/",
 ]
 
 /** A kit has neither Vitest nor the editor for the browser, so it does not get the pages about those. */

@@ -11,7 +11,7 @@ const pictureName = "preview.png"
 
 /** The picture, by its path in the site. It is 1200 by 630 pixels. */
 export const previewFiles = (): ReadonlyMap<string, Buffer> =>
-  new Map([[pictureName, readFileSync(join(root, "docs/screenshots", pictureName))]])
+  new Map([[pictureName, readFileSync(join(root, "docs/assets/screenshots", pictureName))]])
 
 /**
  * Adds the tags for a preview to a page, from its own title and description.

@@ -141,7 +141,7 @@ async function publishCorrections(): Promise<void> {
   }
   appendFileSync(join(instructor.path, "workshop/languages/python/main.py"), "# corrected\n")
   appendFileSync(join(instructor.path, "workshop/teach/kit/files/README.md.in"), "corrected\n")
-  rmSync(join(instructor.path, "docs/scenes/matching.json"))
+  rmSync(join(instructor.path, "docs/assets/scenes/matching.json"))
   appendFileSync(join(instructor.path, "projects/06-consensus/service.ts"), "// corrected\n")
   instructor.solve("07-leader-election")
 
@@ -177,7 +177,7 @@ async function expectCorrectionsToArrive(students: Students): Promise<void> {
 
     for (const path of corrected) expect(student.read(`projects/${path}`)).toContain("// corrected")
     for (const path of ["notes.md", "projects/04-the-log/HINTS.md"]) expect(student.read(path)).toBe("the instructor's")
-    expect(existsSync(join(student.path, "docs/scenes/matching.json"))).toBe(false)
+    expect(existsSync(join(student.path, "docs/assets/scenes/matching.json"))).toBe(false)
     expect(student.read("kit.json")).toMatch(/"released": \[\s*4\s*\]/)
 
     const keptOwnReadme = /yours differ and were kept:\s+README.md/.test(output)

@@ -14,7 +14,7 @@ import { sceneMenu } from "../../raft/scenes/scene-menu.ts"
 import { findScene } from "../../raft/scenes/saved-scenes.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
 
-const files = ["docs/diagrams", "docs/pictures"].flatMap((folder) => filesIn(folder))
+const files = ["docs/assets/diagrams", "docs/assets/pictures"].flatMap((folder) => filesIn(folder))
 
 test("every picture shows what its scene does on the reference (to update them: npm run pictures)", async () => {
   const current = await currentPictures()
@@ -27,8 +27,8 @@ test("every picture is used, and every scene is in the lab's menu", () => {
   const used = documents().flatMap(({ path, pictures }) => pictures.map(({ text }) => targetOf(path, text)?.path))
   expect(files.filter((path) => path.endsWith(".svg") && !used.includes(path))).toEqual([])
 
-  const listed = sceneMenu.flatMap(([, scenes]) => scenes.map((name) => `docs/scenes/${name}.json`))
-  expect(listed.toSorted()).toEqual(filesIn("docs/scenes"))
+  const listed = sceneMenu.flatMap(([, scenes]) => scenes.map((name) => `docs/assets/scenes/${name}.json`))
+  expect(listed.toSorted()).toEqual(filesIn("docs/assets/scenes"))
 })
 
 test("nothing is drawn from an action that cannot happen or a step that does not exist", async () => {
