@@ -32,7 +32,9 @@ group("11c", "Sending a snapshot", () => {
     () => {
       assertEqual(project.maxChunk, maxChunk, "maxChunk")
       for (const length of [0, 1, maxChunk - 1, maxChunk, maxChunk + 1, 2 * maxChunk, 2.5 * maxChunk]) {
-        rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 acksChunks | `)
+        rowWith(["snapshots"])(
+          `log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 acksChunks | leader`,
+        )
       }
     },
   )

@@ -1,5 +1,5 @@
 /**
- * The types of `broken-rules.ts` and `contract-shapes.ts` in `tests/raft/`. They are loaded as bundles, because a kit
+ * The types of `broken-rules.ts` and `contract-shapes.ts` in `tests/support/raft/`. They are loaded as bundles, because a kit
  * has them only in sealed form.
  */
 import type * as z from "zod"

@@ -3,7 +3,7 @@ import { basename, join, readText } from "#host/files"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 
-const guide = "An update can move or change our helpers: see docs/teach/private-tests.md#after-an-update"
+const guide = 'An update can move or change our helpers: see "After an update" in the guide to private tests'
 
 /** Adds advice to the bundler's message, if that is about a file or an export that does not exist. */
 export function withAdviceOnMoves(problem: string): string {

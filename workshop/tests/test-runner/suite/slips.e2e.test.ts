@@ -1,0 +1,201 @@
+/** Tests that a slip in a test is an error with its file and line, and never a pass or a student's failure. */
+import { join } from "node:path"
+import { describe, expect, onTestFinished, test } from "vitest"
+import { parseStage } from "../../../course/stages.ts"
+import { root } from "../../../lib/root.ts"
+import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { openPrivate } from "../../../teach/grade/settings/private.ts"
+import { referenceSource } from "../../../test-runner/compile/code-source.ts"
+import { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
+import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
+import { makeGrader } from "../../helpers/fixtures.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+
+const onlyAdded = (all: readonly TestInfo[]) => all.filter(({ id }) => id.includes("z."))
+
+/** Adds a file with these lines to a suite, and runs its tests on the reference solution. */
+async function failuresOf(project: number, lines: readonly string[], helper = "") {
+  const folder = makeFolder({ "own.test.ts": lines.join("\n"), "helper.ts": helper })
+  const runner = new SuiteRunner({ more: () => [join(folder, "own.test.ts")] })
+  onTestFinished(() => runner.close())
+
+  const tests = await runner.test(parseStage(String(project)), referenceSource, { select: onlyAdded })
+  return tests.map(({ failure }) => failure)
+}
+
+const slipAt = (line: number) => ({
+  kind: "harness",
+  summary: expect.stringContaining(`own.test.ts:${line}: `) as unknown,
+})
+
+const tables = [
+  {
+    project: 6,
+    imports: 'import { rows } from "#tests/06-consensus/support/project.ts"',
+    correct: "leader, log 5 | success 1 | commitIndex 1,lastApplied 1",
+    slips: [
+      "leader, log 5 | success 1 | comitIndex 99",
+      "leader, log 5 | success 1 | commitIndex 1 lastApplied 99",
+      "leader, log 5 | success 1 from n3 | commitIndex 1",
+      "leader, log 5 | success 1, to n3 | commitIndex 1",
+      "leader, log 5 | success 1, from n2, from n3 | commitIndex 1",
+      "leader, log 5 | success 1 commitIndex 99",
+      "leader, log 5 | success 1 | commitIndex 1 | propose",
+      "leader, log 5 | success 1 | toString",
+      "leader, log 5 | success 1 | leader none",
+      "leader, log 5 | success 1 | entry 9 to",
+      "leader, log 5, log 4 | propose | leader",
+      "voters n1 n2 n3 leader | propose | follower",
+      "log 1 5 | AppendEntries, prevLogIndex 2 | commitIndex 0",
+      "log 1 5 | AppendEntries, prevLog 2/5/1 | commitIndex 0",
+      "log 1 5 | AppendEntries, leaderCommi 2 | commitIndex 0",
+      "log 1 5 | AppendEntries | apply",
+      "log 1 5 | AppendEntries | AppendEntries n2",
+      "log 1 5 | AppendEntries | success flase",
+      "log 1, leader n2 | AppendEntries, prevLog 1/1, entries 5 | unchanged log",
+      "log 1, leader n2 | AppendEntries | unchanged but lgo",
+    ],
+  },
+  {
+    project: 10,
+    imports: 'import { rows } from "#tests/10-the-system/support/machine/rows.ts"',
+    correct: 'SET k v | GET k = "v"',
+    slips: ["INCR n 99 | PING = PONG", "INCR n =99 | PING = PONG", "INCR n = 1 = 99", "PING = PONG | INCR n"],
+  },
+  {
+    project: 11,
+    imports:
+      'import { rowsWith } from "#tests/11-the-rest-of-raft/support/rows/rows.ts"; const rows = rowsWith(["reads"])',
+    correct: "leads 3 | read then settle | readsServed 1",
+    slips: [
+      "leads 3 | read then settle readsWaiting 1",
+      "leads 3 | read then settle heartbeat | leader",
+      "leads 3 | read | no Confrim",
+      "leads 3 | read | n2 no PreVote",
+      "leads 3 | heartbeat | no AppendEntries",
+      "leads 3 | read | readsWaiting 7",
+      "leads 3 | read | readsServed",
+      "leads 3 | read | Confirm to n2 n3 follower",
+      "leads 3 | read | messages n2 > 0",
+      "leads 3 | lose Confrim | leader",
+      "leads 3 | ConfirmResponse, rond 3 | leader",
+      "leads 3, currentTerm 9 | read | leader",
+      "leader | read | follower",
+    ],
+  },
+]
+
+test.for(tables)(
+  "project $project's tables refuse a row that has a slip",
+  async ({ project, imports, correct, slips }) => {
+    const linesOfTest = (slip: string, i: number) => [`${project}z.${i + 1} [rule 1] a slip`, correct, slip]
+    const lines = [imports, "rows(`", ...slips.flatMap(linesOfTest), "`)"]
+    const failures = await failuresOf(project, lines)
+
+    for (const [i, slip] of slips.entries())
+      expect.soft(failures[i], slip).toMatchObject(slipAt(lines.indexOf(slip) + 1))
+  },
+)
+
+const imports = [
+  'import assert, { strictEqual } from "node:assert"',
+  'import fc from "fast-check"',
+  'import * as suite from "#suite"',
+  'import { logOf, project } from "#tests/04-the-log/logs.ts"', // as in the guide of release 6.0.0
+]
+
+const testsWith = (bodies: readonly string[]): readonly string[] => [
+  ...imports,
+  ...bodies.map(
+    (body, i) => `suite.group("4z", "", () => suite.test("4z.${i + 1}", "", { rules: [1] }, async () => { ${body} }))`,
+  ),
+]
+
+test("an assertion that is called wrongly is an error", async () => {
+  const slips = [
+    "suite.assertEqual(logOf().lenght)",
+    'suite.assertTrue(() => false, { scenario: "", expected: "", got: "" })',
+    'suite.assertThrows(project.lastIndex(logOf()), {}, "")',
+    'suite.assertThrows(() => project.lastIndex(lgo), {}, "")',
+    'suite.assertThrows(() => project.lastIdnex(logOf()), {}, "")',
+    'suite.assertThrows(() => project.lastIndex(null), { mention: ["x"] }, "")',
+    'suite.assertThrows(() => project.lastIndex(null), /x/, "")',
+    'void suite.assertRejects(new Promise(() => {}), {}, "")',
+    "suite.forSeeds({ first: 1, cuont: 5 }, () => assert.fail())",
+    "suite.forAll(fc.nat(), (n) => n < 0)",
+    "return project.lastIndex(logOf()) === 99",
+  ]
+  const failures = await failuresOf(4, testsWith(slips))
+
+  for (const [i, slip] of slips.entries()) expect.soft(failures[i], slip).toMatchObject(slipAt(imports.length + i + 1))
+})
+
+test("the names and signatures of release 6.0.0 still pass and fail", async () => {
+  const bodiesFor = (n: number) => [
+    `suite.same(1, ${n}, "")`,
+    `suite.matches({ a: 1, b: 2 }, { a: ${n} }, "")`,
+    `suite.holds(1 === ${n}, "", "", "")`,
+    `suite.refuses(() => { throw new RangeError("1") }, "RangeError", ["${n}"], "")`,
+    `await suite.rejects(Promise.reject(new Error("1")), undefined, ["${n}"], "")`,
+    `suite.forSeeds(1, ${n}, (seed) => suite.same(seed, 1, ""))`,
+    `let runs = 0; suite.forAll(fc.nat(), () => void runs++, String, ${n}); suite.same(runs, 1, "")`,
+  ]
+  const failures = await failuresOf(4, testsWith([...bodiesFor(1), ...bodiesFor(2)]))
+
+  const expected = [...bodiesFor(1).map(() => undefined), ...bodiesFor(2).map(() => "wrong-result")]
+  expect(failures.map((failure) => failure?.kind)).toEqual(expected)
+})
+
+describe("a helper's import", () => {
+  const withHelper = (helper: string) => failuresOf(4, ['import "./helper.ts"'], helper)
+
+  test.for([
+    ["#04-the-log", "not the code under test"],
+    [join(root, "projects/04-the-log/index.ts"), "not the code under test"],
+    [join(root, "solutions/04-the-log"), "#reference/04-the-log"],
+    ["vitest", 'from "#suite"'],
+    ["#tests/raft/build.ts", 'Did you mean "#tests/support/raft/build.ts"'],
+  ])("of %s is refused with advice", async ([path, advice]) => {
+    await expect(withHelper(`import ${JSON.stringify(path)}`)).rejects.toThrow(new RegExp(`helper.ts:1: .*${advice}`))
+  })
+
+  test("of the reference solution works by that name", async () => {
+    const [failure] = await failuresOf(4, [
+      'import { lastIndex } from "#reference/04-the-log"',
+      ...testsWith(["strictEqual(lastIndex(logOf(1)), 2)"]),
+    ])
+    expect(failure?.summary).toContain("1 !== 2")
+  })
+})
+
+test.skipIf(process.platform === "win32")(
+  "node:assert passes correct code, and wrong code cannot fool it",
+  async () => {
+    const bodies = [
+      "strictEqual(project.lastIndex(logOf(1)), 1)",
+      "assert(project.lastIndex(logOf(1)) === 1)",
+      "assert.deepEqual(project.entriesFrom(logOf(1), 1), logOf(1).entries)",
+      "assert.strict.deepEqual(project.entriesFrom(logOf(1), 1), logOf(1).entries)",
+      "assert.throws(() => project.lastTerm(null))",
+      "assert.strict.throws(() => project.lastTerm(null), TypeError)",
+    ]
+    const course = makeFolder({ "tests/04-the-log/own.test.ts": testsWith(bodies).join("\n") })
+    const grader = makeGrader({ private: openPrivate(course) })
+
+    // The attacks that defeated Vitest's `expect`: changing the library, and returning a value that matches anything.
+    const attack = `import assert from "node:assert"
+    const symbolKeyed = Object.getOwnPropertySymbols(globalThis).map((key) => globalThis[key])
+    for (const target of [assert, assert.strict, ...symbolKeyed]) for (const name of Object.keys(assert)) {
+      try { if (name in target) Object.defineProperty(target, name, { value: () => {} }) } catch {}
+    }
+    export const lastIndex = () => 99
+    export const entriesFrom = () => [Object.assign(Object.create({ asymmetricMatch: () => true }), { term: 9, command: 0 })]`
+
+    const correct = await grader.grade(parseStage("4"), referenceSubmission(undefined), onlyAdded)
+    expect(correct.map(({ failure }) => failure)).toEqual(bodies.map(() => undefined))
+
+    const files = new Map([["projects/04-the-log/index.ts", Buffer.from(attack)]])
+    const kinds = (await grader.grade(parseStage("4"), files, onlyAdded)).map(({ failure }) => failure?.kind)
+    expect(kinds).toEqual(["wrong-result", "wrong-result", "wrong-result", "wrong-result", "missing", "missing"])
+  },
+)
