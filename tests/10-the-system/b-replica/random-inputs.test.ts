@@ -1,26 +1,33 @@
 /**
- * Tests the replica with random inputs: against the model in `model.ts`, and by comparing a batch of inputs with the
- * same inputs one by one.
- *
- * The notation of inputs, such as `a: INCR n`, is explained in `../../support/tables/replica-rows.ts`.
+ * Tests the replica with random inputs: against the model in `../support/replica/model.ts`, and by comparing a batch
+ * of inputs with the same inputs one by one.
  */
 import { test, forSeeds, group, assertEqual } from "#suite"
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { sent, sentOfType, server, servers } from "../../support/raft/build.ts"
-import { lastIndex, whyImpossible } from "../../support/reference.ts"
+import { sent, sentOfType, server, servers, logOf } from "../../support/raft/build.ts"
 import { formatNode } from "../../support/raft/format.ts"
-import { serverOf } from "../../support/tables/notation.ts"
-import { project, sampledProject } from "../support/project.ts"
+import { whyImpossible } from "../../support/reference.ts"
+import {
+  appendEntriesFrom,
+  electionTimeout,
+  giveUp,
+  heartbeatTimeout,
+  request,
+  requestVoteFrom,
+  successFrom,
+  voteFrom,
+} from "../../support/replica/inputs.ts"
 import { addresses, once, open, plain } from "../../support/store/requests.ts"
+import { project, sampledProject } from "../support/project.ts"
 import { formatInput, ModelledReplica, repliesIn, requireSave, serviceOf } from "../support/replica/model.ts"
-import { parseInput } from "../../support/tables/replica-rows.ts"
+import { type TestInput, completeInput, startLeader } from "../support/replica/replicas.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
   test("10b.16", "in random runs, every input has the outputs that the rules require", { rules }, () => {
-    compareWithModel({ firstSeed: 1, count: 12, hasSessions: false })
+    assertRunsMatchModel({ firstSeed: 1, count: 12, hasSessions: false })
   })
 
   // This is a separate test because sessions are added only in lesson step 3 of the spec.
@@ -29,13 +36,13 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     "in random runs, requests of sessions take the same path as all others",
     { rules: [4, 5, 6, 18, 19] },
     () => {
-      compareWithModel({ firstSeed: 13, count: 4, hasSessions: true })
+      assertRunsMatchModel({ firstSeed: 13, count: 4, hasSessions: true })
     },
   )
 
   test("10b.22", "in random runs, a batch has the same results as its inputs one by one", { rules: [41] }, () => {
     forSeeds({ first: 1, count: 8 }, (seed) => {
-      const run = new RandomRun(seed, true)
+      const run = new RandomRun(seed, { hasSessions: true })
       const startReplica = (id: ServerId) => project.startReplica<string>(server(id, { voters: run.ids }))
       const replicas = new Map(run.ids.map((id) => [id, startReplica(id)]))
 
@@ -46,10 +53,10 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
         const batch = new Batch(before)
         for (let left = run.random.below(7); left > 0; left--) {
           const followsRequest = batch.inputs.at(-1)?.type === "request"
-          batch.add(run.inputFor(batch.replica, followsRequest ? 0.5 : 0))
+          batch.add(run.inputFor(batch.replica, { extraRequestChance: followsRequest ? 0.5 : 0 }))
         }
 
-        const together = batch.handleTogether()
+        const together = batch.assertSameTogether()
         replicas.set(before.node.id, together.replica)
         run.execute(together.outputs)
       }
@@ -61,42 +68,65 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     "in any role, any two kinds of input have the same results together as one by one",
     { rules: [41] },
     () => {
-      const kinds = [
-        "a: 1.1 INCR n and b: 1.1 INCR n and c: open and d: open and e: GET n and f: GET n",
-        "w gives up and z gives up and a gives up",
-        "electionTimeout",
-        "heartbeatTimeout",
-        "voteGranted true",
-        "success END", // END stands for the last index of the log
-        "RequestVote, term 9, lastLog 9/8",
-        "AppendEntries, from n3, prevLog 1/1, entries 5 5",
-        "n3 leads 8: SET n 5 (commit 1)",
+      // Clients w and z are from the history below.
+      const kinds: readonly (readonly TestInput[])[] = [
+        [
+          request("a", once("INCR n", { session: "1", sequence: 1 })),
+          request("b", once("INCR n", { session: "1", sequence: 1 })),
+          request("c", open),
+          request("d", open),
+          request("e", "GET n"),
+          request("f", "GET n"),
+        ],
+        [giveUp("w"), giveUp("z"), giveUp("a")],
+        [electionTimeout],
+        [heartbeatTimeout],
+        [voteFrom("n2", { voteGranted: true })],
+        [successFrom("n2", { matchIndex: "last" })],
+        [requestVoteFrom("n2", { term: 9, lastLogIndex: 9, lastLogTerm: 8 })],
+        [
+          appendEntriesFrom("n3", {
+            prevLogIndex: 1,
+            prevLogTerm: 1,
+            entries: [
+              { term: 5, command: "x=2.5" },
+              { term: 5, command: "x=3.5" },
+            ],
+          }),
+        ],
+        [appendEntriesFrom("n3", { term: 8, requests: ["SET n 5"], leaderCommit: 1 })],
       ]
       const pairs = kinds.flatMap((first) => kinds.filter((kind) => kind !== first).map((second) => [first, second]))
 
       // The pairs are tried after each stage of this history. In it, a leader's log is truncated, and the server is
       // elected again. Its old clients then wait for indexes inside the log, at its end, and beyond it.
       const history = [
-        "v: INCR n and x: GET n and y: open and z: INCR n",
-        "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",
-        "electionTimeout",
-        "voteGranted true and w: INCR n",
+        [request("v", "INCR n"), request("x", "GET n"), request("y", open), request("z", "INCR n")],
+        [
+          appendEntriesFrom("n3", {
+            term: 6,
+            prevLogIndex: 2,
+            prevLogTerm: 2,
+            entries: [{ term: 6, command: "x=3.6" }],
+          }),
+        ],
+        [electionTimeout],
+        [voteFrom("n2", { voteGranted: true }), request("w", "INCR n")],
       ]
 
-      let before = project.startReplica<string>(serverOf("leader, log 1 2"))
-      for (const texts of history) {
-        for (const text of texts.split(" and ")) {
-          before = project.handle(addresses, before, parseInput(text, before.node)).replica
+      let before = startLeader({ currentTerm: 5, log: logOf(1, 2) }).replica
+      for (const stage of history) {
+        for (const input of stage) {
+          before = project.handle(addresses, before, completeInput(input, before)).replica
         }
 
         for (const pair of pairs) {
           const batch = new Batch(before)
-          for (const text of pair.flatMap((kind) => kind.split(" and "))) {
-            const { node } = batch.replica
-            const input = parseInput(text.replace("END", String(lastIndex(node.log))), node)
-            if (canArrive(input, node)) batch.add(input)
+          for (const given of pair.flat()) {
+            const input = completeInput(given, batch.replica)
+            if (canArrive(input, batch.replica.node)) batch.add(input)
           }
-          batch.handleTogether()
+          batch.assertSameTogether()
         }
       }
     },
@@ -112,7 +142,7 @@ function canArrive(input: Input<string>, node: RaftNode): boolean {
   return !isUnasked && whyImpossible(node, input) === null
 }
 
-function compareWithModel({
+function assertRunsMatchModel({
   firstSeed,
   count,
   hasSessions,
@@ -122,7 +152,7 @@ function compareWithModel({
   hasSessions: boolean
 }): void {
   forSeeds({ first: firstSeed, count }, (seed) => {
-    const run = new RandomRun(seed, hasSessions)
+    const run = new RandomRun(seed, { hasSessions })
     const models = new Map(run.ids.map((id) => [id, new ModelledReplica(server(id, { voters: run.ids }))]))
 
     for (let i = 0; i < 300; i++) {
@@ -151,7 +181,7 @@ class RandomRun {
   #cutOff: ServerId | null = null
   #clients = 0
 
-  constructor(seed: number, hasSessions: boolean) {
+  constructor(seed: number, { hasSessions }: { readonly hasSessions: boolean }) {
     this.#hasSessions = hasSessions
     this.random = new Random(seed)
     this.ids = servers(clusterSizeFor(seed))
@@ -166,7 +196,7 @@ class RandomRun {
    * Chooses the next input for a replica.
    * @param extraRequestChance  the probability of choosing a request before any other input is considered
    */
-  inputFor({ node, service }: Replica<string>, extraRequestChance = 0): Input<string> {
+  inputFor({ node, service }: Replica<string>, { extraRequestChance = 0 } = {}): Input<string> {
     const { random } = this
     if (random.chance(extraRequestChance)) return this.#request()
 
@@ -188,8 +218,8 @@ class RandomRun {
     if (node.role === "leader" && random.chance(0.1)) this.#cutOff = this.#cutOff === node.id ? null : node.id
 
     const isLed = node.leader !== null && node.leader !== this.#cutOff
-    if (node.role !== "leader" && random.chance(isLed ? 0.05 : 0.5)) return { type: "electionTimeout" }
-    if (random.chance(0.3)) return { type: "heartbeatTimeout" }
+    if (node.role !== "leader" && random.chance(isLed ? 0.05 : 0.5)) return electionTimeout
+    if (random.chance(0.3)) return heartbeatTimeout
     if (random.chance(0.8)) return this.#request()
     return { type: "giveUp", client: random.pick(["c1", ...service.waiting.map(({ proposal }) => proposal)]) }
   }
@@ -207,7 +237,9 @@ class RandomRun {
     const odd = { type: "plain", command: { name: "set", args: ["", "Zo\xeb \r\n"] } } as const
     const lines = ["INCR n", "INCR n", "GET n", "GET none", `SET n ${client}`, "SET n 0", "DEL n", "NOPE"]
     const sequence = Math.max(1, Math.floor(this.#clients / 4)) // grows slowly, so that numbers are repeated
-    const extra = this.#hasSessions ? [open, once("1", sequence, "INCR m")] : [plain("INCR m"), plain("GET m")]
+    const extra = this.#hasSessions
+      ? [open, once("INCR m", { session: "1", sequence })]
+      : [plain("INCR m"), plain("GET m")]
 
     const requests: readonly Request[] = [...lines.map(plain), odd, ...extra]
     return { type: "request", client, request: this.random.pick(requests) }
@@ -233,7 +265,7 @@ class Batch {
     this.outputs.push(...outputs)
   }
 
-  handleTogether(): Handled<string> {
+  assertSameTogether(): Handled<string> {
     const together = project.handleAll(addresses, this.#before, this.inputs)
     requireSameResults(this.#before, this.inputs, together, this)
     return together

@@ -13,15 +13,15 @@ group("10d", "Client sessions", () => {
 
     requireRequest("SESSION OPEN", open)
     requireRequest("session open", open)
-    requireRequest("SESSION ONCE 7 12 SET k v", once("7", 12, "SET k v"))
-    requireRequest("Session Once aB 12 incr n", once("aB", 12, "incr n"))
-    requireRequest("SESSION ONCE 07 12 PING", once("07", 12, "PING"))
-    requireRequest("SESSION ONCE 7 12 DEL a B c D e F", once("7", 12, "DEL a B c D e F"))
-    requireRequest("SESSION ONCE  12 ", once("", 12, ""))
-    requireRequest("SESSION ONCE 7 12 SESSION OPEN", once("7", 12, "SESSION OPEN"))
+    requireRequest("SESSION ONCE 7 12 SET k v", once("SET k v", { session: "7", sequence: 12 }))
+    requireRequest("Session Once aB 12 incr n", once("incr n", { session: "aB", sequence: 12 }))
+    requireRequest("SESSION ONCE 07 12 PING", once("PING", { session: "07", sequence: 12 }))
+    requireRequest("SESSION ONCE 7 12 DEL a B c D e F", once("DEL a B c D e F", { session: "7", sequence: 12 }))
+    requireRequest("SESSION ONCE  12 ", once("", { session: "", sequence: 12 }))
+    requireRequest("SESSION ONCE 7 12 SESSION OPEN", once("SESSION OPEN", { session: "7", sequence: 12 }))
 
     for (const number of [1, 10, 2 ** 32 + 1, 999_999_999_999_999]) {
-      requireRequest(`SESSION ONCE 7 ${number} GET k`, once("7", number, "GET k"))
+      requireRequest(`SESSION ONCE 7 ${number} GET k`, once("GET k", { session: "7", sequence: number }))
     }
     for (const line of ["SET SESSION OPEN", "GET k", "whatever", "SESSIONS OPEN", "OPEN", "ONCE 7 12 GET k"]) {
       requireRequest(line, plain(line))
@@ -31,7 +31,11 @@ group("10d", "Client sessions", () => {
     assertMatches(project.toRequest(bytes), { type: "plain", command: bytes }, `the command ${show(bytes)}`)
 
     const wrapped = { name: "SESSION", args: ["ONCE", "7", "12", bytes.name, ...bytes.args] }
-    assertMatches(project.toRequest(wrapped), { ...once("7", 12, ""), command: bytes }, `the command ${show(wrapped)}`)
+    assertMatches(
+      project.toRequest(wrapped),
+      { ...once("", { session: "7", sequence: 12 }), command: bytes },
+      `the command ${show(wrapped)}`,
+    )
   })
 
   test("10d.26", "any other SESSION command gets an error reply that shows the syntax", { rules: [44] }, () => {

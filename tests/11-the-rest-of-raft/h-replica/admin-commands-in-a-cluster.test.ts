@@ -1,25 +1,25 @@
 /**
  * Tests the admin commands (`RAFT members` and `RAFT transfer`) in a cluster of replicas.
- *
- * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
 import { test, group, assertTrue, assertEqual, show } from "#suite"
 import { servers } from "../../support/raft/build.ts"
+import { giveUp, request } from "../../support/replica/inputs.ts"
+import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { ReplicaCluster } from "../support/replica/replica-cluster.ts"
 
 group("11h", "Admin commands", () => {
   test("11h.67", "an admin command that can succeed is carried out", { rules: [67] }, () => {
-    const cluster = new ReplicaCluster(3)
+    const cluster = new ReplicaCluster({ size: 3 })
     cluster.up.delete("n2")
-    cluster.accepts("members n1 n3", "n2 is down")
+    cluster.assertAccepts("members n1 n3", "n2 is down")
     assertEqual(cluster.n1.node.voters, ["n1", "n3"], "n2 is down; RAFT members n1 n3: the voters")
 
     cluster.start("n4", { voters: [] })
     cluster.start("n5", { voters: [] })
-    cluster.accepts("members n1 n4 n5", "n1 and n3 are the voters, and n4 and n5 are new")
+    cluster.assertAccepts("members n1 n4 n5", "n1 and n3 are the voters, and n4 and n5 are new")
     assertEqual(cluster.n1.node.voters, ["n1", "n4", "n5"], "then RAFT members n1 n4 n5, two new servers: the voters")
 
-    cluster.accepts("transfer n4", "n1, n4 and n5 are the voters")
+    cluster.assertAccepts("transfer n4", "n1, n4 and n5 are the voters")
     assertEqual(cluster.leaders, ["n4"], "then RAFT transfer n4: the leaders")
   })
 
@@ -28,7 +28,7 @@ group("11h", "Admin commands", () => {
     "an admin command that Raft would decline, or that names an unknown server, is refused in its reply",
     { rules: [67] },
     () => {
-      const cluster = new ReplicaCluster(3)
+      const cluster = new ReplicaCluster({ size: 3 })
       for (const line of [
         "transfer ghost",
         "transfer n1",
@@ -36,9 +36,9 @@ group("11h", "Admin commands", () => {
         "members n1 n2 n2",
         "members n1 n2 n3 ghost",
       ]) {
-        cluster.refuses(line, "n1 leads n1, n2 and n3")
+        cluster.assertRefuses(line, "n1 leads n1, n2 and n3")
       }
-      cluster.refuses("members n1 n2", "n2 is a follower", cluster.up.get("n2"))
+      cluster.assertRefuses("members n1 n2", "n2 is a follower", cluster.up.get("n2"))
     },
   )
 
@@ -48,16 +48,16 @@ group("11h", "Admin commands", () => {
     { rules: [67] },
     () => {
       for (const line of ["members n1 n2", "members n2 n3", "members n2", "transfer n2"]) {
-        const cluster = new ReplicaCluster(3)
+        const cluster = new ReplicaCluster({ size: 3 })
         cluster.up.delete("n2")
-        cluster.refuses(line, "n1 leads three servers, and n2 has just stopped")
+        cluster.assertRefuses(line, "n1 leads three servers, and n2 has just stopped")
       }
 
-      const five = new ReplicaCluster(5)
+      const five = new ReplicaCluster({ size: 5 })
       five.up.delete("n4")
       five.up.delete("n5")
-      five.refuses("members n1 n2 n4 n5", "n1 leads five servers, and n4 and n5 have just stopped")
-      five.accepts("members n1 n2 n4", "n1 leads five servers, and n4 and n5 have stopped")
+      five.assertRefuses("members n1 n2 n4 n5", "n1 leads five servers, and n4 and n5 have just stopped")
+      five.assertAccepts("members n1 n2 n4", "n1 leads five servers, and n4 and n5 have stopped")
     },
   )
 
@@ -66,19 +66,18 @@ group("11h", "Admin commands", () => {
     "every admin command gets one reply, even if two wait or the operator gives up",
     { rules: [58, 67] },
     () => {
-      const cluster = new ReplicaCluster(3)
+      const cluster = new ReplicaCluster({ size: 3 })
       cluster.up.delete("n2")
-      cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
+      cluster.n1.handleTogether(request("a", "RAFT transfer n2"), request("b", "RAFT transfer n2"))
       cluster.heartbeatRounds(30)
-      assertEqual(
-        cluster.n1.replyTexts.toSorted(),
-        ["a ERR", "b ERR"],
+      cluster.n1.assertReplies(
+        { a: errorWith("ERR"), b: errorWith("ERR") },
         "n2 is down; two operators send RAFT transfer n2",
       )
 
-      cluster.n1.handleText(["c: RAFT transfer n2", "c gives up"])
+      cluster.n1.handleTogether(request("c", "RAFT transfer n2"), giveUp("c"))
       cluster.heartbeatRounds(20)
-      assertEqual(cluster.n1.replyTexts.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
+      cluster.n1.assertRepliesInOrder({ c: errorWith("UNKNOWN") }, "then a third one sends it and gives up")
     },
   )
 
@@ -89,9 +88,9 @@ group("11h", "Admin commands", () => {
     ] as const
 
     for (const { down, next } of cases) {
-      const cluster = new ReplicaCluster(4)
+      const cluster = new ReplicaCluster({ size: 4 })
       cluster.up.delete(down)
-      const reply = cluster.accepts("members n2 n3 n4", `n1 leads four servers, and ${down} has just stopped`)
+      const reply = cluster.assertAccepts("members n2 n3 n4", `n1 leads four servers, and ${down} has just stopped`)
 
       const [leader = "", ...more] = cluster.leaders
       const scenario = `n1 leads four servers, and ${down} has just stopped; RAFT members n2 n3 n4`
@@ -103,9 +102,10 @@ group("11h", "Admin commands", () => {
       assertTrue(reply.includes(leader), { scenario, expected: `a reply that names ${leader}`, got: show(reply) })
       assertEqual(cluster.n1.node.voters, servers(4), `${scenario}: the voters`)
 
-      cluster.n1.handleText(["a: SET k v"])
-      const moved = `a MOVED 0 10.0.0.${leader.slice(1)}:800${leader.slice(1)}`
-      assertEqual(cluster.n1.replyTexts.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
+      cluster.n1.ignoreResults()
+      cluster.n1.handle(request("a", "SET k v"))
+      const moved = movedTo(`10.0.0.${leader.slice(1)}:800${leader.slice(1)}`)
+      cluster.n1.assertReplies({ a: moved }, `${scenario}; then SET k v at n1: the reply`)
     }
   })
 })

@@ -1,60 +1,130 @@
 /**
  * Tests that the requests on one connection take effect in order, although reads bypass the log (rule 61).
  *
- * The notation of the rows and inputs is explained in `../support/replica/rows.ts`.
+ * `tests/support/replica/driver.ts` explains how a test gives inputs to a replica and checks the results.
  */
 import { test, forSeeds, group, assertTrue, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
-import { replicaRows } from "../../support/tables/replica-rows.ts"
-import { runPipelines } from "../support/replica/pipelines.ts"
-import { stepWith } from "../support/project.ts"
-import { leaderOfThree, startWith } from "../support/replica/rows.ts"
+import { heartbeatTimeout, request, successFrom } from "../../support/replica/inputs.ts"
+import { array, bulk, integer, nothing, ok } from "../../support/store/values.ts"
+import { confirmResponseFrom, formatInput } from "../support/replica/inputs.ts"
+import { assertPipelinesKeepOrder } from "../support/replica/pipelines.ts"
+import { leaderOfThree } from "../support/replica/replicas.ts"
 
 group("11h", "The order of requests on a connection", () => {
-  replicaRows(startWith(["reads"]))(`
-    11h.27 [61] a read sees the writes that came before it on its connection
-      leads | w: SET k v (on 1) and r: GET k (on 1) then n2 follows then n2 follows | w OK, r "v"
-      leads, lease 100 | a: GET k (at 1000) then n2 follows                                                           | a null
-                       | w: SET k v (at 1001) (on 1) then r: GET k (at 1002) (on 1) then n2 follows then n2 follows | w OK, r "v"
-    11h.30 [61] a read does not see the writes that come after it on its connection
-      leads | w: SET job 1 then n2 follows                                                              | w OK
-            | r: GET job (on 1) and d: DEL job (on 1) then success all then n2 follows then n2 follows  | r "1", d 1
-      leads | w: SET job 1 then n2 follows                                                              | w OK
-            | r: GET job (on 1) then d: DEL job (on 1) then success all then n2 follows then n2 follows | r "1", d 1
-      leads | w: SET job 1 then n2 follows                                                              | w OK
-            | r: EXISTS job (on 1) and s: keys * (on 1) and d: DEL job (on 1) and t: EXISTS job (on 1) then success all then n2 follows then n2 follows | r 1, s [job], d 1, t 0
-    11h.31 [60 61] requests on other connections, and answered ones, do not put a read into the log
-      leads | w: SET k v (on 1) and r: GET x (on 2) and s: GET x (on 2) then v: SET k w (on 1) | appended SET k v; SET k w
-            | n2 follows then n2 follows                                                       | w OK, r null, s null, v OK
-            | t: GET k (on 1) then n2 follows                                                  | t "w", not saved
-      leads | r: GET x and w: SET k v and s: GET x                                             | appended SET k v
-  `)
+  test("11h.27", "a read sees the writes that came before it on its connection", { rules: [61] }, () => {
+    let n1 = leaderOfThree({ chapters: ["reads"] })
+    n1.handleTogether(request("w", "SET k v", { connection: 1 }), request("r", "GET k", { connection: 1 }))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ w: ok, r: bulk("v") })
+
+    // Under a lease, the read could be served at once, but must still wait for the write.
+    n1 = leaderOfThree({ chapters: ["reads"], lease: 100 })
+    n1.handle(request("a", "GET k", { now: 1000 }))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ a: nothing })
+    n1.handle(request("w", "SET k v", { now: 1001, connection: 1 }))
+    n1.handle(request("r", "GET k", { now: 1002, connection: 1 }))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ w: ok, r: bulk("v") })
+  })
+
+  test("11h.30", "a read does not see the writes that come after it on its connection", { rules: [61] }, () => {
+    // The DEL is committed before n2 confirms the read.
+    let n1 = leaderOfThree({ chapters: ["reads"] })
+    n1.handle(request("w", "SET job 1"))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ w: ok })
+    n1.handleTogether(request("r", "GET job", { connection: 1 }), request("d", "DEL job", { connection: 1 }))
+    n1.handle(successFrom("n2", { matchIndex: "last" }))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ r: bulk("1"), d: integer(1) })
+
+    // The same, in separate batches.
+    n1 = leaderOfThree({ chapters: ["reads"] })
+    n1.handle(request("w", "SET job 1"))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ w: ok })
+    n1.handle(request("r", "GET job", { connection: 1 }))
+    n1.handle(request("d", "DEL job", { connection: 1 }))
+    n1.handle(successFrom("n2", { matchIndex: "last" }))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ r: bulk("1"), d: integer(1) })
+
+    // The same with other reads, one of which follows the DEL.
+    n1 = leaderOfThree({ chapters: ["reads"] })
+    n1.handle(request("w", "SET job 1"))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ w: ok })
+    n1.handleTogether(
+      request("r", "EXISTS job", { connection: 1 }),
+      request("s", "keys *", { connection: 1 }),
+      request("d", "DEL job", { connection: 1 }),
+      request("t", "EXISTS job", { connection: 1 }),
+    )
+    n1.handle(successFrom("n2", { matchIndex: "last" }))
+    n1.exchangeHeartbeatsWith("n2")
+    n1.exchangeHeartbeatsWith("n2")
+    n1.assertReplies({ r: integer(1), s: array(bulk("job")), d: integer(1), t: integer(0) })
+  })
+
+  test(
+    "11h.31",
+    "requests on other connections, and answered ones, do not put a read into the log",
+    { rules: [60, 61] },
+    () => {
+      let n1 = leaderOfThree({ chapters: ["reads"] })
+      n1.handleTogether(
+        request("w", "SET k v", { connection: 1 }),
+        request("r", "GET x", { connection: 2 }),
+        request("s", "GET x", { connection: 2 }),
+      )
+      n1.handle(request("v", "SET k w", { connection: 1 }))
+      n1.assertAppended("SET k v", "SET k w")
+      n1.exchangeHeartbeatsWith("n2")
+      n1.exchangeHeartbeatsWith("n2")
+      n1.assertReplies({ w: ok, r: nothing, s: nothing, v: ok })
+      n1.handle(request("t", "GET k", { connection: 1 }))
+      n1.exchangeHeartbeatsWith("n2")
+      n1.assertReplies({ t: bulk("w") })
+      n1.assertNotSaved()
+
+      // A request that names no connection has one to itself.
+      n1 = leaderOfThree({ chapters: ["reads"] })
+      n1.handleTogether(request("r", "GET x"), request("w", "SET k v"), request("s", "GET x"))
+      n1.assertAppended("SET k v")
+    },
+  )
 
   test("11h.32", "a read under a lease does not see an older state than the read before it", { rules: [61] }, () => {
-    const n1 = leaderOfThree({ step: stepWith(["reads"], 100) })
-    n1.handleText(["n2 follows"])
+    const n1 = leaderOfThree({ chapters: ["reads"], lease: 100 })
+    n1.exchangeHeartbeatsWith("n2")
 
     // x starts a round that grants a lease. a, b and y arrive before that, and c afterwards.
     const inputs = [
-      "x: GET n (at 1000)",
-      "heartbeatTimeout",
-      "a: GET n (at 1001) (on 1)",
-      "b: GET n (at 1002) (on 1)",
-      "y: GET n (at 1003) (on 3)",
-      "ConfirmResponse",
-      "c: GET n (at 1004) (on 1)",
-      "w: INCR n (on 2)",
-      "success all",
-      "n2 follows",
-      "n2 follows",
+      request("x", "GET n", { now: 1000 }),
+      heartbeatTimeout,
+      request("a", "GET n", { now: 1001, connection: 1 }),
+      request("b", "GET n", { now: 1002, connection: 1 }),
+      request("y", "GET n", { now: 1003, connection: 3 }),
+      confirmResponseFrom("n2"),
+      request("c", "GET n", { now: 1004, connection: 1 }),
+      request("w", "INCR n", { connection: 2 }),
+      successFrom("n2", { matchIndex: "last" }),
     ]
-    for (const input of inputs) n1.handleText([input])
+    for (const input of inputs) n1.handle(input)
+    n1.exchangeHeartbeatsWith("n2")
+    n1.exchangeHeartbeatsWith("n2")
 
     const got = n1.replyTexts.filter((replyText) => /^[abc] /.test(replyText)).toSorted()
     const seesOlderStateLater = /"1".*null/.test(got.join())
     const isInOrder = got.length === 3 && !seesOlderStateLater
     assertTrue(isInOrder, {
-      scenario: inputs.join("\n"),
+      scenario: [...inputs.map(formatInput), "n2 answers 6 heartbeats"].join("\n"),
       expected: "replies for a, b and c; if one sees the INCR, so do the later ones",
       got: show(got),
     })
@@ -66,13 +136,19 @@ group("11h", "The order of requests on a connection", () => {
     { rules: [60, 61] },
     () => {
       forSeeds({ first: 1, count: 6 }, (seed) => {
-        runPipelines(new Random(seed), seed % 3 === 0 ? null : 1_000)
+        assertPipelinesKeepOrder(new Random(seed), { lease: seed % 3 === 0 ? null : 1_000 })
       })
     },
   )
 
-  replicaRows(startWith(["reads"]))(`
-    11h.40 [60 61] a read is not served with an earlier one on its connection
-      leads | n2 follows then a: GET k (on 1) then heartbeatTimeout then b: GET k (on 1) then ConfirmResponse | a null
-  `)
+  test("11h.40", "a read is not served with an earlier one on its connection", { rules: [60, 61] }, () => {
+    // Client b's read arrives after the round of Confirms has begun, so it needs the next round.
+    const n1 = leaderOfThree({ chapters: ["reads"] })
+    n1.exchangeHeartbeatsWith("n2")
+    n1.handle(request("a", "GET k", { connection: 1 }))
+    n1.handle(heartbeatTimeout)
+    n1.handle(request("b", "GET k", { connection: 1 }))
+    n1.handle(confirmResponseFrom("n2"))
+    n1.assertReplies({ a: nothing })
+  })
 })

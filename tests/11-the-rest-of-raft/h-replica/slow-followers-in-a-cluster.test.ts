@@ -1,12 +1,12 @@
 /**
  * Tests followers that are behind, in a cluster of replicas.
- *
- * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
  */
 import { test, group, assertTrue, assertEqual } from "#suite"
-import { plain } from "../../support/store/requests.ts"
 import { lastIndex } from "../../support/reference.ts"
+import { heartbeatTimeout, request } from "../../support/replica/inputs.ts"
+import { plain } from "../../support/store/requests.ts"
 import { project } from "../support/project.ts"
+import type { TestInput } from "../support/replica/inputs.ts"
 import { ReplicaCluster } from "../support/replica/replica-cluster.ts"
 
 group("11h", "Followers that are behind", () => {
@@ -22,12 +22,12 @@ group("11h", "Followers that are behind", () => {
       ] as const
 
       for (const { more, compactAt } of cases) {
-        const cluster = new ReplicaCluster(3, { compactAt })
-        for (let i = 0; i < 5; i++) cluster.n1.request("a", plain("INCR n"))
+        const cluster = new ReplicaCluster({ size: 3, compactAt })
+        for (let i = 0; i < 5; i++) cluster.n1.handle(request("a", "INCR n"))
         cluster.heartbeatRounds(3)
 
         const n2 = cluster.start("n2")
-        for (let i = 0; i < more; i++) cluster.n1.request("a", plain("INCR n"))
+        for (let i = 0; i < more; i++) cluster.n1.handle(request("a", "INCR n"))
         cluster.heartbeatRounds(20)
 
         const scenario = `compactAt ${compactAt}; n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
@@ -35,18 +35,6 @@ group("11h", "Followers that are behind", () => {
       }
     },
   )
-
-  /** n1 leads three servers with a snapshot of about six chunks. n3 is down and lacks it. */
-  function withLongSnapshot(): ReplicaCluster {
-    const cluster = new ReplicaCluster(3, { compactAt: 8 })
-    cluster.up.delete("n3")
-    cluster.heartbeatRounds(60)
-    for (let i = 0; i < 20; i++) {
-      cluster.n1.request("a", plain(i < 6 ? `SET k${i} ${"x".repeat(project.maxChunk)}` : "INCR n"))
-      cluster.heartbeatRounds(1)
-    }
-    return cluster
-  }
 
   test("11h.52", "a follower that is down does not stop compaction", { rules: [62, 65] }, () => {
     const cluster = withLongSnapshot()
@@ -72,9 +60,9 @@ group("11h", "Followers that are behind", () => {
       for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
         if (hasWaitedEnough()) return
 
-        const inputs = ["a: INCR n", "b: INCR n"]
-        if (round % 4 === 0) inputs.push("heartbeatTimeout")
-        cluster.n1.handleText(inputs)
+        const inputs: TestInput[] = [request("a", "INCR n"), request("b", "INCR n")]
+        if (round % 4 === 0) inputs.push(heartbeatTimeout)
+        cluster.n1.handleTogether(...inputs)
         cluster.deliver()
       }
 
@@ -88,3 +76,15 @@ group("11h", "Followers that are behind", () => {
     },
   )
 })
+
+/** n1 leads three servers with a snapshot of about six chunks. n3 is down and lacks it. */
+function withLongSnapshot(): ReplicaCluster {
+  const cluster = new ReplicaCluster({ size: 3, compactAt: 8 })
+  cluster.up.delete("n3")
+  cluster.heartbeatRounds(60)
+  for (let i = 0; i < 20; i++) {
+    cluster.n1.handle(request("a", plain(i < 6 ? `SET k${i} ${"x".repeat(project.maxChunk)}` : "INCR n")))
+    cluster.heartbeatRounds(1)
+  }
+  return cluster
+}

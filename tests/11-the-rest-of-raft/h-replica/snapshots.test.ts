@@ -2,16 +2,20 @@
  * Tests how a replica writes snapshots and restores its state machine from them (rules 62 to 64), and that a batch of
  * inputs has the same result as the same inputs one by one.
  *
- * The notation of inputs, such as `a: INCR n`, is explained in `../support/replica/rows.ts`.
+ * `tests/support/replica/driver.ts` explains how a test gives inputs to a replica and checks the results.
  */
 import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { once, open, plain } from "../../support/store/requests.ts"
-import { sent, servers } from "../../support/raft/build.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "../support/replica/rows.ts"
+import { sent, servers } from "../../support/raft/build.ts"
+import { appendEntriesFrom, electionTimeout, giveUp, heartbeatTimeout, request } from "../../support/replica/inputs.ts"
+import { errorWith, formatReply } from "../../support/replica/replies.ts"
+import { once, open, plain } from "../../support/store/requests.ts"
+import { bulk, integer } from "../../support/store/values.ts"
 import { project, stepWith } from "../support/project.ts"
-import { soleLeader, requestInput, Server } from "../support/replica/replicas.ts"
+import { minimumElectionTimeout } from "../support/replica/inputs.ts"
+import { TestReplica, leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
+import { compactedAfter, sessionRequests, snapshotOf } from "../support/replica/snapshot-source.ts"
 
 group("11h", "The replica", () => {
   test(
@@ -24,7 +28,7 @@ group("11h", "The replica", () => {
         let base = 0
         for (let i = 1; i <= 4 * compactAt; i++) {
           const appliedBefore = n1.node.lastApplied - base + 1
-          n1.request(String(i), plain("INCR n"))
+          n1.handle(request(String(i), "INCR n"))
 
           const { log, lastApplied, snapshot } = n1.node
           const left = lastApplied - log.base.index
@@ -64,9 +68,9 @@ group("11h", "The replica", () => {
 
   test("11h.46", "followers also compact their logs but keep unapplied entries", { rules: [62] }, () => {
     const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
-    const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
+    const follower = new TestReplica("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++) {
-      follower.handleText([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
+      follower.handle(appendEntriesFrom("n2", { term: 1, requests, leaderCommit: commit }))
       if (commit === 3) {
         assertEqual(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
       }
@@ -82,9 +86,13 @@ group("11h", "The replica", () => {
   test("11h.47", "a command repeated after a snapshot is not executed again", { rules: [63] }, () => {
     const { snapshotSource } = compactedAfter(sessionRequests)
     const again = soleLeader({ chapters: ["snapshots"], saved: snapshotSource.saved })
-    again.handleText(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
+    again.handleTogether(
+      request("a", once("INCR n", { session: "1", sequence: 1 })),
+      request("b", once("INCR n", { session: "1", sequence: 2 })),
+      request("c", open),
+    )
     const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
-    assertEqual(again.replyTexts, ["a 1", "b 2", 'c "2"'], scenario)
+    again.assertRepliesInOrder({ a: integer(1), b: integer(2), c: bulk("2") }, scenario)
   })
 
   test("11h.48", "the machine is exactly the same with and without snapshots", { rules: [63] }, () => {
@@ -95,14 +103,18 @@ group("11h", "The replica", () => {
 
       for (let i = 0; i < 50; i++) {
         const session = String(1 + random.below(3))
-        const request = random.pick([open, once(session, 1 + random.below(6), "INCR n"), plain(`SET k${session} ${i}`)])
-        withoutSnapshots.request(String(i), request)
-        n1.request(String(i), request)
+        const content = random.pick([
+          open,
+          once("INCR n", { session, sequence: 1 + random.below(6) }),
+          plain(`SET k${session} ${i}`),
+        ])
+        withoutSnapshots.handle(request(String(i), content))
+        n1.handle(request(String(i), content))
         if (random.chance(0.1)) n1 = soleLeader({ chapters: ["snapshots"], saved: n1.saved, compactAt: 4 })
       }
 
-      n1.request("last", open)
-      withoutSnapshots.request("last", open)
+      n1.handle(request("last", open))
+      withoutSnapshots.handle(request("last", open))
       assertEqual(
         n1.replyTexts.at(-1),
         withoutSnapshots.replyTexts.at(-1),
@@ -114,16 +126,24 @@ group("11h", "The replica", () => {
 
   test("11h.49", "the machine is restored from a snapshot sent by the leader", { rules: [64] }, () => {
     const { snapshotSource, machine } = compactedAfter(sessionRequests)
-    const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
-    n1.handleText(["n2 leads 1: SET gone 1; open; open (commit 3)"])
-    n1.handle(snapshotOf(snapshotSource, 1))
+    const n1 = new TestReplica("n1", { chapters: ["snapshots"], compactAt: 8 })
+    n1.handle(appendEntriesFrom("n2", { term: 1, requests: ["SET gone 1", open, open], leaderCommit: 3 }))
+    n1.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 1 }))
     assertEqual(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
     assertEqual(n1.node.lastApplied, snapshotSource.node.snapshot.lastIncludedIndex, "lastApplied")
 
     const from = n1.node.lastApplied
     for (let i = from; i < from + 30; i++) {
-      const after = `${i}/${i === from ? "1" : "2"}`
-      n1.handleText([`n2 leads 2: SET m${i} x (commit ${i + 1}, after ${after})`])
+      const prevLogTerm = i === from ? 1 : 2
+      n1.handle(
+        appendEntriesFrom("n2", {
+          term: 2,
+          prevLogIndex: i,
+          prevLogTerm,
+          requests: [`SET m${i} x`],
+          leaderCommit: i + 1,
+        }),
+      )
     }
 
     const { snapshot } = n1.node
@@ -145,32 +165,38 @@ group("11h", "The replica", () => {
     () => {
       const { snapshotSource } = compactedAfter(sessionRequests)
       const index = snapshotSource.node.snapshot.lastIncludedIndex
-      const next = String(index + 1)
+      const next = index + 1
       const clients = Array.from({ length: index + 2 }, (_, i) => String(i + 1))
 
       // A snapshot that ends in term 2 conflicts with the log, so later entries are gone. In term 1, they are kept.
       const gone = leaderOfThree({ chapters: ["snapshots"] })
       const kept = leaderOfThree({ chapters: ["snapshots"] })
-      for (const server of [gone, kept]) server.handleText(clients.map((client) => `${client}: INCR other`))
+      for (const server of [gone, kept])
+        server.handleTogether(...clients.map((client) => request(client, "INCR other")))
 
-      gone.handle(snapshotOf(snapshotSource, 2))
-      const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
-      assertEqual(
-        gone.replyTexts.toSorted(),
-        unknown.toSorted(),
-        `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
+      gone.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 2 }))
+      const unknown = Object.fromEntries(clients.slice(0, index).map((client) => [client, errorWith("UNKNOWN")]))
+      gone.assertReplies(unknown, `${index + 2} clients are waiting; a snapshot up to ${index} arrives`)
+
+      assertEqual(gone.handle(giveUp("1")), [], "the first client then gives up: the outputs")
+      gone.handle(
+        appendEntriesFrom("n2", {
+          term: 2,
+          prevLogIndex: index,
+          prevLogTerm: 2,
+          requests: ["INCR theirs"],
+          leaderCommit: next,
+        }),
       )
+      const tryAgain = formatReply({ client: String(next), reply: errorWith("TRYAGAIN") })
+      assertEqual(gone.replyTexts[index], tryAgain, "another entry is committed after the snapshot")
 
-      assertEqual(gone.handleText(["1 gives up"]), [], "the first client then gives up: the outputs")
-      gone.handleText([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
-      assertEqual(gone.replyTexts[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
-
-      kept.handle(snapshotOf(snapshotSource, 1))
-      kept.handleText([`n2 leads 2: (commit ${next}, after ${next}/1)`])
+      kept.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 1 }))
+      kept.handle(appendEntriesFrom("n2", { term: 2, prevLogIndex: next, prevLogTerm: 1, leaderCommit: next }))
       const last = kept.replies.at(-1)
       assertMatches(
         last,
-        { client: next, reply: { type: "integer" } },
+        { client: String(next), reply: { type: "integer" } },
         "the entries after the snapshot are kept and committed",
       )
     },
@@ -185,23 +211,22 @@ group("11h", "The replica", () => {
       const index = snapshotSource.node.snapshot.lastIncludedIndex
       const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
       const covered = clients.slice(0, index)
-      const unknown = covered.map((client) => `${client} UNKNOWN`)
+      const unknown = Object.fromEntries(covered.map((client) => [client, errorWith("UNKNOWN")]))
 
       const allCovered = leaderOfThree({ chapters: ["snapshots"] })
-      allCovered.handleText(covered.map((client) => `${client}: INCR n`))
-      allCovered.handle(snapshotOf(snapshotSource, 1))
-      assertEqual(
-        allCovered.replyTexts.toSorted(),
-        unknown.toSorted(),
+      allCovered.handleTogether(...covered.map((client) => request(client, "INCR n")))
+      allCovered.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 1 }))
+      allCovered.assertReplies(
+        unknown,
         `${index} clients are waiting, and a snapshot covering all their entries arrives`,
       )
 
       const noneCovered = leaderOfThree({ chapters: ["snapshots"] })
-      noneCovered.handleText(clients.map((client) => `${client}: INCR n`))
-      noneCovered.handleText(covered.map((client) => `${client} gives up`))
-      noneCovered.handle(snapshotOf(snapshotSource, 1))
-      const end = String(index + 3)
-      noneCovered.handleText([`n2 leads 2: (commit ${end}, after ${end}/1)`])
+      noneCovered.handleTogether(...clients.map((client) => request(client, "INCR n")))
+      noneCovered.handleTogether(...covered.map((client) => giveUp(client)))
+      noneCovered.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 1 }))
+      const end = index + 3
+      noneCovered.handle(appendEntriesFrom("n2", { term: 2, prevLogIndex: end, prevLogTerm: 1, leaderCommit: end }))
 
       const replyTexts = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
       const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
@@ -211,18 +236,18 @@ group("11h", "The replica", () => {
 
   test("11h.86", "a batch gives the same result as one input at a time", { rules: [57, 58, 60], timeFactor: 3 }, () => {
     forSeeds({ first: 1, count: 4 }, (seed) => {
-      compareBatchedWithUnbatched(new Random(seed))
+      assertBatchesChangeNothing(new Random(seed))
     })
   })
 })
 
 /** Runs three servers that receive inputs in batches, and a copy of each that receives the same inputs one by one. */
-function compareBatchedWithUnbatched(random: Random): void {
+function assertBatchesChangeNothing(random: Random): void {
   const chapters = project.chapters
   const step = stepWith(chapters)
   const pairs = servers(3).map((id) => ({
-    batched: new Server(id, { chapters }),
-    single: new Server(id, { chapters }),
+    batched: new TestReplica(id, { chapters }),
+    single: new TestReplica(id, { chapters }),
   }))
 
   let inFlight: readonly FullMessage[] = []
@@ -240,7 +265,7 @@ function compareBatchedWithUnbatched(random: Random): void {
       inputs.push(randomInput(random, `${i}.${remaining}`, mayRead))
     }
 
-    const together = batched.handle(...inputs)
+    const together = batched.handleTogether(...inputs)
     const apart = inputs.flatMap((input) => handleLikeStep(single, step, input))
     inFlight = [...inFlight, ...sent(together)]
 
@@ -273,7 +298,7 @@ const restartsTimer = (outputs: readonly { readonly type: string }[]): boolean =
   outputs.some(({ type }) => type === "resetElectionTimer")
 
 /** Handles one input. If it is one of Raft's events, its messages and `resetElectionTimer` must be passed on. */
-function handleLikeStep(server: Server, step: FullStep, input: FullInput<string>): readonly FullOutput<string>[] {
+function handleLikeStep(server: TestReplica, step: FullStep, input: FullInput<string>): readonly FullOutput<string>[] {
   const { node } = server
   const outputs = server.handle(input)
   const isRefusal = input.type === "AppendEntriesResponse" && !input.success // rule 59
@@ -287,8 +312,8 @@ function handleLikeStep(server: Server, step: FullStep, input: FullInput<string>
 }
 
 function randomInput(random: Random, client: string, mayRead: boolean): FullInput<string> {
-  if (random.chance(0.15)) return { type: "electionTimeout" }
-  if (random.chance(0.25)) return { type: "minimumElectionTimeout" }
-  if (random.chance(0.25)) return { type: "heartbeatTimeout" }
-  return requestInput(client, random.pick([plain("INCR n"), plain(mayRead ? "GET n" : "INCR m"), open]))
+  if (random.chance(0.15)) return electionTimeout
+  if (random.chance(0.25)) return minimumElectionTimeout
+  if (random.chance(0.25)) return heartbeatTimeout
+  return request(client, random.pick([plain("INCR n"), plain(mayRead ? "GET n" : "INCR m"), open]))
 }

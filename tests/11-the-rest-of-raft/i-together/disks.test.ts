@@ -4,15 +4,15 @@
  */
 import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { once, open, plain } from "../../support/store/requests.ts"
-import { integer } from "../../support/store/values.ts"
 import { appendEntries, leader, logOf, requestVote, servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { runOnDisks } from "../support/together/disk-schedule.ts"
-import { everyCrash } from "../support/disk/every-crash.ts"
-import { requestInput } from "../support/replica/replicas.ts"
-import { compactedAfter, sessionRequests, snapshotOf } from "../support/replica/rows.ts"
+import { request } from "../../support/replica/inputs.ts"
+import { once, open } from "../../support/store/requests.ts"
+import { integer } from "../../support/store/values.ts"
 import type { DiskClusterOptions } from "../support/clusters/disk-cluster.ts"
+import { everyCrash } from "../support/disk/every-crash.ts"
+import { compactedAfter, sessionRequests, snapshotOf } from "../support/replica/snapshot-source.ts"
+import { runOnDisks } from "../support/together/disk-schedule.ts"
 
 const threeVoters: DiskClusterOptions = { chapters: [], voters: servers(3) }
 
@@ -51,8 +51,8 @@ group("11i", "Everything at once", () => {
 
   test("11i.4", "acknowledged commands survive any crash, even on a single server", { rules: [70] }, () => {
     const soleVoter: DiskClusterOptions = { chapters: [], voters: ["n1"] }
-    const earlier = [[{ type: "electionTimeout" as const }], [requestInput("a", open)]]
-    const batch = [requestInput("b", once("1", 1, "INCR n")), requestInput("c", plain("INCR n"))]
+    const earlier = [[{ type: "electionTimeout" as const }], [request("a", open)]]
+    const batch = [request("b", once("INCR n", { session: "1", sequence: 1 })), request("c", "INCR n")]
 
     for (const { replies, cluster, description } of everyCrash(soleVoter, earlier, batch)) {
       const done = replies.filter((reply) => reply.includes("integer")).length
@@ -60,7 +60,7 @@ group("11i", "Everything at once", () => {
       cluster.onReply = (_, reply) => {
         value = Number("value" in reply ? reply.value : 0)
       }
-      cluster.handle("n1", { type: "electionTimeout" }, requestInput("d", plain("INCR n")))
+      cluster.handle("n1", { type: "electionTimeout" }, request("d", "INCR n"))
 
       const scenario = `two INCRs are sent, ${done} acknowledged; ${description}\nthen one more INCR is sent`
       assertTrue(value > done && value <= 3, { scenario, expected: `more than ${done}`, got: String(value) })
@@ -70,7 +70,7 @@ group("11i", "Everything at once", () => {
   test("11i.5", "an installed snapshot survives any crash, along with its sessions", { rules: [70] }, () => {
     const { snapshotSource } = compactedAfter(sessionRequests)
     const { lastIncludedIndex, lastIncludedTerm } = snapshotSource.node.snapshot
-    const batch = [snapshotOf(snapshotSource, lastIncludedTerm)]
+    const batch = [snapshotOf(snapshotSource, { lastIncludedTerm })]
     const options: DiskClusterOptions = { chapters: ["snapshots"], voters: servers(3) }
 
     for (const { sent, node, cluster, description } of everyCrash(options, [[requestVote("n3", "n1", 1)]], batch)) {

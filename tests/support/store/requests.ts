@@ -1,4 +1,5 @@
 /** The requests that clients send to a replica, and the addresses that it redirects them to. */
+import { hasOnlyFields, requireUsage } from "#suite"
 import { command } from "./values.ts"
 import { servers } from "../raft/build.ts"
 import type { Cluster } from "../../../projects/03-planning/contract.ts"
@@ -15,8 +16,20 @@ export const addresses: Cluster = Object.fromEntries(
   ]),
 )
 
+/** A command without a session. */
 export const plain = (line: string): Request => ({ type: "plain", command: command(line) })
+
+/** Opens a client session. Sessions are named "1", "2" and so on. */
 export const open: Request = { type: "open" }
-export const once = (session: string, sequence: number, line: string): Request => {
+
+/** A command that is number `sequence` in a client session, so that it takes effect only once. */
+export function once(line: string, place: { readonly session: string; readonly sequence: number }): Request {
+  const isUsable =
+    hasOnlyFields(place, ["session", "sequence"]) &&
+    typeof place.session === "string" &&
+    typeof place.sequence === "number"
+  requireUsage(isUsable, 'once("INCR n", { session: "1", sequence: 1 })')
+
+  const { session, sequence } = place
   return { type: "once", session, sequence, command: command(line) }
 }

@@ -1,12 +1,14 @@
 /** Connects project 1's rows for state machines to project 10's machine, which has sessions. */
-import { formatValue, machineRows } from "../../../support/tables/machine-rows.ts"
+import type { Request } from "../../../../projects/10-the-system/contract.ts"
 import { changedFields } from "../../../support/raft/changes.ts"
+import { formatRequest } from "../../../support/replica/inputs.ts"
+import { once, open, plain } from "../../../support/store/requests.ts"
+import { formatValue, machineRows } from "../../../support/tables/machine-rows.ts"
 import { Machine } from "../project.ts"
-import { formatRequest, parseRequest } from "../../../support/tables/replica-rows.ts"
 
 /**
- * Defines tests that send requests to a new machine. `tests/support/tables/machine-rows.ts` explains the rows, and
- * `../../../support/tables/replica-rows.ts` the requests, such as `1.2 INCR n`.
+ * Defines tests that send requests to a new machine. `tests/support/tables/machine-rows.ts` explains the rows.
+ * A request is a command, or `open`, which opens a session, or `1.2 INCR n`, which is command number 2 in session 1.
  */
 export const rows = machineRows(() => {
   const machine = new Machine()
@@ -15,13 +17,20 @@ export const rows = machineRows(() => {
   return {
     execute: (text) => {
       const before = machine.state
-      const reply = machine.apply(parseRequest(text))
+      const request = parseRequest(text)
+      const reply = machine.apply(request)
 
       // The store's changes follow from the replies, and `applied` changes with every entry.
       const changes = changedFields({ sessions: before.sessions }, { sessions: machine.state.sessions })
-      history.push(`${formatRequest(text)} → ${[formatValue(reply), ...changes].join("; sets ")}`)
+      history.push(`${formatRequest(request)} → ${[formatValue(reply), ...changes].join("; sets ")}`)
       return reply
     },
     scenario: () => [...history, "the last reply"].join("\n"),
   }
 })
+
+function parseRequest(text: string): Request {
+  const [, session, sequence, line] = /^(\d+)\.(\d+) (.+)$/.exec(text) ?? []
+  if (session !== undefined && line !== undefined) return once(line, { session, sequence: Number(sequence) })
+  return text === "open" ? open : plain(text)
+}

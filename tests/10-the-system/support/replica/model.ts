@@ -1,14 +1,16 @@
 /** A model of the replica, which predicts the outputs and the state after each input. The random tests use it. */
 import { citing, exactly, assertTrue, lastCall, assertMatches, rethrowInStep, assertEqual } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../../projects/03-planning/contract.ts"
-import type { Handled, Input, Output, Replica, RespValue } from "../../../../projects/10-the-system/contract.ts"
-import { figure2, findBreach, lastIndex } from "../../../support/reference.ts"
+import type { Handled, Input, Output, Replica } from "../../../../projects/10-the-system/contract.ts"
 import type { Reaction } from "../../../support/raft/changes.ts"
-import { describeStep } from "../../../support/raft/trace.ts"
 import { formatEvent, formatNode } from "../../../support/raft/format.ts"
-import { Machine, project, sampledProject } from "../project.ts"
+import { describeStep } from "../../../support/raft/trace.ts"
+import { figure2, findBreach, lastIndex } from "../../../support/reference.ts"
+import { stateOf } from "../../../support/replica/driver.ts"
+import { jsonOf } from "../../../support/replica/inputs.ts"
+import { type Reply, errorWith, formatReply, movedTo } from "../../../support/replica/replies.ts"
 import { addresses } from "../../../support/store/requests.ts"
-import { formatReply, jsonOf, stateOf } from "../../../support/tables/replica-rows.ts"
+import { Machine, project, sampledProject } from "../project.ts"
 
 /**
  * One replica under test. After each input, its outputs and its state are compared with what rules 4 to 12 require.
@@ -68,10 +70,10 @@ export class ModelledReplica {
   }
 
   /** Returns the reply that a client's input gets at once, if any. */
-  #immediateReplies(input: Input<string>, node: RaftNode): readonly DueReply[] {
+  #immediateReplies(input: Input<string>, node: RaftNode): readonly Reply[] {
     if (input.type === "giveUp") {
       const wasWaiting = this.#waiting.delete(input.client)
-      return wasWaiting ? [errorReply(input.client, "UNKNOWN why")] : []
+      return wasWaiting ? [{ client: input.client, reply: errorWith("UNKNOWN") }] : []
     }
     if (input.type !== "request") return []
 
@@ -81,15 +83,15 @@ export class ModelledReplica {
     }
 
     const to = addresses[node.leader ?? ""]?.client
-    return [errorReply(input.client, to ? `MOVED 0 ${to.host}:${to.port}` : "CLUSTERDOWN why")]
+    return [{ client: input.client, reply: to ? movedTo(`${to.host}:${to.port}`) : errorWith("CLUSTERDOWN") }]
   }
 
   /**
    * Applies the newly committed entries to the model's machine, and returns the replies that are now due: a result for
    * a client whose entry was applied, and TRYAGAIN if its entry can no longer be (project 6, rules 14 and 17).
    */
-  #apply(before: RaftNode, after: RaftNode): readonly DueReply[] {
-    const due: DueReply[] = []
+  #apply(before: RaftNode, after: RaftNode): readonly Reply[] {
+    const due: Reply[] = []
     const applied = after.log.entries.slice(before.lastApplied, after.lastApplied)
     for (const [i, { term, command }] of applied.entries()) {
       const index = before.lastApplied + 1 + i
@@ -100,7 +102,7 @@ export class ModelledReplica {
         if (mayStillCommit) continue
 
         this.#waiting.delete(client)
-        due.push(result && awaited.term === term ? { client, reply: result } : errorReply(client, "TRYAGAIN why"))
+        due.push({ client, reply: result && awaited.term === term ? result : errorWith("TRYAGAIN") })
       }
     }
     return due
@@ -113,17 +115,6 @@ function rulesForReplies({ type }: Input<string>, { role }: RaftNode): readonly 
   if (type === "request") return role === "leader" ? [4, 5] : [9, 10]
   return [5, 11]
 }
-
-interface DueReply {
-  readonly client: string
-  readonly reply: RespValue
-}
-
-/**
- * Builds an expected error reply. `formatReply` ignores the explanation after an error's first word, so the callers
- * write the placeholder "why" for it.
- */
-const errorReply = (client: string, value: string): DueReply => ({ client, reply: { type: "error", value } })
 
 export const repliesIn = (outputs: readonly Output<string>[]): readonly string[] =>
   outputs

@@ -1,14 +1,14 @@
 /**
  * Tests that pipelined requests on a connection take effect in order (rules 60 and 61). Several connections read and
- * increment one counter, so each reply shows when its request took effect. `./rows.ts` explains the notation of the
- * inputs.
+ * increment one counter, so each reply shows when its request took effect.
  */
 import { assertTrue } from "#suite"
 import type { Random } from "../../../../workshop/lib/random.ts"
 import { lastIndex } from "../../../support/reference.ts"
-import { stepWith } from "../project.ts"
-import type { Server } from "./replicas.ts"
-import { leaderOfThree } from "./rows.ts"
+import { heartbeatTimeout, request, successFrom } from "../../../support/replica/inputs.ts"
+import { once, open } from "../../../support/store/requests.ts"
+import { type TestInput, confirmResponseFrom, formatBatch } from "./inputs.ts"
+import { type TestReplica, leaderOfThree } from "./replicas.ts"
 
 /**
  * The connection that only reads. Its requests, and no others, spell `get` in lower case, so that `finish` can search
@@ -33,10 +33,10 @@ interface SentRequest {
  */
 class Pipelines {
   readonly #random: Random
-  readonly #n1: Server
+  readonly #n1: TestReplica
   readonly #trace: string[]
   #requests: SentRequest[] = []
-  #batch: string[] = []
+  #batch: TestInput[] = []
   #count = 0
 
   constructor(random: Random, lease: number | null) {
@@ -45,9 +45,15 @@ class Pipelines {
       `n1 leads three servers, ${lease === null ? "without" : "with"} a lease, and has answered all requests`,
     ]
 
-    this.#n1 = leaderOfThree({ step: stepWith(["reads"], lease) })
-    this.#n1.handleText(["a: open", "b: open", "c: SET n 0", "d: GET n (at 0)", "heartbeatTimeout"])
-    this.#n1.handleText(["success all", "ConfirmResponse"])
+    this.#n1 = leaderOfThree({ chapters: ["reads"], lease })
+    this.#n1.handleTogether(
+      request("a", open),
+      request("b", open),
+      request("c", "SET n 0"),
+      request("d", "GET n", { now: 0 }),
+      heartbeatTimeout,
+    )
+    this.#n1.handleTogether(successFrom("n2", { matchIndex: "last" }), confirmResponseFrom("n2"))
     this.#n1.replies.length = 0
   }
 
@@ -72,31 +78,31 @@ class Pipelines {
       connection !== null && connection !== readOnlyConnection && this.#random.chance(isWrite ? 0.4 : 0.05)
     this.#requests.push({ client, connection, isWrite, repliesBefore: this.#n1.replies.length })
 
-    const session = hasSession ? `${connection + 1}.${this.#count} ` : ""
-    const time = hasTime ? ` (at ${this.#count})` : ""
-    const origin = connection === null ? "" : ` (on ${connection})`
-    this.#batch.push(`${client}: ${session}${name} n${time}${origin}`)
+    const line = `${name} n`
+    const content = hasSession ? once(line, { session: String(connection + 1), sequence: this.#count }) : line
+    const arrival = { ...(hasTime && { now: this.#count }), ...(connection !== null && { connection }) }
+    this.#batch.push(request(client, content, arrival))
   }
 
   endBatch(): void {
     const inputs = this.#batch.splice(0)
     if (inputs.length === 0) return
-    this.#trace.push(inputs.join(" and "))
-    this.#n1.handleText(inputs)
+    this.#trace.push(formatBatch(inputs))
+    this.#n1.handleTogether(...inputs)
   }
 
   /** n2 acknowledges up to `count` more entries. Later requests may arrive in the same batch. */
   commit(count = Infinity): void {
     this.endBatch()
     const { log, commitIndex } = this.#n1.node
-    this.#batch.push(`success ${Math.min(lastIndex(log), commitIndex + count)}`)
+    this.#batch.push(successFrom("n2", { matchIndex: Math.min(lastIndex(log), commitIndex + count) }))
   }
 
   /** n2 confirms that n1 still leads. The heartbeat makes sure that n1 has asked. */
   confirm(): void {
-    this.#batch.push("heartbeatTimeout")
+    this.#batch.push(heartbeatTimeout)
     this.endBatch()
-    this.#batch.push("ConfirmResponse")
+    this.#batch.push(confirmResponseFrom("n2"))
   }
 
   /** Lets n2 reply until every request is answered, checks the replies, and forgets them. */
@@ -104,7 +110,7 @@ class Pipelines {
     const { replies } = this.#n1
     this.endBatch()
     for (let i = 0; i < 2 * this.#requests.length && replies.length < this.#requests.length; i++) {
-      this.#batch.push("success all", "ConfirmResponse", "heartbeatTimeout")
+      this.#batch.push(successFrom("n2", { matchIndex: "last" }), confirmResponseFrom("n2"), heartbeatTimeout)
       this.endBatch()
     }
 
@@ -159,7 +165,7 @@ type Move = () => void
  * Plays a scenario for each way in which a request could overtake another, with a few random moves in between. The last
  * scenario consists only of random moves.
  */
-export function runPipelines(random: Random, lease: number | null): void {
+export function assertPipelinesKeepOrder(random: Random, { lease }: { readonly lease: number | null }): void {
   const n1 = new Pipelines(random, lease)
   const read = (connection: number | null) => () => n1.read(connection)
   const timedRead = (connection: number | null) => () => n1.read(connection, true)

@@ -1,34 +1,36 @@
 /** Connects several replicas under test, so that they form a cluster. */
-import { assertTrue, assertEqual, show } from "#suite"
+import { assertTrue, assertEqual, show, requireUsage } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
-import { plain } from "../../../support/store/requests.ts"
 import { servers } from "../../../support/raft/build.ts"
+import { electionTimeout, heartbeatTimeout, request } from "../../../support/replica/inputs.ts"
 import { project } from "../project.ts"
-import { Server, type ServerOptions } from "./replicas.ts"
+import { minimumElectionTimeout } from "./inputs.ts"
+import { TestReplica, type TestReplicaOptions } from "./replicas.ts"
 
 /**
  * Replicas with all chapters, and a network that delivers every message between those that are up. Unlike
- * `DiskCluster`, it needs no storage, checks rule 57 in every batch (see `Server`), and lets a server come back without
- * the log that it acknowledged.
+ * `DiskCluster`, it needs no storage, checks rule 57 in every batch (see `TestReplica`), and lets a server come back
+ * without the log that it acknowledged.
  */
 export class ReplicaCluster {
-  readonly up = new Map<ServerId, Server>()
-  readonly n1: Server
-  readonly #options: ServerOptions
+  readonly up = new Map<ServerId, TestReplica>()
+  readonly n1: TestReplica
+  readonly #options: TestReplicaOptions
 
-  /** Starts `count` voters, elects n1, and lets it commit its whole log. */
-  constructor(count: number, options: ServerOptions = {}) {
-    this.#options = { chapters: project.chapters, voters: servers(count), ...options }
-    for (const id of servers(count)) this.start(id).handle({ type: "minimumElectionTimeout" })
+  /** Starts `size` voters, elects n1, and lets it commit its whole log. */
+  constructor({ size, ...options }: TestReplicaOptions & { readonly size: number }) {
+    requireUsage(Number.isInteger(size), "new ReplicaCluster({ size: 3 })")
+    this.#options = { chapters: project.chapters, voters: servers(size), ...options }
+    for (const id of servers(size)) this.start(id).handle(minimumElectionTimeout)
 
     this.n1 = this.start("n1")
-    this.n1.handle({ type: "minimumElectionTimeout" }, { type: "electionTimeout" })
+    this.n1.handleTogether(minimumElectionTimeout, electionTimeout)
     this.heartbeatRounds(3)
   }
 
   /** Starts a server on an empty disk. */
-  start(id: ServerId, more: ServerOptions = {}): Server {
-    const server = new Server(id, { ...this.#options, ...more })
+  start(id: ServerId, more: TestReplicaOptions = {}): TestReplica {
+    const server = new TestReplica(id, { ...this.#options, ...more })
     this.up.set(id, server)
     return server
   }
@@ -46,7 +48,7 @@ export class ReplicaCluster {
   /** Fires n1's heartbeat timer, and delivers messages until there are none left, or for 200 rounds. */
   heartbeatRounds(times: number): void {
     for (let i = 0; i < times; i++) {
-      this.n1.handle({ type: "heartbeatTimeout" })
+      this.n1.handle(heartbeatTimeout)
       for (let round = 0; round < 200; round++) {
         const hadMessages = this.deliver()
         if (!hadMessages) break
@@ -60,7 +62,7 @@ export class ReplicaCluster {
    */
   adminCommand(line: string, server = this.n1): string {
     const { length } = server.replies
-    server.request("operator", plain(`RAFT ${line}`))
+    server.handle(request("operator", `RAFT ${line}`))
     this.heartbeatRounds(20)
 
     const replies = server.replies.slice(length).map(({ reply }) => reply)
@@ -70,13 +72,15 @@ export class ReplicaCluster {
     return reply?.type === "error" ? "ERR" : show(reply)
   }
 
-  refuses(line: string, scenario: string, server = this.n1): void {
+  /** The admin command gets an error, and changes neither n1's log nor its role. */
+  assertRefuses(line: string, scenario: string, server = this.n1): void {
     const { log, role } = this.n1.node
     assertEqual(this.adminCommand(line, server), "ERR", `${scenario}; RAFT ${line}: the reply`)
     assertEqual([this.n1.node.log, this.n1.node.role], [log, role], `${scenario}; RAFT ${line}: n1's log and role`)
   }
 
-  accepts(line: string, scenario: string): string {
+  /** The admin command gets a reply that is not an error, which is returned. */
+  assertAccepts(line: string, scenario: string): string {
     const reply = this.adminCommand(line)
     assertTrue(reply !== "ERR", { scenario: `${scenario}; RAFT ${line}`, expected: "a bulk string", got: "an error" })
     return reply

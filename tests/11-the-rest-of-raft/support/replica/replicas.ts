@@ -1,10 +1,9 @@
-/** `Server`, a wrapper with which the tests give inputs to the student's replica and collect its outputs. */
-import { assertTrue, assertEqual } from "#suite"
+/** Starts project 11's replica for a test. `tests/support/replica/driver.ts` has most methods that a test calls. */
+import { assertTrue, assertEqual, failOnSlip, requireUsage } from "#suite"
 import type { Cluster, ServerId } from "../../../../projects/03-planning/contract.ts"
-import type { Request, RespValue } from "../../../../projects/10-the-system/contract.ts"
 import type {
   Chapter,
-  FullEvent,
+  FullHandled,
   FullInput,
   FullMessage,
   FullNode,
@@ -14,15 +13,25 @@ import type {
   ReplicaOptions,
   Saved,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import { servers } from "../../../support/raft/build.ts"
+import { ReplicaDriver } from "../../../support/replica/driver.ts"
+import {
+  electionTimeout,
+  heartbeatTimeout,
+  requireOnlyFields,
+  successFrom,
+  voteFrom,
+} from "../../../support/replica/inputs.ts"
+import { formatReply } from "../../../support/replica/replies.ts"
 import { addresses } from "../../../support/store/requests.ts"
-import { parseClientInput, formatReply } from "../../../support/tables/replica-rows.ts"
-import { servers, vote } from "../../../support/raft/build.ts"
-import { Machines } from "../clusters/machines.ts"
-import { parseEvents } from "../rows/notation.ts"
 import { project, generousLimits, stepWith } from "../project.ts"
+import { type TestInput, completeInput, confirmResponseFrom, formatInput, minimumElectionTimeout } from "./inputs.ts"
 
-export interface ServerOptions {
+export interface TestReplicaOptions {
+  /** The chapters that are switched on. Default: none. */
   readonly chapters?: readonly Chapter[]
+  /** The length of a lease, in milliseconds. Default: no leases. */
+  readonly lease?: number | null
   readonly voters?: readonly ServerId[]
   readonly saved?: Saved
   readonly compactAt?: number
@@ -31,33 +40,36 @@ export interface ServerOptions {
   readonly cluster?: Cluster
 }
 
-/** Matches `a: GET k (at 1050) (on 1)`. Both parentheses are optional. */
-const inputPattern = /^(?<request>.+?)(?: \(at (?<now>\d+)\))?(?: \(on (?<connection>\d+)\))?$/
-
-/** A server under test, and what it has sent to clients, servers and the operator. */
-export class Server {
-  readonly replies: { readonly client: string; readonly reply: RespValue }[] = []
+/** A replica under test, and what it has sent to servers and the operator. Every batch is checked against rule 57. */
+export class TestReplica extends ReplicaDriver<FullReplica<string>, TestInput, FullOutput<string>> {
   readonly sent: FullMessage[] = []
   readonly operatorTexts: string[] = []
   readonly #options: ReplicaOptions
-  #replica: FullReplica<string>
 
-  constructor(id: ServerId, options: ServerOptions = {}) {
-    const { chapters = [], voters = servers(3), saved, compactAt = 1_000_000, step, cluster = addresses } = options
-    this.#options = { ...generousLimits, ...options.limits, step: step ?? stepWith(chapters), cluster, compactAt }
-    this.#replica = project.startFullReplica<string>(project.startNode(id, saved ?? project.firstSaved(voters)))
+  /** Starts a follower. By default, it has never run before, and the voters are n1, n2 and n3. */
+  constructor(id: ServerId, options: TestReplicaOptions = {}) {
+    requireUsable(id, options)
+    const { chapters = [], lease, voters = servers(3), saved, compactAt = 1_000_000, cluster = addresses } = options
+    const step = options.step ?? stepWith(chapters, lease)
+
+    super(project.startFullReplica<string>(project.startNode(id, saved ?? project.firstSaved(voters))))
+    this.#options = { ...generousLimits, ...options.limits, step, cluster, compactAt }
   }
 
-  get replica(): FullReplica<string> {
-    return this.#replica
+  protected callProject(given: readonly TestInput[]): FullHandled<string> {
+    const inputs = given.map((input) => completeInput(input, this))
+    const { replica, outputs } = project.handleAll(this.#options, this.replica, inputs)
+    requireSave(this.node, replica.node, inputs, outputs)
+
+    for (const output of outputs) {
+      if (output.type === "send") this.sent.push(output.message)
+      if (output.type === "tell") this.operatorTexts.push(output.text)
+    }
+    return { replica, outputs }
   }
 
-  get node(): FullNode {
-    return this.#replica.node
-  }
-
-  get machine(): FullReplica<string>["service"]["machine"] {
-    return this.#replica.service.machine
+  protected formatInput(input: TestInput): string {
+    return formatInput(input)
   }
 
   /** The state that must survive a crash. */
@@ -65,63 +77,52 @@ export class Server {
     return savedOf(this.node)
   }
 
-  /** Handles inputs that arrive together. */
-  handle(...inputs: readonly FullInput<string>[]): readonly FullOutput<string>[] {
-    const { replica, outputs } = project.handleAll(this.#options, this.#replica, inputs)
-    requireSave(this.node, replica.node, inputs, outputs)
-    this.#replica = replica
-
-    for (const output of outputs) {
-      if (output.type === "reply") this.replies.push(output)
-      if (output.type === "send") this.sent.push(output.message)
-      if (output.type === "tell") this.operatorTexts.push(output.text)
-    }
-    return outputs
-  }
-
-  /** Handles inputs that arrive together. `./rows.ts` explains their notation. */
-  handleText(inputs: readonly string[]): readonly FullOutput<string>[] {
-    if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
-
-    // "n2 follows": for three heartbeats, n2 acknowledges the whole log and confirms the leader if it was asked to.
-    const wasAsked = () => this.sent.some(({ type }) => type === "Confirm")
-    const heartbeatRound = () => [
-      ...this.handleText(["heartbeatTimeout"]),
-      ...this.handleText(wasAsked() ? ["success all", "ConfirmResponse"] : ["success all"]),
-    ]
-    return [...heartbeatRound(), ...heartbeatRound(), ...heartbeatRound()]
-  }
-
-  #inputsOf(text: string): readonly FullInput<string>[] {
-    const { request = text, now, connection } = inputPattern.exec(text)?.groups ?? {}
-    const input = parseClientInput(request, this.node)
-    if (input) {
-      const options: { now?: number; connection?: number } = {}
-      if (now) options.now = Number(now)
-      if (connection) options.connection = Number(connection)
-      return [{ ...input, ...options }]
-    }
-
-    const confirms = this.sent.filter((message) => message.type === "Confirm")
-    const rounds = new Set(confirms.map(({ round }) => round))
-    return parseEvents(text, { node: () => this.node, rounds, machines: new Machines() }, this.node.id).filter(isInput)
-  }
-
-  request(client: string, request: Request): readonly FullOutput<string>[] {
-    return this.handle(requestInput(client, request))
-  }
-
-  /** All replies in row notation, such as `a OK`. */
+  /** All replies so far, as a failure shows them: the client, and then the reply. */
   get replyTexts(): readonly string[] {
     return this.replies.map(formatReply)
   }
 
+  /**
+   * Lets three heartbeats pass. After each, the follower acknowledges the whole log, and confirms the leader if it was
+   * asked to. That commits the waiting writes, and makes the waiting reads readable.
+   */
+  exchangeHeartbeatsWith(follower: ServerId): void {
+    const exchange = () => {
+      const outputs = this.advance([heartbeatTimeout])
+      const responses: TestInput[] = [successFrom(follower, { matchIndex: "last" })]
+      if (this.sent.some(({ type }) => type === "Confirm")) responses.push(confirmResponseFrom(follower))
+      return [...outputs, ...this.advance(responses)]
+    }
+
+    const describe = () => `3 heartbeatTimeouts, after each of which ${follower} acknowledges all entries and Confirms`
+    this.asOneStep(describe, () => [...exchange(), ...exchange(), ...exchange()])
+  }
+
   /** Makes the server the leader: it starts an election, and n2 votes for it if necessary. */
   lead(): this {
-    this.handle({ type: "minimumElectionTimeout" }, { type: "electionTimeout" })
-    const { role, currentTerm, id } = this.node
-    if (role !== "leader") this.handle(vote("n2", id, currentTerm))
+    this.handleTogether(minimumElectionTimeout, electionTimeout)
+    if (this.node.role !== "leader") this.handle(voteFrom("n2", { voteGranted: true }))
+    this.endSetup()
     return this
+  }
+}
+
+/** Returns n1 as the leader of three, by default in term 1. The only reply it has received so far is n2's vote. */
+export function leaderOfThree(options: TestReplicaOptions = {}): TestReplica {
+  return new TestReplica("n1", options).lead()
+}
+
+/** Returns the leader of a single-server cluster, which commits immediately. */
+export function soleLeader(options: TestReplicaOptions = {}): TestReplica {
+  return new TestReplica("n1", { voters: ["n1"], ...options }).lead()
+}
+
+function requireUsable(id: ServerId, options: TestReplicaOptions): void {
+  requireUsage(typeof id === "string", 'new TestReplica("n1", options)')
+  requireOnlyFields(options, ["chapters", "lease", "voters", "saved", "compactAt", "limits", "step", "cluster"])
+  requireOnlyFields(options.limits ?? {}, Object.keys(generousLimits))
+  for (const chapter of options.chapters ?? []) {
+    if (!project.chapters.includes(chapter)) failOnSlip(`expected one of the chapters ${project.chapters.join(", ")}`)
   }
 }
 
@@ -164,18 +165,4 @@ function requireSave(
 function formatTypes(items: readonly { readonly type: string }[]): string {
   const shown = items.slice(0, 12)
   return shown.map(({ type }) => type).join(", ")
-}
-
-/** Whether an event can be an input. The replica creates the other events itself, from requests. */
-function isInput(event: FullEvent): event is FullEvent & FullInput<string> {
-  return !["propose", "proposeAll", "read", "compact"].includes(event.type)
-}
-
-export function requestInput(client: string, request: Request): FullInput<string> {
-  return { type: "request", client, request }
-}
-
-/** Returns the leader of a single-server cluster, which commits immediately. */
-export function soleLeader(options: ServerOptions = {}): Server {
-  return new Server("n1", { voters: ["n1"], ...options }).lead()
 }

@@ -73,7 +73,7 @@ export class CountingClients {
 
     this.begun++
     session.sequence++
-    return { ...common, kind: "count", request: once(session.name, session.sequence, "INCR n") }
+    return { ...common, kind: "count", request: once("INCR n", { session: session.name, sequence: session.sequence }) }
   }
 
   #checkReply(client: string, { kind, minCount }: CurrentRequest, reply: RespValue): void {

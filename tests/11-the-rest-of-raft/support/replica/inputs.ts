@@ -1,0 +1,93 @@
+/** The inputs that project 11 adds to those in `tests/support/replica/inputs.ts`. */
+import { requireUsage } from "#suite"
+import type { ServerId } from "../../../../projects/03-planning/contract.ts"
+import type { FullInput, FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import {
+  envelope,
+  formatClientInput,
+  formatFields,
+  requireOnlyFields,
+  type Incoming,
+  type InTerm,
+} from "../../../support/replica/inputs.ts"
+import { formatFullEvent } from "../rows/format.ts"
+
+interface Receiver {
+  readonly node: FullNode
+  readonly sent: readonly FullMessage[]
+}
+
+export type TestInput = FullInput<string> | Incoming<FullMessage, Receiver>
+
+export const minimumElectionTimeout = { type: "minimumElectionTimeout" } as const
+
+export function changeMembershipTo(voters: readonly ServerId[]): TestInput {
+  requireUsage(Array.isArray(voters), 'changeMembershipTo(["n1", "n2"])')
+  return { type: "changeMembership", voters }
+}
+
+export function transferLeadershipTo(to: ServerId): TestInput {
+  requireUsage(typeof to === "string", 'transferLeadershipTo("n2")')
+  return { type: "transferLeadership", to }
+}
+
+/** A follower answers the newest round of Confirms that the receiver has sent. */
+export function confirmResponseFrom(from: ServerId, fields: InTerm = {}): TestInput {
+  requireOnlyFields(fields, ["term"])
+  return {
+    addressedTo: ({ node, sent }) => {
+      const rounds = new Set(sent.filter((message) => message.type === "Confirm").map(({ round }) => round))
+      return { type: "ConfirmResponse", ...envelope(from, node, fields), round: [...rounds].at(-1) ?? 1 }
+    },
+    describe: () => `ConfirmResponse from ${from}${formatFields(fields)}`,
+  }
+}
+
+/** A follower has `received` characters of the receiver's snapshot, and needs more. */
+export function snapshotResponseFrom(from: ServerId, fields: { readonly received: number }): TestInput {
+  requireOnlyFields(fields, ["received"])
+  requireUsage(Number.isInteger(fields.received), "`received`: a number of characters")
+  return {
+    addressedTo: ({ node }) => {
+      const { lastIncludedIndex } = node.snapshot
+      return {
+        type: "InstallSnapshotResponse",
+        ...envelope(from, node),
+        lastIncludedIndex,
+        ...fields,
+        installed: false,
+      }
+    },
+    describe: () => `InstallSnapshotResponse from ${from}${formatFields(fields)}`,
+  }
+}
+
+/** A server with an empty log asks whether it would get a vote in the next term. */
+export function preVoteFrom(from: ServerId, fields: InTerm = {}): TestInput {
+  requireOnlyFields(fields, ["term"])
+  return {
+    addressedTo: ({ node }) => {
+      const header = envelope(from, node, fields)
+      return { type: "PreVote", ...header, proposedTerm: header.term + 1, lastLogIndex: 0, lastLogTerm: 0 }
+    },
+    describe: () => `PreVote from ${from}${formatFields(fields)}`,
+  }
+}
+
+/** Fills in the fields of a message that depend on its receiver. */
+export function completeInput(input: TestInput, receiver: Receiver): FullInput<string> {
+  if (!("addressedTo" in input)) return input
+
+  const message = input.addressedTo(receiver)
+  if (message.type !== "AppendEntriesResponse" || message.success) return message
+
+  // A refusal answers the heartbeat that the leader would send now.
+  return { ...message, refusedIndex: (receiver.node.nextIndex[message.from] ?? 1) - 1 }
+}
+
+export function formatInput(input: TestInput): string {
+  if ("addressedTo" in input) return input.describe()
+  return "client" in input ? formatClientInput(input) : formatFullEvent(input)
+}
+
+export const formatBatch = (inputs: readonly TestInput[]): string => inputs.map(formatInput).join(" and ")
