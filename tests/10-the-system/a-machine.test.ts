@@ -5,7 +5,7 @@
  */
 import { test, group } from "#suite"
 import { plain } from "../support/store/requests.ts"
-import { requireEachCounted } from "./support/machine/counting.ts"
+import { assertEachCounted } from "./support/machine/counting.ts"
 import { rows } from "./support/machine/rows.ts"
 
 group("10a", "The machine", () => {
@@ -15,6 +15,6 @@ group("10a", "The machine", () => {
   `)
 
   test("10a.2", "`applied` counts every entry", { rules: [2] }, () => {
-    requireEachCounted([plain("SET k v"), plain("GET k"), plain("GET k"), plain("NOPE")])
+    assertEachCounted([plain("SET k v"), plain("GET k"), plain("GET k"), plain("NOPE")])
   })
 })

@@ -21,7 +21,7 @@ import {
 } from "../../support/replica/inputs.ts"
 import { addresses, once, open, plain } from "../../support/store/requests.ts"
 import { project, sampledProject } from "../support/project.ts"
-import { formatInput, ModelledReplica, repliesIn, requireSave, serviceOf } from "../support/replica/model.ts"
+import { formatInput, ModelledReplica, repliesIn, assertSavedIfChanged, serviceOf } from "../support/replica/model.ts"
 import { type TestInput, completeInput, startLeader } from "../support/replica/replicas.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
@@ -267,12 +267,12 @@ class Batch {
 
   assertSameTogether(): Handled<string> {
     const together = project.handleAll(addresses, this.#before, this.inputs)
-    requireSameResults(this.#before, this.inputs, together, this)
+    assertSameResults(this.#before, this.inputs, together, this)
     return together
   }
 }
 
-function requireSameResults(
+function assertSameResults(
   { node: before, service }: Replica<string>,
   inputs: readonly Input<string>[],
   together: Handled<string>,
@@ -281,7 +281,7 @@ function requireSameResults(
   const waiting = service.waiting.map(({ proposal, index, term }) => `client ${proposal} waits for ${index}/${term}`)
   const lines = [formatNode(before), ...waiting, "handleAll with these inputs:", ...inputs.map(formatInput)]
   const scenario = lines.join("\n")
-  requireSave(before, together, scenario)
+  assertSavedIfChanged(before, together, scenario)
 
   // `handleAll` may propose consecutive requests together, and so divide their entries differently among its messages.
   // In that case, AppendEntries and nextIndex are not compared.

@@ -377,7 +377,8 @@ group("10b", "The replica", () => {
     "clients from two terms may wait at the same index, and each has its own reply",
     { rules: [5, 11, 12] },
     () => {
-      // n3's entry replaces those of a, b and c. n1 is elected again, and d's entry gets an index that an old client has.
+      // n3's entry replaces those of a, b and c. n1 is elected again, and d's entry gets an index that an old client
+      // has.
       let n1 = startLeader({ currentTerm: 5 })
       n1.handle(request("a", "INCR n"))
       n1.handle(request("b", "INCR n"))

@@ -16,7 +16,7 @@ import {
   newTerm,
   openIn,
   comparedFieldsOf,
-  replace,
+  replaceEntries,
   states,
   folderName,
 } from "../support/journal/journals.ts"
@@ -30,10 +30,10 @@ const command = "SET key value"
 
 const saved = statesAfter(
   [
-    ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, "left")),
+    ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, { votedFor: "left" })),
     append(...Array<string>(6).fill(command)),
-    both(newTerm(30, "left"), replace(2, [command])), // the log is now shorter than it once was
-    both(newTerm(40, "right"), replace(1, [command, command])), // this save changes every field
+    both(newTerm(30, { votedFor: "left" }), replaceEntries({ afterIndex: 2, commands: [command] })), // the log is now shorter than it once was
+    both(newTerm(40, { votedFor: "right" }), replaceEntries({ afterIndex: 1, commands: [command, command] })), // this save changes every field
     newTerm(41),
   ],
   server("n1", { voters }),
@@ -44,6 +44,89 @@ const crashes = crashesOf(saved)
 
 /** The number of the save that changes the term, the vote and the log at once. One more save follows it. */
 const saveOfAllFields = 12
+
+group("10c", "The journal", { timeFactor: 3 }, () => {
+  test(
+    "10c.21",
+    "a line that is not in the journal's format is an error; the file is left unchanged",
+    { rules: [17] },
+    () => {
+      const lines = linesOf(textAfter(saveOfAllFields + 1))
+      for (const at of [0, lines.length - 3, lines.length - 1]) {
+        const line = lines[at] ?? ""
+        const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
+        const padded = tryParseJson(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
+
+        for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}']) {
+          for (const torn of ["", line.slice(0, 5)]) {
+            const ending = torn === "" ? "" : "; a torn line is at the end"
+            const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${ending}`
+            const node = openDamaged(textOf(lines.with(at, other)) + torn, { first: at + 1, last: at + 1 }, scenario)
+            assertTrue(node === null, { scenario, expected: "an error", got: "none" })
+          }
+        }
+      }
+
+      const scenario = "the file is not a journal, and has no line ending"
+      assertRefusedOrUnchanged(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
+    },
+  )
+
+  test("10c.22", "a line with a missing field or an impossible value is an error", { rules: [17] }, () => {
+    forEachLine((line, open) => {
+      const json = tryParseJson(line)
+      const variants = json === undefined ? [] : corruptedCopies(json)
+      for (const { value, missing } of variants) {
+        const { node, scenario } = open(JSON.stringify(value))
+        const isOptionalField = node && missing !== undefined && omits(missing, node)
+        if (!isOptionalField) assertRefusedOrUnchanged(node, after, scenario)
+      }
+
+      for (const { number, replacedBy } of numbersIn(line)) {
+        for (const other of [`"${number}"`, "-2", "1.5", "null"]) {
+          const { node, scenario } = open(replacedBy(other))
+          assertRefusedOrUnchanged(node, after, scenario)
+        }
+      }
+    })
+  })
+
+  test("10c.23", "a line whose entries do not fit onto the log is an error", { rules: [17] }, () => {
+    forEachLine((line, open) => {
+      for (const { replacedBy } of numbersIn(line)) {
+        // Replacing a number may give another valid line, so a different node is no failure. But if two different
+        // numbers give the same node, the journal has accepted one that was out of range.
+        const seen: { readonly node: RaftNode; readonly number: number }[] = []
+        for (const other of [1, 2, 3, 4, 5, 6, 0, 99]) {
+          const { node, scenario } = open(replacedBy(String(other)))
+          if (!node || isRestored(node, after)) continue
+
+          const duplicate = seen.find((earlier) => isRestored(node, earlier.node))
+          const got = `the same node as with ${duplicate?.number} in place of ${other}`
+          assertTrue(!duplicate, { scenario: `the log has 3 entries; ${scenario}`, expected: "an error", got })
+          seen.push({ node, number: other })
+        }
+      }
+    })
+  })
+
+  // In these crashes, a file can also lose its name, unless the folder has been fsynced.
+  const crashesThatLoseNames = crashesOf(states.slice(0, 4), { zeros: false, names: true })
+
+  test("10c.24", "a new journal's name is fsynced to disk, not only its contents", { rules: [43] }, () => {
+    crashesThatLoseNames.afterEachSave("the power fails")
+    crashesThatLoseNames.crashInFirstOpen()
+  })
+
+  test(
+    "10c.25",
+    "after a process is killed, no later crash loses what the next process has read",
+    { rules: [43] },
+    () => {
+      crashesThatLoseNames.killThenCrash()
+    },
+  )
+})
 
 const diskWith = (text: string): Disk => crashes.disk(new Map([[fileName, Buffer.from(text)]]))
 const textOn = (disk: Disk): string => Buffer.from(disk.files.get(fileName) ?? []).toString()
@@ -87,7 +170,7 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
 }
 
 /** Fails unless the journal was refused, or the damage made no difference. */
-function requireRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scenario: string): void {
+function assertRefusedOrUnchanged(node: RaftNode | null, right: RaftNode, scenario: string): void {
   if (node && !isRestored(node, right)) {
     assertTrue(false, { scenario, expected: "an error", got: `a different node: ${show(comparedFieldsOf(node))}` })
   }
@@ -167,85 +250,3 @@ function tryParseJson(line: string): unknown {
     return undefined
   }
 }
-
-group("10c", "The journal", { timeFactor: 3 }, () => {
-  test(
-    "10c.21",
-    "a line that is not in the journal's format is an error; the file is left unchanged",
-    { rules: [17] },
-    () => {
-      const lines = linesOf(textAfter(saveOfAllFields + 1))
-      for (const at of [0, lines.length - 3, lines.length - 1]) {
-        const line = lines[at] ?? ""
-        const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
-        const padded = tryParseJson(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
-
-        for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}']) {
-          for (const torn of ["", line.slice(0, 5)]) {
-            const ending = torn === "" ? "" : "; a torn line is at the end"
-            const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${ending}`
-            const node = openDamaged(textOf(lines.with(at, other)) + torn, { first: at + 1, last: at + 1 }, scenario)
-            assertTrue(node === null, { scenario, expected: "an error", got: "none" })
-          }
-        }
-      }
-
-      const scenario = "the file is not a journal, and has no line ending"
-      requireRefusedOrUnchanged(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
-    },
-  )
-
-  test("10c.22", "a line with a missing field or an impossible value is an error", { rules: [17] }, () => {
-    forEachLine((line, open) => {
-      const json = tryParseJson(line)
-      const variants = json === undefined ? [] : corruptedCopies(json)
-      for (const { value, missing } of variants) {
-        const { node, scenario } = open(JSON.stringify(value))
-        const isOptionalField = node && missing !== undefined && omits(missing, node)
-        if (!isOptionalField) requireRefusedOrUnchanged(node, after, scenario)
-      }
-
-      for (const { number, replacedBy } of numbersIn(line)) {
-        for (const other of [`"${number}"`, "-2", "1.5", "null"]) {
-          const { node, scenario } = open(replacedBy(other))
-          requireRefusedOrUnchanged(node, after, scenario)
-        }
-      }
-    })
-  })
-
-  test("10c.23", "a line whose entries do not fit onto the log is an error", { rules: [17] }, () => {
-    forEachLine((line, open) => {
-      for (const { replacedBy } of numbersIn(line)) {
-        // Replacing a number may give another valid line, so a different node is no failure. But if two different
-        // numbers give the same node, the journal has accepted one that was out of range.
-        const seen: { readonly node: RaftNode; readonly number: number }[] = []
-        for (const other of [1, 2, 3, 4, 5, 6, 0, 99]) {
-          const { node, scenario } = open(replacedBy(String(other)))
-          if (!node || isRestored(node, after)) continue
-
-          const duplicate = seen.find((earlier) => isRestored(node, earlier.node))
-          const got = `the same node as with ${duplicate?.number} in place of ${other}`
-          assertTrue(!duplicate, { scenario: `the log has 3 entries; ${scenario}`, expected: "an error", got })
-          seen.push({ node, number: other })
-        }
-      }
-    })
-  })
-
-  const withNames = crashesOf(states.slice(0, 4), { zeros: false, names: true })
-
-  test("10c.24", "a new journal's name is fsynced to disk, not only its contents", { rules: [43] }, () => {
-    withNames.afterEachSave("the power fails")
-    withNames.crashInFirstOpen()
-  })
-
-  test(
-    "10c.25",
-    "after a process is killed, no later crash loses what the next process has read",
-    { rules: [43] },
-    () => {
-      withNames.killThenCrash()
-    },
-  )
-})

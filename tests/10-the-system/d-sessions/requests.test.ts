@@ -7,24 +7,24 @@ import { command } from "../../support/store/values.ts"
 
 group("10d", "Client sessions", () => {
   test("10d.25", "SESSION OPEN and SESSION ONCE become `open` and `once`", { rules: [44] }, () => {
-    const requireRequest = (line: string, expected: Request) => {
+    const assertParsedAs = (line: string, expected: Request) => {
       assertMatches(project.toRequest(command(line)), expected, line)
     }
 
-    requireRequest("SESSION OPEN", open)
-    requireRequest("session open", open)
-    requireRequest("SESSION ONCE 7 12 SET k v", once("SET k v", { session: "7", sequence: 12 }))
-    requireRequest("Session Once aB 12 incr n", once("incr n", { session: "aB", sequence: 12 }))
-    requireRequest("SESSION ONCE 07 12 PING", once("PING", { session: "07", sequence: 12 }))
-    requireRequest("SESSION ONCE 7 12 DEL a B c D e F", once("DEL a B c D e F", { session: "7", sequence: 12 }))
-    requireRequest("SESSION ONCE  12 ", once("", { session: "", sequence: 12 }))
-    requireRequest("SESSION ONCE 7 12 SESSION OPEN", once("SESSION OPEN", { session: "7", sequence: 12 }))
+    assertParsedAs("SESSION OPEN", open)
+    assertParsedAs("session open", open)
+    assertParsedAs("SESSION ONCE 7 12 SET k v", once("SET k v", { session: "7", sequence: 12 }))
+    assertParsedAs("Session Once aB 12 incr n", once("incr n", { session: "aB", sequence: 12 }))
+    assertParsedAs("SESSION ONCE 07 12 PING", once("PING", { session: "07", sequence: 12 }))
+    assertParsedAs("SESSION ONCE 7 12 DEL a B c D e F", once("DEL a B c D e F", { session: "7", sequence: 12 }))
+    assertParsedAs("SESSION ONCE  12 ", once("", { session: "", sequence: 12 }))
+    assertParsedAs("SESSION ONCE 7 12 SESSION OPEN", once("SESSION OPEN", { session: "7", sequence: 12 }))
 
     for (const number of [1, 10, 2 ** 32 + 1, 999_999_999_999_999]) {
-      requireRequest(`SESSION ONCE 7 ${number} GET k`, once("GET k", { session: "7", sequence: number }))
+      assertParsedAs(`SESSION ONCE 7 ${number} GET k`, once("GET k", { session: "7", sequence: number }))
     }
     for (const line of ["SET SESSION OPEN", "GET k", "whatever", "SESSIONS OPEN", "OPEN", "ONCE 7 12 GET k"]) {
-      requireRequest(line, plain(line))
+      assertParsedAs(line, plain(line))
     }
 
     const bytes = { name: "set", args: ["", "\u00ff\r\n", " a b "] }

@@ -5,8 +5,8 @@ import { leader } from "../../support/raft/build.ts"
 import { relaxedTiming, tempFolder, freeAddresses, pollUntil, pollFor } from "../../support/real-cluster/cluster.ts"
 import {
   startOnDisks,
-  requirePrefix,
-  requireFreePorts,
+  assertStartsWith,
+  assertPortsAreFree,
   startOneServer,
   fetchStatus,
   startCluster,
@@ -25,14 +25,14 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     const wire = await testCluster.connect(await testCluster.leader())
     assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
     assertEqual(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
-    requirePrefix(await wire.command("NOPE"), "-ERR unknown command", "NOPE at the leader: project 1's reply")
+    assertStartsWith(await wire.command("NOPE"), "-ERR unknown command", "NOPE at the leader: project 1's reply")
 
     assertEqual(await wire.command("SESSION", "OPEN"), "$1\r\n1\r\n", "SESSION OPEN at the leader")
     assertEqual(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "INCR n in the session")
     assertEqual(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "the same number again")
 
     const wrong = await wire.command("SESSION", "CLOSE")
-    requirePrefix(wrong, "-ERR ", "SESSION CLOSE")
+    assertStartsWith(wrong, "-ERR ", "SESSION CLOSE")
     assertTrue(!wrong.startsWith("-ERR unknown command"), {
       scenario: "SESSION CLOSE",
       expected: "the error from `toRequest`",
@@ -50,7 +50,8 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
 
       let tries = 0
-      // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the test retries.
+      // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the test
+      // retries.
       const got = await pollFor("replies from one leader", async () => {
         tries++
         const increment = request("INCR", `n${tries}`)
@@ -76,7 +77,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       const invalid = await testCluster.connect(leader)
       invalid.send("*x\r\n")
       const reply = await invalid.reply()
-      requirePrefix(reply, "-ERR ", "`*x` instead of a command")
+      assertStartsWith(reply, "-ERR ", "`*x` instead of a command")
       assertEqual(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
 
       const vanishing = await testCluster.connect(leader)
@@ -91,7 +92,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       assertEqual(await wire.command("SET", "k", "v"), "+OK\r\n", "SET from the other client")
 
       const long = await wire.command("SET", "k", "x".repeat(20_000))
-      requirePrefix(long, "-ERR ", "SET with a value of 20,000 bytes")
+      assertStartsWith(long, "-ERR ", "SET with a value of 20,000 bytes")
       assertEqual(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k after that")
     },
   )
@@ -184,10 +185,10 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       wire.send(request("SET", "k", "v"))
       let reply: string | undefined
       void wire.reply().then((text) => (reply = text))
-      // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones, so
-      // that a busy machine stretches it as much as it delays the server.
+      // Wait up to 3 s for the reply, which is less than the default `timeoutMs`. The wait is made of many short ones,
+      // so that a busy machine stretches it as much as it delays the server.
       for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
-      requirePrefix(
+      assertStartsWith(
         reply ?? "no reply in 3 s",
         "-UNKNOWN ",
         "SET k v with both followers stopped and a `timeoutMs` of 150 ms",
@@ -250,7 +251,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         return role !== "leader" && currentTerm > before
       })
       const late = await waiting.reply()
-      requirePrefix(late, "-", "INCR n, sent to the paused leader, which is then resumed")
+      assertStartsWith(late, "-", "INCR n, sent to the paused leader, which is then resumed")
     },
   )
 
@@ -313,7 +314,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         true,
         "close is called twice, and the second call is awaited: is the journal closed?",
       )
-      await requireFreePorts(cluster, "a server is closed")
+      await assertPortsAreFree(cluster, "a server is closed")
       await idle.untilEnd()
 
       await server.close()
@@ -345,7 +346,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         expected: "the disk's error",
         got: show(ended),
       })
-      await requireFreePorts(options.cluster, `${scenario}; the server has ended`)
+      await assertPortsAreFree(options.cluster, `${scenario}; the server has ended`)
 
       disk.isFull = false
       await startOneServer(after, { ...options, isNew: false }, disk.open())
@@ -456,6 +457,6 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
     assertEqual(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
     const down = await wire.command("SET", "k", "v")
-    requirePrefix(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
+    assertStartsWith(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
   })
 })

@@ -1,32 +1,16 @@
 /**
  * Tests that the engine gives up on a request when its `timeoutMs` has run out (rule 28).
  *
- * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `../support/server/watched-engine.ts`.
+ * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in
+ * `../support/server/watched-engine.ts`.
  */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, assertTrue, assertEqual, turns } from "#suite"
 import { WatchedEngine } from "../support/server/watched-engine.ts"
 
-/**
- * Runs `attempt` up to four times, doubling `timeoutMs` each time, until it reports that it was in time. An attempt
- * must act before a deadline passes. If a busy machine makes it late, it passes without having checked anything.
- *
- * @param attempt  throws if the engine is wrong, and otherwise returns whether it was in time
- */
-async function untilInTime(timeoutMs: number, attempt: (timeoutMs: number) => Promise<boolean>): Promise<void> {
-  for (const factor of [1, 2, 4, 8]) if (await attempt(timeoutMs * factor)) return
-}
-
-function blockEventLoop(milliseconds: number): void {
-  const end = performance.now() + milliseconds
-  while (performance.now() < end) {
-    // Busy waiting keeps all timers from firing.
-  }
-}
-
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test("10e.14", "a request is given up when its own `timeoutMs` has run out", { rules: [28] }, async ({ after }) => {
-    await untilInTime(60, async (timeoutMs) => {
+    await retryIfLate({ firstTimeoutMs: 60 }, async (timeoutMs) => {
       const watched = new WatchedEngine(after, { timeoutMs })
       const askedAt = new Map<string, number>()
       const waited = new Map<string, number>()
@@ -36,9 +20,9 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       }
       watched.actions.push(`the timeout is ${timeoutMs} ms`)
 
-      /** Sends a request after `delay`, and requires a giveUp for it when its `timeoutMs` has run out. */
-      const requireGiveUp = async (name: string, delay: number): Promise<void> => {
-        await wait(delay)
+      /** Sends a request after `delayMs`, and requires a giveUp for it when its `timeoutMs` has run out. */
+      const assertGivenUp = async (name: string, { delayMs }: { readonly delayMs: number }): Promise<void> => {
+        await wait(delayMs)
         askedAt.set(name, performance.now())
         watched.request(name)
         watched.request(`after-${name}`)
@@ -68,8 +52,8 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         wait(timeoutMs * 0.6)
           .then(turns)
           .then(hasEndedBy(0.9)),
-        requireGiveUp("slow-a", 0).then(hasEndedBy(1.45)),
-        requireGiveUp("slow-b", timeoutMs / 2),
+        assertGivenUp("slow-a", { delayMs: 0 }).then(hasEndedBy(1.45)),
+        assertGivenUp("slow-b", { delayMs: timeoutMs / 2 }),
       ])
       return wouldSeeEarly && wouldSeeLate
     })
@@ -80,14 +64,14 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     "a giveUp waits during a pause, and does not overtake its request",
     { rules: [28, 30] },
     async ({ after }) => {
-      const run = async (timeoutMs: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
+      const run = async ({ timeoutMs, requests, pauses }: PauseCase): Promise<boolean> => {
         const watched = new WatchedEngine(after, { timeoutMs })
         watched.actions.push(`the timeout is ${timeoutMs} ms`)
 
         const start = performance.now()
         if (pauses === "before") watched.pause()
         // One request in a hundred gets a reply. The "slow" ones never do.
-        for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
+        for (let i = 1; i <= requests; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
         if (pauses === "after") {
           await turns()
           watched.pause()
@@ -105,7 +89,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         await watched.settle()
 
         const givenUp = watched.handled.filter((name) => name.startsWith("giveUp")).length
-        const slow = count - Math.floor(count / 100)
+        const slow = requests - Math.floor(requests / 100)
         assertEqual(
           givenUp,
           slow,
@@ -114,8 +98,38 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         return isInTime
       }
 
-      await run(1, 600, "never")
-      await Promise.all([run(1, 100, "before"), untilInTime(20, (timeoutMs) => run(timeoutMs, 1, "after"))])
+      await run({ timeoutMs: 1, requests: 600, pauses: "never" })
+      await Promise.all([
+        run({ timeoutMs: 1, requests: 100, pauses: "before" }),
+        retryIfLate({ firstTimeoutMs: 20 }, (timeoutMs) => run({ timeoutMs, requests: 1, pauses: "after" })),
+      ])
     },
   )
 })
+
+/**
+ * Runs `attempt` up to four times, doubling `timeoutMs` each time, until it reports that it was in time. An attempt
+ * must act before a deadline passes. If a busy machine makes it late, it passes without having checked anything.
+ *
+ * @param attempt  throws if the engine is wrong, and otherwise returns whether it was in time
+ */
+async function retryIfLate(
+  { firstTimeoutMs }: { readonly firstTimeoutMs: number },
+  attempt: (timeoutMs: number) => Promise<boolean>,
+): Promise<void> {
+  for (const factor of [1, 2, 4, 8]) if (await attempt(firstTimeoutMs * factor)) return
+}
+
+function blockEventLoop(milliseconds: number): void {
+  const end = performance.now() + milliseconds
+  while (performance.now() < end) {
+    // Busy waiting keeps all timers from firing.
+  }
+}
+
+interface PauseCase {
+  readonly timeoutMs: number
+  readonly requests: number
+  /** Whether the engine is paused before or after the requests arrive. */
+  readonly pauses: "before" | "after" | "never"
+}

@@ -2,7 +2,8 @@
  * Tests `ServerEngine`, which queues a server's inputs, passes them to the replica, and executes the replica's outputs.
  * `settle` makes most of the assertions.
  *
- * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `../support/server/watched-engine.ts`.
+ * The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in
+ * `../support/server/watched-engine.ts`.
  */
 import { setTimeout as wait } from "node:timers/promises"
 import { test, group, assertTrue, isEqual, assertMatches, assertEqual } from "#suite"
@@ -10,15 +11,6 @@ import { mixedWords } from "../support/project.ts"
 import { plain } from "../../support/store/requests.ts"
 import { performAction, sequences, trySequences, inputTypes } from "../support/server/action-sequences.ts"
 import { settle, WatchedEngine, type FakeOutput } from "../support/server/watched-engine.ts"
-
-/** Calls `body` from the engine's callback, whenever the engine executes `atEvent`. */
-function reactTo(watched: WatchedEngine, atEvent: string, body: () => void): void {
-  watched.onEvent = (event) => {
-    if (event !== atEvent) return
-    watched.actions.push(event)
-    body()
-  }
-}
 
 // These tests need no sockets. The option `weight` makes them run before those that wait for whole servers.
 group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () => {
@@ -203,13 +195,15 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
     "a paused engine only queues; a resumed one continues, with its timers",
     { rules: [30] },
     async ({ after }) => {
-      const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
-      await trySequences(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
+      const alone = sequences(["put", "request", "pause", "run"], { length: 3 }).filter((actions) =>
+        actions.includes("pause"),
+      )
+      await trySequences(after, [...sequences(["inputs", "pause", "resume", "run"], { length: 4 }), ...alone])
     },
   )
 
   test("10e.24", "close is final, and every client gets exactly one reply", { rules: [26, 31] }, async ({ after }) => {
-    const all = sequences(["inputs", "pause", "resume", "run", "close"])
+    const all = sequences(["inputs", "pause", "resume", "run", "close"], { length: 4 })
     const withClose = all.filter((actions) => actions.includes("close"))
     await trySequences(after, withClose)
 
@@ -298,3 +292,12 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
     },
   )
 })
+
+/** Calls `body` from the engine's callback, whenever the engine executes `atEvent`. */
+function reactTo(watched: WatchedEngine, atEvent: string, body: () => void): void {
+  watched.onEvent = (event) => {
+    if (event !== atEvent) return
+    watched.actions.push(event)
+    body()
+  }
+}

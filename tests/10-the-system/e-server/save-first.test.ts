@@ -6,15 +6,73 @@ import { test, group, assertEqual, turns, until, type After } from "#suite"
 import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
 import type { Timing } from "../../../projects/10-the-system/contract.ts"
 import { frame, FrameReceiver, portOf, RawSender } from "../../support/sockets/peers.ts"
-import { appendEntries, leader, logOf, requestVote, vote } from "../../support/raft/build.ts"
+import { logOf } from "../../support/raft/build.ts"
 import { freeAddresses } from "../../support/real-cluster/cluster.ts"
 import { Disk } from "../../support/disk/disk.ts"
 import { startOneServer } from "../support/server/servers.ts"
 
+/** An election timeout that does not fire during a test. */
+const never = [600_000, 700_000] as const
+
+group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
+  test(
+    "10e.12",
+    "a whole server sends no vote and no success that it could not save",
+    { rules: [27] },
+    async ({ after }) => {
+      const envelope = { from: "n2", to: "n1", term: 5 }
+      const { entries } = logOf(envelope.term)
+      const cases = [
+        {
+          message: { type: "RequestVote", ...envelope, lastLogIndex: 0, lastLogTerm: 0 },
+          reply: "RequestVoteResponse",
+          description: "n2 asks for its vote in that term",
+        },
+        {
+          message: { type: "AppendEntries", ...envelope, prevLogIndex: 0, prevLogTerm: 0, entries, leaderCommit: 0 },
+          reply: "AppendEntriesResponse",
+          description: "n2 sends it an entry in that term",
+        },
+      ] as const
+
+      for (const { message, reply, description } of cases) {
+        const { disk, send, assertNoReplyOnFullDisk } = await startPair(after, { election: never })
+        const { fsyncs } = disk
+        // A refused vote tells n1 of term 5. Once that is saved, only the vote or the entry is left to save.
+        send({ type: "RequestVoteResponse", ...envelope, voteGranted: false })
+        await until("n1 to save term 5, which it has learned from a message", () => disk.fsyncs > fsyncs)
+        await turns()
+
+        await assertNoReplyOnFullDisk(message, reply, `n1 follows in term 5 and has not voted; ${description}`)
+      }
+
+      // With an election timeout of 20 to 40 ms, n1 soon asks for votes.
+      const { send, received, has, assertNoReplyOnFullDisk } = await startPair(after, { election: [20, 40] })
+      let answered = 0
+      await until("n1 to win an election with n2's vote", () => {
+        const all = received()
+        for (const packet of all.slice(answered)) {
+          if (packet.type !== "RequestVote") continue
+          send({ type: "RequestVoteResponse", ...envelope, term: packet.term, voteGranted: true })
+        }
+        answered = all.length
+        return has("AppendEntries")
+      })
+
+      const scenario = "n1 leads; n2 asks for its vote in a newer term"
+      await assertNoReplyOnFullDisk(
+        { type: "RequestVote", ...envelope, term: 1_000_000, lastLogIndex: 9, lastLogTerm: 999_999 },
+        "RequestVoteResponse",
+        scenario,
+      )
+    },
+  )
+})
+
 type Packet = Message | Ping
 
 /** Starts n1, and connects to it as n2. */
-async function startPair(after: After, election: Timing["election"]) {
+async function startPair(after: After, { election }: Pick<Timing, "election">) {
   const cluster = await freeAddresses(2)
   const disk = new Disk()
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
@@ -29,7 +87,7 @@ async function startPair(after: After, election: Timing["election"]) {
   await until("n1 to reply to a Ping", () => has("Pong"))
 
   /** Fills the disk, and sends a message that n1 cannot answer with `reply` without saving something. */
-  const requireSilence = async (message: Message, reply: Message["type"], scenario: string): Promise<void> => {
+  const assertNoReplyOnFullDisk = async (message: Message, reply: Message["type"], scenario: string): Promise<void> => {
     let hasEnded = false
     const end = (): void => {
       hasEnded = true
@@ -45,51 +103,5 @@ async function startPair(after: After, election: Timing["election"]) {
     assertEqual(has(reply), false, `${scenario}; n1's disk is full: whether n1 sends its ${reply}`)
   }
 
-  return { disk, send, received, has, requireSilence }
+  return { disk, send, received, has, assertNoReplyOnFullDisk }
 }
-
-/** An election timeout that does not fire during a test. */
-const never = [600_000, 700_000] as const
-
-group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
-  test(
-    "10e.12",
-    "a whole server sends no vote and no success that it could not save",
-    { rules: [27] },
-    async ({ after }) => {
-      const entry = appendEntries(leader("n2", { currentTerm: 5, log: logOf(5) }), "n1", 0)
-      const cases = [
-        {
-          message: requestVote("n2", "n1", 5),
-          reply: "RequestVoteResponse",
-          description: "n2 asks for its vote in that term",
-        },
-        { message: entry, reply: "AppendEntriesResponse", description: "n2 sends it an entry in that term" },
-      ] as const
-
-      for (const { message, reply, description } of cases) {
-        const { disk, send, requireSilence } = await startPair(after, never)
-        const { fsyncs } = disk
-        // A refused vote tells n1 of term 5. Once that is saved, only the vote or the entry is left to save.
-        send(vote("n2", "n1", 5, false))
-        await until("n1 to save term 5, which it has learned from a message", () => disk.fsyncs > fsyncs)
-        await turns()
-
-        await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${description}`)
-      }
-
-      // With an election timeout of 20 to 40 ms, n1 soon asks for votes.
-      const { send, received, has, requireSilence } = await startPair(after, [20, 40])
-      let answered = 0
-      await until("n1 to win an election with n2's vote", () => {
-        const all = received()
-        for (const packet of all.slice(answered)) if (packet.type === "RequestVote") send(vote("n2", "n1", packet.term))
-        answered = all.length
-        return has("AppendEntries")
-      })
-
-      const scenario = "n1 leads; n2 asks for its vote in a newer term"
-      await requireSilence(requestVote("n2", "n1", 1_000_000, 9, 999_999), "RequestVoteResponse", scenario)
-    },
-  )
-})

@@ -8,7 +8,7 @@ import { tempFolder, freeAddresses, pollFor } from "../../support/real-cluster/c
 import { Disk } from "../../support/disk/disk.ts"
 import { fileName, openIn } from "../support/journal/journals.ts"
 import { startWithFakeParts } from "../support/server/recording-parts.ts"
-import { requireFreePorts, startOneServer } from "../support/server/servers.ts"
+import { assertPortsAreFree, startOneServer } from "../support/server/servers.ts"
 
 const statusShape = z.object({ currentTerm: z.number(), role: z.string() })
 
@@ -72,7 +72,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
           expected: "an Error",
           got: show(ended),
         })
-        await requireFreePorts(cluster, scenario)
+        await assertPortsAreFree(cluster, scenario)
       }
     },
   )
@@ -103,7 +103,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         ["close the disk", "unlock"],
         `${scenario}: the last calls of its parts`,
       )
-      await requireFreePorts(cluster, scenario)
+      await assertPortsAreFree(cluster, scenario)
     },
   )
 
@@ -180,30 +180,27 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       const failedStarts: { readonly scenario: string; readonly disk: Disk; readonly changes: number }[] = []
 
       /**
-       * Requires that starting fails with an error that contains `words`. Then calls `free` to remove the cause, and
+       * Requires that starting fails with an error that contains `mentions`. Then removes the cause, and
        * requires that a server can start.
        */
-      const requireFailure = async (
+      const assertStartFails = async (
         why: string,
-        words: readonly string[],
-        disk: Disk,
-        more: Partial<ServerOptions> = {},
-        free?: () => Promise<void>,
+        { mentions, disk = new Disk(), overrides, removeCause }: FailedStart,
       ) => {
         const scenario = `startServer, when ${why}`
-        // Record how many changes the disk had seen when the folder was closed. A real folder keeps a file open from its
-        // first change until `close`, so a later change would leak that file.
+        // Record how many changes the disk had seen when the folder was closed. A real folder keeps a file open from
+        // its first change until `close`, so a later change would leak that file.
         let closedAt = 0
         const close = (): void => {
           closedAt = disk.changes
         }
-        const starting = startOneServer(after, { ...options, ...more }, { ...disk.open(), close })
-        await assertRejects(starting, { mentions: words }, scenario)
+        const starting = startOneServer(after, { ...options, ...overrides }, { ...disk.open(), close })
+        await assertRejects(starting, { mentions }, scenario)
         failedStarts.push({ scenario, disk, changes: disk.changes })
         assertEqual(closedAt === disk.changes, true, `${scenario}: whether the folder is closed after its last change`)
 
-        await free?.()
-        await requireFreePorts(cluster, `${scenario}; afterwards`)
+        await removeCause?.()
+        await assertPortsAreFree(cluster, `${scenario}; afterwards`)
         const restarted = await startOneServer(after, options, new Disk().open()).catch((error: unknown) =>
           rethrow(error, `${scenario}; then that is put right, and it is started again`),
         )
@@ -211,16 +208,23 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       }
 
       for (const id of ["n7", "toString"]) {
-        await requireFailure(`its id, ${id}, is not in the cluster`, [id], new Disk(), { id })
+        await assertStartFails(`its id, ${id}, is not in the cluster`, { mentions: [id], overrides: { id } })
       }
       for (const kind of ["client", "raft"] as const) {
         const other = await listen(after, cluster.n1?.[kind].port ?? 0)
-        await requireFailure(`its ${kind} port is in use`, [String(other.port)], new Disk(), {}, () => other.close())
+        await assertStartFails(`its ${kind} port is in use`, {
+          mentions: [String(other.port)],
+          removeCause: () => other.close(),
+        })
       }
 
-      await requireFailure("its journal is missing", [fileName], new Disk(), { isNew: false })
-      await requireFailure("its journal is empty", [fileName], diskWith(""), { isNew: false })
-      await requireFailure("its journal is damaged", [fileName], diskWith("#\n"))
+      await assertStartFails("its journal is missing", { mentions: [fileName], overrides: { isNew: false } })
+      await assertStartFails("its journal is empty", {
+        mentions: [fileName],
+        disk: diskWith(""),
+        overrides: { isNew: false },
+      })
+      await assertStartFails("its journal is damaged", { mentions: [fileName], disk: diskWith("#\n") })
 
       for (const call of ["append", "fsync"] as const) {
         const disk = new Disk()
@@ -229,7 +233,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
           throw new Error("ENOSPC")
         }
         disk.open = () => ({ ...real, [call]: fail })
-        await requireFailure(`it is new, and the folder's \`${call}\` throws`, [], disk)
+        await assertStartFails(`it is new, and the folder's \`${call}\` throws`, { mentions: [], disk })
       }
 
       await wait(40) // an election timer that still runs would save a vote
@@ -271,8 +275,15 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
           scenario,
         )
         assertEqual([...new Set(calls)], expected, `${scenario}: the calls of its parts`)
-        await requireFreePorts(cluster, scenario)
+        await assertPortsAreFree(cluster, scenario)
       }
     },
   )
 })
+
+interface FailedStart {
+  readonly mentions: readonly string[]
+  readonly disk?: Disk
+  readonly overrides?: Partial<ServerOptions>
+  readonly removeCause?: () => Promise<void>
+}

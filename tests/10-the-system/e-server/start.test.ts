@@ -11,7 +11,13 @@ import { Disk } from "../../support/disk/disk.ts"
 import { append, both, newTerm, openIn } from "../support/journal/journals.ts"
 import { startWithFakeParts } from "../support/server/recording-parts.ts"
 import { project } from "../support/project.ts"
-import { requirePrefix, startAndClose, startOneServer, fetchStatus, startCluster } from "../support/server/servers.ts"
+import {
+  assertStartsWith,
+  startAndClose,
+  startOneServer,
+  fetchStatus,
+  startCluster,
+} from "../support/server/servers.ts"
 import { request, Wire } from "../../support/sockets/wire.ts"
 
 /** Timing for a server that starts no election, and so saves nothing, during a test. */
@@ -31,7 +37,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       for (const words of [longValue, manyEmptyKeys]) {
         wire.send(request(...words))
         const reply = await wire.reply()
-        requirePrefix(reply, "-ERR ", `${words[0]} with ${words.length - 1} arguments`)
+        assertStartsWith(reply, "-ERR ", `${words[0]} with ${words.length - 1} arguments`)
       }
       assertEqual(await wire.command("PING"), "+PONG\r\n", "PING after these commands")
     },
@@ -91,7 +97,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       const { commands } = await startOneServer(after, { cluster, timing: noElections })
       const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
       for (const line of ["GET k", "KEYS *", "EXISTS k", "SESSION OPEN"]) {
-        requirePrefix(await wire.command(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
+        assertStartsWith(await wire.command(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
       }
 
       await commands.pause?.run([])
@@ -110,7 +116,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       ] as const
 
       for (const { words, reply } of cases) {
-        requirePrefix(await wire.command(...words), reply, `a paused server; ${show(words)}`)
+        assertStartsWith(await wire.command(...words), reply, `a paused server; ${show(words)}`)
       }
 
       const nodes = await wire.command("CLUSTER", "NODES")
@@ -153,12 +159,12 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       "RAFT quiet, from `parts.commands`, which returns an empty text",
     )
     for (const name of ["PINGS", "RAFTS"]) {
-      requirePrefix(await a.command(name), ":", `${name}, which is for \`parts.ask\``)
+      assertStartsWith(await a.command(name), ":", `${name}, which is for \`parts.ask\``)
     }
 
     n1.engine.node = server("n1", { currentTerm: 3, leader: "n2", voters: ["n1", "n2"] })
-    requirePrefix(await a.command("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
-    requirePrefix(
+    assertStartsWith(await a.command("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
+    assertStartsWith(
       await a.command("WHO", "x".repeat(20_000)),
       ":",
       "a command of 20,000 bytes, with a `maxCommandBytes` of 30,000",
@@ -204,7 +210,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     async ({ after }) => {
       const options = { cluster: await freeAddresses(1), id: "n1", data: tempFolder(after), timing: noElections }
       const journal = join(options.data, "n1.journal")
-      const requireRefusal = async (state: string): Promise<void> => {
+      const assertRefused = async (state: string): Promise<void> => {
         for (const more of [{ isNew: false }, {}]) {
           const starting = project.startServer({ ...options, ...more })
           after(async () => (await starting).close())
@@ -213,15 +219,15 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       }
 
       writeFileSync(join(options.data, "n2.journal"), "another server's")
-      await requireRefusal("n1 has no journal")
+      await assertRefused("n1 has no journal")
 
       for (const isNew of [true, false]) await startAndClose(after, { ...options, isNew })
       writeFileSync(journal, "")
-      await requireRefusal("n1's journal is an empty file")
+      await assertRefused("n1's journal is an empty file")
 
       await startAndClose(after, options)
       writeFileSync(journal, readFileSync(journal).subarray(0, 3))
-      await requireRefusal("n1's journal is truncated to three bytes, so nothing is left of it")
+      await assertRefused("n1's journal is truncated to three bytes, so nothing is left of it")
     },
   )
 

@@ -39,47 +39,6 @@ import {
 } from "../support/client/fake-servers.ts"
 import { ScriptedServer, type Script } from "../support/client/resp.ts"
 
-const deadAddress = async () => ({ host: "127.0.0.1", port: await freePort() })
-
-/** Splits `SESSION ONCE 7 12 INCR n` into its parts. */
-function parseOnce(line: string) {
-  const [_session, _once, session, number = "", ...words] = line.split(" ")
-  return { session, number, command: words.join() }
-}
-
-/**
- * Fails unless different commands have one session and increasing numbers, and no command is sent again after a later
- * one.
- */
-function requireNumbers(sent: readonly string[], scenario: string): void {
-  const trace = `${scenario}\nthe commands sent:\n${sent.join("\n")}`
-  const distinct = sent.filter((line, i) => line !== sent[i - 1]).map(parseOnce)
-
-  for (const [i, { session, number, command }] of distinct.entries()) {
-    const previous = distinct[i - 1] ?? { session, number: "0", command: "" }
-    assertTrue(session === previous.session, {
-      scenario: trace,
-      expected: "one session",
-      got: `sessions ${previous.session} and ${session}`,
-    })
-    assertTrue(/^[1-9]\d{0,14}$/.test(number), {
-      scenario: trace,
-      expected: "a number from 1 to 999,999,999,999,999",
-      got: show(number),
-    })
-    assertTrue(Number(number) > Number(previous.number), {
-      scenario: trace,
-      expected: "increasing numbers",
-      got: `${number} after ${previous.number}`,
-    })
-    assertTrue(command !== previous.command, {
-      scenario: trace,
-      expected: "the same number for a retry",
-      got: `${previous.number}, then ${number}`,
-    })
-  }
-}
-
 group("10f", "The client", () => {
   test(
     "10f.7",
@@ -115,7 +74,7 @@ group("10f", "The client", () => {
       const scenario =
         "the only known server redirects INCR n to a dead server, then to one that redirects to the leader"
       assertMatches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
-      requireNumbers([...commandsSentTo(first), ...commandsSentTo(second), ...commandsSentTo(leader)], scenario)
+      assertSequenceNumbers([...commandsSentTo(first), ...commandsSentTo(second), ...commandsSentTo(leader)], scenario)
     },
   )
 
@@ -141,11 +100,14 @@ group("10f", "The client", () => {
     "when all servers are gone, the error says whether this command may have run",
     { rules: [34], ...withTimeForRepeats },
     async ({ after }) => {
-      const run = (once: boolean, { name, answer, mayHaveRun }: (typeof failures)[number]): Promise<void> => {
+      const run = (
+        { name, answer, mayHaveRun }: (typeof failures)[number],
+        { once }: { readonly once: boolean },
+      ): Promise<void> => {
         const scenario = `once: ${once}; INCR n gets ${name}, then MOVED; after that, no server is listening`
         const expected = mayHaveRun ? "OutcomeUnknown" : "NotDone"
         const both = `${expected}, and NotDone for the next command, which cannot be sent`
-        return withLongEnoughTimeout(scenario, both, async (timeoutMs) => {
+        return withLongEnoughTimeout({ scenario, expected: both }, async (timeoutMs) => {
           const dead = await deadAddress()
           const script = withSessions(() => {
             if (commandsSentTo(server).length === 1) return answer
@@ -165,8 +127,10 @@ group("10f", "The client", () => {
         })
       }
 
-      const withoutSession = failures.filter(({ mayHaveRun }) => !mayHaveRun).map((failure) => run(false, failure))
-      const inSession = failures.map((failure) => run(true, failure))
+      const withoutSession = failures
+        .filter(({ mayHaveRun }) => !mayHaveRun)
+        .map((failure) => run(failure, { once: false }))
+      const inSession = failures.map((failure) => run(failure, { once: true }))
       await Promise.all([...inSession, ...withoutSession])
     },
   )
@@ -199,7 +163,7 @@ group("10f", "The client", () => {
           const got = await client.command("GET", `k${i}`).catch(errorNameOf)
           assertMatches(got, reply, `once: ${once}; the server replies ${show(wire)}`)
         }
-        if (once) requireNumbers(commandsSentTo(server), `${replies.length} commands, one after another`)
+        if (once) assertSequenceNumbers(commandsSentTo(server), `${replies.length} commands, one after another`)
 
         const words = ["set", "", " a  b\r\n\u00ff"]
         await client.command(...words)
@@ -257,14 +221,14 @@ group("10f", "The client", () => {
       const scenario =
         "four commands at once; INCR a always gets UNKNOWN, INCR b CLUSTERDOWN, INCR c an error, INCR d 1"
 
-      await withLongEnoughTimeout(scenario, "all four to be sent", async (timeoutMs) => {
+      await withLongEnoughTimeout({ scenario, expected: "all four to be sent" }, async (timeoutMs) => {
         const server = await startLeader(after, (words) => answers.get(words.at(-1) ?? "") ?? "silence")
         const client = connectClient(after, { addresses: [server.address], timeoutMs })
         await Promise.all([...answers.keys()].map((key) => outcomeOf(client.command("INCR", key))))
 
         const keys = new Set(commandsSentTo(server).map((line) => line.at(-1)))
         if (keys.size < answers.size) return `only ${keys.size}`
-        requireNumbers(commandsSentTo(server), scenario)
+        assertSequenceNumbers(commandsSentTo(server), scenario)
         return null
       })
     },
@@ -306,7 +270,7 @@ group("10f", "The client", () => {
         // If the run took about a second or more, ignore repeated attempts. On a busy machine, the client may have
         // given up on an attempt after a second, and that attempt may arrive after later ones.
         const wasQuick = performance.now() - begin < 900
-        if (once) return requireNumbers(wasQuick ? sentForKey : [...new Set(sentForKey)], scenario)
+        if (once) return assertSequenceNumbers(wasQuick ? sentForKey : [...new Set(sentForKey)], scenario)
 
         const attempts = lostAt >= 0 ? lostAt + 1 : 3
         const expected = [...Array<string>(attempts).fill(`INCR ${key}`), `GET ${key}`]
@@ -336,15 +300,18 @@ group("10f", "The client", () => {
 
       const givesUp = ({ name, answer }: { name: string; answer: string }): Promise<void> => {
         const scenario = `every SESSION OPEN gets ${name}, so INCR n is never sent`
-        return withLongEnoughTimeout(`${scenario}; the server recovers; INCR n`, "a result", async (timeoutMs) => {
-          const server = await ScriptedServer.start(after, () => answer)
-          const client = connectClient(after, { addresses: [server.address], timeoutMs })
-          await assertRejects(client.command("INCR", "n"), { name: "NotDone" }, scenario)
+        return withLongEnoughTimeout(
+          { scenario: `${scenario}; the server recovers; INCR n`, expected: "a result" },
+          async (timeoutMs) => {
+            const server = await ScriptedServer.start(after, () => answer)
+            const client = connectClient(after, { addresses: [server.address], timeoutMs })
+            await assertRejects(client.command("INCR", "n"), { name: "NotDone" }, scenario)
 
-          server.script = withSessions(() => ":1\r\n")
-          const outcome = await outcomeOf(client.command("INCR", "n"))
-          return outcome === "a result" ? null : outcome
-        })
+            server.script = withSessions(() => ":1\r\n")
+            const outcome = await outcomeOf(client.command("INCR", "n"))
+            return outcome === "a result" ? null : outcome
+          },
+        )
       }
 
       const lastingFailures = [...failures, { name: "no reply", answer: "silence" }]
@@ -368,7 +335,7 @@ group("10f", "The client", () => {
         const sent = commandsSentTo(server)
         const inOldSession = sent.slice(0, -2)
         const inNewSession = sent.slice(-2)
-        for (const part of [inOldSession, inNewSession]) requireNumbers(part, scenario)
+        for (const part of [inOldSession, inNewSession]) assertSequenceNumbers(part, scenario)
         const sessions = new Set(sent.map((line) => parseOnce(line).session))
         assertEqual(sessions.size, 2, `${scenario}\nthe commands sent:\n${sent.join("\n")}\nthe number of sessions`)
       }
@@ -381,7 +348,8 @@ group("10f", "The client", () => {
     { rules: [39], ...withTimeForRepeats },
     async ({ after }) => {
       const scenario = "INCR a gets NOSESSION; SESSION OPEN gets CLUSTERDOWN until INCR b has failed; INCR c"
-      await withLongEnoughTimeout(scenario, "INCR c to be sent in a new session", async (timeoutMs) => {
+      await withLongEnoughTimeout({ scenario, expected: "INCR c to be sent in a new session" }, async (timeoutMs) => {
+        // The words are SESSION ONCE <session> …, and the first session that the fake leader opens is 7.
         const leading = withSessions((words) => (words[2] === "7" ? "-NOSESSION forgotten\r\n" : ":1\r\n"))
         let isDown = false
         const server = await ScriptedServer.start(after, (words) => (isDown ? noLeader : leading(words)))
@@ -397,3 +365,44 @@ group("10f", "The client", () => {
     },
   )
 })
+
+const deadAddress = async () => ({ host: "127.0.0.1", port: await freePort() })
+
+/** Splits `SESSION ONCE 7 12 INCR n` into its parts. */
+function parseOnce(line: string) {
+  const [_session, _once, session, number = "", ...words] = line.split(" ")
+  return { session, number, command: words.join() }
+}
+
+/**
+ * Fails unless different commands have one session and increasing numbers, and no command is sent again after a later
+ * one.
+ */
+function assertSequenceNumbers(sent: readonly string[], scenario: string): void {
+  const trace = `${scenario}\nthe commands sent:\n${sent.join("\n")}`
+  const distinct = sent.filter((line, i) => line !== sent[i - 1]).map(parseOnce)
+
+  for (const [i, { session, number, command }] of distinct.entries()) {
+    const previous = distinct[i - 1] ?? { session, number: "0", command: "" }
+    assertTrue(session === previous.session, {
+      scenario: trace,
+      expected: "one session",
+      got: `sessions ${previous.session} and ${session}`,
+    })
+    assertTrue(/^[1-9]\d{0,14}$/.test(number), {
+      scenario: trace,
+      expected: "a number from 1 to 999,999,999,999,999",
+      got: show(number),
+    })
+    assertTrue(Number(number) > Number(previous.number), {
+      scenario: trace,
+      expected: "increasing numbers",
+      got: `${number} after ${previous.number}`,
+    })
+    assertTrue(command !== previous.command, {
+      scenario: trace,
+      expected: "the same number for a retry",
+      got: `${previous.number}, then ${number}`,
+    })
+  }
+}

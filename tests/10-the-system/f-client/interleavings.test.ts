@@ -1,5 +1,8 @@
-/** Tests that the client copes with another command, or `close`, in each phase of a command. */
-// The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
+/**
+ * Tests that the client copes with another command, or `close`, in each phase of a command.
+ *
+ * The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
+ */
 import { awaiting, test, group, assertEqual, type After } from "#suite"
 import {
   connectClient,
@@ -39,6 +42,47 @@ const phases = [
     ifClosed: "OutcomeUnknown",
   },
 ] as const
+
+group("10f", "The client", { timeFactor: 3 }, () => {
+  test(
+    "10f.30",
+    "a command waits for its turn, whatever the one before it is doing",
+    { rules: [34, 37, 38] },
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        for (const phase of phases) {
+          // After a command has succeeded, the session is open already.
+          const earlierKeys = phase.isOpening ? [[]] : [[], ["z"]]
+          for (const before of earlierKeys) {
+            const { server, send, finish } = await reachPhase(after, time, phase, before)
+            send("b")
+
+            const keys = [...before, "a", "b"]
+            const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.description}, INCR b; then the server works`
+            assertEqual(await finish(), Array<string>(keys.length).fill("a result"), scenario)
+
+            const sent = commandsSentTo(server).map((line) => line.at(-1))
+            const order = sent.filter((key, i) => key !== sent[i - 1])
+            assertEqual(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
+          }
+        }
+      }),
+  )
+
+  test("10f.31", "`close` ends a command, whatever it is doing", { rules: [34, 36, 38] }, ({ after }) =>
+    inVirtualTime(after, async (time) => {
+      for (const phase of phases) {
+        const { server, close, finish } = await reachPhase(after, time, phase)
+        const { length } = server.received
+        close()
+
+        const scenario = `INCR a; while ${phase.description}, close`
+        assertEqual(await finish(), [phase.ifClosed], scenario)
+        assertEqual(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
+      }
+    }),
+  )
+})
 
 type Phase = (typeof phases)[number]
 
@@ -103,44 +147,3 @@ async function reachPhase(
 
   return { server, send, close: () => track(client.close()), finish }
 }
-
-group("10f", "The client", { timeFactor: 3 }, () => {
-  test(
-    "10f.30",
-    "a command waits for its turn, whatever the one before it is doing",
-    { rules: [34, 37, 38] },
-    ({ after }) =>
-      inVirtualTime(after, async (time) => {
-        for (const phase of phases) {
-          // After a command has succeeded, the session is open already.
-          const earlierKeys = phase.isOpening ? [[]] : [[], ["z"]]
-          for (const before of earlierKeys) {
-            const { server, send, finish } = await reachPhase(after, time, phase, before)
-            send("b")
-
-            const keys = [...before, "a", "b"]
-            const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.description}, INCR b; then the server works`
-            assertEqual(await finish(), Array<string>(keys.length).fill("a result"), scenario)
-
-            const sent = commandsSentTo(server).map((line) => line.at(-1))
-            const order = sent.filter((key, i) => key !== sent[i - 1])
-            assertEqual(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
-          }
-        }
-      }),
-  )
-
-  test("10f.31", "`close` ends a command, whatever it is doing", { rules: [34, 36, 38] }, ({ after }) =>
-    inVirtualTime(after, async (time) => {
-      for (const phase of phases) {
-        const { server, close, finish } = await reachPhase(after, time, phase)
-        const { length } = server.received
-        close()
-
-        const scenario = `INCR a; while ${phase.description}, close`
-        assertEqual(await finish(), [phase.ifClosed], scenario)
-        assertEqual(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
-      }
-    }),
-  )
-})

@@ -23,15 +23,6 @@ const leaderSequence = [
   { leader: 0, others: "reply CLUSTERDOWN" },
 ] as const
 
-/** Three addresses, of which two share a host. If this machine has a second host, two also share a port. */
-async function similarAddresses() {
-  const first = { host: "127.0.0.1", port: await freePort() }
-  const host = await secondHost()
-  const second = { host, port: host === first.host ? await freePort() : first.port }
-  const third = { ...first, port: await freePort() }
-  return [first, second, third] as const
-}
-
 group("10f", "The client", () => {
   test(
     "10f.13",
@@ -40,7 +31,13 @@ group("10f", "The client", () => {
     async ({ after }) => {
       // Plays `leaderSequence` with a client that knows only the first `knownCount` addresses. With `once`, the client
       // uses a session, and so can resend a command.
-      const run = async (knownCount: number, once: boolean): Promise<void> => {
+      const run = async ({
+        knownCount,
+        once,
+      }: {
+        readonly knownCount: number
+        readonly once: boolean
+      }): Promise<void> => {
         const addresses = await similarAddresses()
         const client = connectClient(after, { addresses: addresses.slice(0, knownCount), once })
         const running = new Map<number, ScriptedServer>()
@@ -81,7 +78,11 @@ group("10f", "The client", () => {
         }
       }
 
-      await Promise.all([run(3, true), run(1, true), run(1, false)])
+      await Promise.all([
+        run({ knownCount: 3, once: true }),
+        run({ knownCount: 1, once: true }),
+        run({ knownCount: 1, once: false }),
+      ])
     },
   )
 
@@ -117,3 +118,12 @@ group("10f", "The client", () => {
     },
   )
 })
+
+/** Three addresses, of which two share a host. If this machine has a second host, two also share a port. */
+async function similarAddresses() {
+  const first = { host: "127.0.0.1", port: await freePort() }
+  const host = await secondHost()
+  const second = { host, port: host === first.host ? await freePort() : first.port }
+  const third = { ...first, port: await freePort() }
+  return [first, second, third] as const
+}

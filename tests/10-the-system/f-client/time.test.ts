@@ -1,5 +1,8 @@
-/** Tests the client's backoff and deadlines. Most are measured in virtual time, so a busy machine changes nothing. */
-// The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
+/**
+ * Tests the client's backoff and deadlines. Most are measured in virtual time, so a busy machine changes nothing.
+ *
+ * The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
+ */
 import { awaiting, test, countConnections, group, assertTrue, speedUpTimers, assertEqual, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
@@ -20,130 +23,6 @@ import {
 import { inVirtualTime, type VirtualTime } from "../support/client/virtual-time.ts"
 import { ScriptedServer } from "../support/client/resp.ts"
 
-const addressesOf = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
-
-/** A command that has run in virtual time. Times are in milliseconds from its start. */
-interface TimedCommand {
-  /** `a result`, the name of an error, or `still waiting`. */
-  readonly outcome: string
-  readonly end: number
-  readonly attempts: readonly number[]
-}
-
-/**
- * Runs `INCR key` for at most five seconds or a hundred attempts.
- * @param count  returns the number of attempts so far
- */
-async function timeIncrement(
-  time: VirtualTime,
-  client: ClusterClient,
-  key: string,
-  count = (): number => 0,
-): Promise<TimedCommand> {
-  const start = time.now
-  const earlier = count()
-  const attempts: number[] = []
-
-  let hasEnded = false
-  const outcome = outcomeOf(client.command("INCR", key))
-  const end = (): void => {
-    hasEnded = true
-  }
-  outcome.then(end, end)
-
-  const running = time.runUntil(() => {
-    while (attempts.length < count() - earlier) attempts.push(time.now - start)
-    return hasEnded || time.now - start >= 5_000 || attempts.length >= 100
-  })
-  await awaiting(`INCR ${key} to end`, running)
-
-  const outcomeSoFar = await Promise.race([outcome, Promise.resolve("still waiting")])
-  return { outcome: outcomeSoFar, end: time.now - start, attempts }
-}
-
-const gapsOf = (times: readonly number[]): readonly number[] => times.slice(1).map((time, i) => time - (times[i] ?? 0))
-
-/**
- * Fails unless the pauses between the attempts grow from about 10 ms to about 200 ms. The bounds are generous, to allow
- * for jitter.
- * @param pauses  how many pauses there may be between two recorded attempts, if the attempts in between go to other
- * servers
- */
-function requireGrowingPauses({ attempts, end }: TimedCommand, scenario: string, pauses: number): void {
-  const gaps = gapsOf([...attempts, end])
-  const shown = gaps.length > 12 ? [...gaps.slice(0, 12), "…"] : gaps
-  const got = `${attempts.length} attempts, with pauses of ${shown.join(", ")} ms`
-
-  const longest = Math.max(...gaps)
-  assertTrue(attempts.length <= 35 && longest >= 75, {
-    scenario,
-    expected: "pauses that increase to about 200 ms",
-    got,
-  })
-  assertTrue(longest <= 450 * pauses, { scenario, expected: "no pause much longer than 200 ms", got })
-  if (pauses === 1) requireShortFirstPause(attempts, scenario)
-}
-
-function requireShortFirstPause(attempts: readonly number[], scenario: string): void {
-  const first = gapsOf(attempts.slice(0, 4))
-  assertTrue(Math.min(...first) <= 75, {
-    scenario,
-    expected: "a first pause of about 10 ms",
-    got: `pauses of ${first.join(", ")} ms`,
-  })
-}
-
-interface SilentServerCase {
-  /** The command that makes its receiver fall silent. */
-  readonly description: "the command" | "SESSION OPEN"
-  /** If not 0, the very first attempt is redirected to the server that comes this many positions later in the list. */
-  readonly jump: number
-  /** How many attempts end without a result before a server falls silent. */
-  readonly losses?: number
-}
-
-/** Of three servers, the first to receive the chosen command never replies again. The client must try another. */
-async function requireRetryElsewhere(
-  after: After,
-  time: VirtualTime,
-  { description, jump, losses = 0 }: SilentServerCase,
-) {
-  const isChosen = (words: readonly string[]) =>
-    description === "SESSION OPEN" ? isSessionOpen(words) : !isSessionOpen(words)
-  const earlier = failures.filter(({ mayHaveRun }) => mayHaveRun).slice(0, losses)
-  const leading = withSessions(() => ":1\r\n")
-  const sent: string[] = []
-  let silent: number | undefined
-  let attempts = 0
-
-  const start = (i: number) =>
-    ScriptedServer.start(after, (words) => {
-      attempts++
-      const target = jump > 0 && attempts === 1 ? addresses[(i + jump) % 3] : undefined
-      if (target) return moved(target)
-
-      if (isChosen(words)) {
-        const failure = earlier.shift()
-        if (failure) return failure.answer
-        silent ??= i
-        sent.push(words.join(" "))
-      }
-      return silent === i ? "silence" : leading(words)
-    })
-  const servers = await Promise.all([0, 1, 2].map(start))
-  const addresses: readonly Address[] = servers.map(({ address }) => address)
-
-  const first = jump > 0 ? "the first server redirects to another of the three; " : ""
-  const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
-  const scenario = `INCR n; ${first}${lost}the server that receives ${description} never replies; any other would reply`
-
-  const { outcome, end } = await timeIncrement(time, connectClient(after, { addresses }), "n")
-  const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
-  assertTrue(isOnTime, { scenario, expected: "a retry after about a second", got: `${outcome} after ${end} ms` })
-  const allLikeFirst = sent.map(() => sent[0])
-  assertEqual(sent, allLikeFirst, `${scenario}\nthe attempts`)
-}
-
 group("10f", "The client", () => {
   test(
     "10f.11",
@@ -151,7 +30,7 @@ group("10f", "The client", () => {
     { rules: [34], ...withTimeForRepeats },
     async ({ after }) => {
       const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
-      await withLongEnoughTimeout(scenario, "a result for b", async (timeoutMs) => {
+      await withLongEnoughTimeout({ scenario, expected: "a result for b" }, async (timeoutMs) => {
         const second = replyInOrder(noLeader, ":1\r\n")
         const server = await startLeader(after, (words) => (words.at(-1) === "a" ? "silence" : second(words)))
         const client = connectClient(after, { addresses: [server.address], timeoutMs })
@@ -210,7 +89,7 @@ group("10f", "The client", () => {
       speedUpTimers(after, 500)
       const run = async (
         description: string,
-        once: boolean,
+        { once }: { readonly once: boolean },
         answer: (server: ScriptedServer) => string,
       ): Promise<void> => {
         const end = performance.now() + 300 // a client may pause in another way
@@ -229,9 +108,9 @@ group("10f", "The client", () => {
       }
 
       await Promise.all([
-        run("CLUSTERDOWN", true, () => noLeader),
-        run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
-        run("MOVED", false, ({ address }) => moved(address)),
+        run("CLUSTERDOWN", { once: true }, () => noLeader),
+        run("UNKNOWN", { once: true }, () => "-UNKNOWN not in time\r\n"),
+        run("MOVED", { once: false }, ({ address }) => moved(address)),
       ])
     },
   )
@@ -242,11 +121,11 @@ group("10f", "The client", () => {
     { rules: [35, 38], timeFactor: 3 },
     ({ after }) =>
       inVirtualTime(after, async (time) => {
-        for (const jump of [0, 1, 2]) {
-          await requireRetryElsewhere(after, time, { description: "the command", jump })
-          await requireRetryElsewhere(after, time, { description: "SESSION OPEN", jump })
+        for (const redirectBy of [0, 1, 2]) {
+          await assertRetriesElsewhere(after, time, { silentAt: "the command", redirectBy })
+          await assertRetriesElsewhere(after, time, { silentAt: "SESSION OPEN", redirectBy })
         }
-        await requireRetryElsewhere(after, time, { description: "the command", jump: 0, losses: 2 })
+        await assertRetriesElsewhere(after, time, { silentAt: "the command", redirectBy: 0, losses: 2 })
 
         const server = await ScriptedServer.start(after, () => "silence")
         const { outcome, end } = await timeIncrement(
@@ -284,11 +163,15 @@ group("10f", "The client", () => {
       const lost = [await startLost(), await startLost(), await startLost()] as const
 
       await inVirtualTime(after, async (time) => {
-        const run = async (description: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
+        const run = async (
+          description: string,
+          options: ClusterClientOptions,
+          { countAttempts, pausesPerAttempt = 1 }: Backoff = {},
+        ) => {
           const scenario = `INCR n, with a \`timeoutMs\` of 1,200 ms; ${description}`
-          const result = await timeIncrement(time, connectClient(after, { ...options, timeoutMs }), "n", count)
+          const result = await timeIncrement(time, connectClient(after, { ...options, timeoutMs }), "n", countAttempts)
           const { outcome, end } = result
-          if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
+          if (countAttempts && outcome === "still waiting") assertGrowingPauses(result, scenario, pausesPerAttempt)
 
           const isOnTime = outcome !== "a result" && Math.abs(end - timeoutMs) <= 400
           assertTrue(isOnTime, {
@@ -296,23 +179,26 @@ group("10f", "The client", () => {
             expected: "a rejection after about 1,200 ms",
             got: `${outcome} after ${end} ms`,
           })
-          if (count) requireGrowingPauses(result, scenario, pauses)
+          if (countAttempts) assertGrowingPauses(result, scenario, pausesPerAttempt)
         }
 
         for (const { name, server } of failing) {
-          await run(`it always gets ${name}`, addressesOf(server), () => commandsSentTo(server).length)
+          await run(`it always gets ${name}`, addressesOf(server), {
+            countAttempts: () => commandsSentTo(server).length,
+          })
         }
-        await run("no server is listening", { addresses: [dead] }, () => connections.count)
+        await run("no server is listening", { addresses: [dead] }, { countAttempts: () => connections.count })
         await run("it never gets a reply", addressesOf(silent))
         await run("the server always redirects to itself", addressesOf(circle))
-        await run(
-          "the server always redirects to a dead one",
-          addressesOf(stale),
-          () => commandsSentTo(stale).length,
-          2,
-        )
+        await run("the server always redirects to a dead one", addressesOf(stale), {
+          countAttempts: () => commandsSentTo(stale).length,
+          pausesPerAttempt: 2,
+        })
         const plain = { ...addressesOf(...lost), once: false }
-        await run("once: false; three servers reply CLUSTERDOWN", plain, () => lost[0].received.length, 3)
+        await run("once: false; three servers reply CLUSTERDOWN", plain, {
+          countAttempts: () => lost[0].received.length,
+          pausesPerAttempt: 3,
+        })
 
         const opening = withSessions(() => noLeader)
         const opensAt = time.now + 700
@@ -324,8 +210,139 @@ group("10f", "The client", () => {
         const client = connectClient(after, addressesOf(server))
         await timeIncrement(time, client, "a")
         const { attempts } = await timeIncrement(time, client, "b", () => commandsSentTo(server).length)
-        requireShortFirstPause(attempts, "INCR a gets CLUSTERDOWN five times, then 1; INCR b gets CLUSTERDOWN")
+        assertShortFirstPause(attempts, "INCR a gets CLUSTERDOWN five times, then 1; INCR b gets CLUSTERDOWN")
       })
     },
   )
 })
+
+const addressesOf = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
+
+/** A command that has run in virtual time. Times are in milliseconds from its start. */
+interface TimedCommand {
+  /** `a result`, the name of an error, or `still waiting`. */
+  readonly outcome: string
+  readonly end: number
+  readonly attempts: readonly number[]
+}
+
+/**
+ * Runs `INCR key` for at most five seconds or a hundred attempts.
+ * @param count  returns the number of attempts so far
+ */
+async function timeIncrement(
+  time: VirtualTime,
+  client: ClusterClient,
+  key: string,
+  count = (): number => 0,
+): Promise<TimedCommand> {
+  const start = time.now
+  const earlier = count()
+  const attempts: number[] = []
+
+  let hasEnded = false
+  const outcome = outcomeOf(client.command("INCR", key))
+  const end = (): void => {
+    hasEnded = true
+  }
+  outcome.then(end, end)
+
+  const running = time.runUntil(() => {
+    while (attempts.length < count() - earlier) attempts.push(time.now - start)
+    return hasEnded || time.now - start >= 5_000 || attempts.length >= 100
+  })
+  await awaiting(`INCR ${key} to end`, running)
+
+  const outcomeSoFar = await Promise.race([outcome, Promise.resolve("still waiting")])
+  return { outcome: outcomeSoFar, end: time.now - start, attempts }
+}
+
+const gapsOf = (times: readonly number[]): readonly number[] => times.slice(1).map((time, i) => time - (times[i] ?? 0))
+
+/**
+ * Fails unless the pauses between the attempts grow from about 10 ms to about 200 ms. The bounds are generous, to allow
+ * for jitter.
+ * @param pauses  how many pauses there may be between two recorded attempts, if the attempts in between go to other
+ * servers
+ */
+function assertGrowingPauses({ attempts, end }: TimedCommand, scenario: string, pauses: number): void {
+  const gaps = gapsOf([...attempts, end])
+  const shown = gaps.length > 12 ? [...gaps.slice(0, 12), "…"] : gaps
+  const got = `${attempts.length} attempts, with pauses of ${shown.join(", ")} ms`
+
+  const longest = Math.max(...gaps)
+  assertTrue(attempts.length <= 35 && longest >= 75, {
+    scenario,
+    expected: "pauses that increase to about 200 ms",
+    got,
+  })
+  assertTrue(longest <= 450 * pauses, { scenario, expected: "no pause much longer than 200 ms", got })
+  if (pauses === 1) assertShortFirstPause(attempts, scenario)
+}
+
+function assertShortFirstPause(attempts: readonly number[], scenario: string): void {
+  const first = gapsOf(attempts.slice(0, 4))
+  assertTrue(Math.min(...first) <= 75, {
+    scenario,
+    expected: "a first pause of about 10 ms",
+    got: `pauses of ${first.join(", ")} ms`,
+  })
+}
+
+interface Backoff {
+  /** Returns the number of attempts so far at one server. Without it, the pauses are not checked. */
+  readonly countAttempts?: () => number
+  /** How many pauses there may be between two of those attempts, because others go to other servers. */
+  readonly pausesPerAttempt?: number
+}
+
+interface SilentServerCase {
+  /** The command that makes its receiver fall silent. */
+  readonly silentAt: "the command" | "SESSION OPEN"
+  /** If not 0, the very first attempt is redirected to the server that comes this many positions later in the list. */
+  readonly redirectBy: number
+  /** How many attempts end without a result before a server falls silent. */
+  readonly losses?: number
+}
+
+/** Of three servers, the first to receive the chosen command never replies again. The client must try another. */
+async function assertRetriesElsewhere(
+  after: After,
+  time: VirtualTime,
+  { silentAt, redirectBy, losses = 0 }: SilentServerCase,
+) {
+  const isChosen = (words: readonly string[]) =>
+    silentAt === "SESSION OPEN" ? isSessionOpen(words) : !isSessionOpen(words)
+  const earlier = failures.filter(({ mayHaveRun }) => mayHaveRun).slice(0, losses)
+  const leading = withSessions(() => ":1\r\n")
+  const sent: string[] = []
+  let silent: number | undefined
+  let attempts = 0
+
+  const start = (i: number) =>
+    ScriptedServer.start(after, (words) => {
+      attempts++
+      const target = redirectBy > 0 && attempts === 1 ? addresses[(i + redirectBy) % 3] : undefined
+      if (target) return moved(target)
+
+      if (isChosen(words)) {
+        const failure = earlier.shift()
+        if (failure) return failure.answer
+        silent ??= i
+        sent.push(words.join(" "))
+      }
+      return silent === i ? "silence" : leading(words)
+    })
+  const servers = await Promise.all([0, 1, 2].map(start))
+  const addresses: readonly Address[] = servers.map(({ address }) => address)
+
+  const first = redirectBy > 0 ? "the first server redirects to another of the three; " : ""
+  const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
+  const scenario = `INCR n; ${first}${lost}the server that receives ${silentAt} never replies; any other would reply`
+
+  const { outcome, end } = await timeIncrement(time, connectClient(after, { addresses }), "n")
+  const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
+  assertTrue(isOnTime, { scenario, expected: "a retry after about a second", got: `${outcome} after ${end} ms` })
+  const allLikeFirst = sent.map(() => sent[0])
+  assertEqual(sent, allLikeFirst, `${scenario}\nthe attempts`)
+}

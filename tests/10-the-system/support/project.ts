@@ -92,7 +92,7 @@ export class Machine {
   }
 
   /** Applies a request and checks the reply. */
-  expectReply(request: Json | Request, expected: RespValue, scenario: string): void {
+  assertReply(request: Json | Request, expected: RespValue, scenario: string): void {
     assertMatches(this.apply(request), expected, scenario)
   }
 }

@@ -54,8 +54,8 @@ group("11h", "Followers that are behind", () => {
       const cluster = withLongSnapshot()
       const n3 = cluster.start("n3")
 
-      // Rule 65 lets the leader stop waiting for n3 at ten times `compactAt`, or 80 applied entries. A student who sends
-      // smaller chunks may get there first, so the test ends just before that, at 76.
+      // Rule 65 lets the leader stop waiting for n3 at ten times `compactAt`, or 80 applied entries. A student who
+      // sends smaller chunks may get there first, so the test ends just before that, at 76.
       const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
       for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
         if (hasWaitedEnough()) return

@@ -93,8 +93,7 @@ export const failures = [
  * @param attempt  returns null if it succeeded, and otherwise what happened instead of `expected`
  */
 export async function withLongEnoughTimeout(
-  scenario: string,
-  expected: string,
+  { scenario, expected }: { readonly scenario: string; readonly expected: string },
   attempt: (timeoutMs: number) => Promise<string | null>,
 ): Promise<void> {
   for (let timeoutMs = 100; ; timeoutMs *= 2) {

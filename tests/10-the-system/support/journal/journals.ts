@@ -55,22 +55,30 @@ export function crashesOf(states: readonly RaftNode[], crashEffects = onlyLosesE
 type NodeChange = (node: RaftNode) => RaftNode
 
 export const newTerm =
-  (currentTerm: number, votedFor: ServerId | null = null): NodeChange =>
+  (currentTerm: number, { votedFor }: Pick<RaftNode, "votedFor"> = { votedFor: null }): NodeChange =>
   (node) => ({ ...node, currentTerm, votedFor })
 
 export const voteFor =
   (votedFor: ServerId): NodeChange =>
   (node) => ({ ...node, votedFor })
 
-/** Keeps the first `kept` entries, and adds entries from the given term (default: the current one). */
-export const replace =
-  (kept: number, commands: readonly Json[], term?: number): NodeChange =>
+interface Replacement {
+  readonly afterIndex: number
+  readonly commands: readonly Json[]
+  /** Default: the current term. */
+  readonly term?: number
+}
+
+/** Keeps the entries up to `afterIndex`, and adds one for each command. */
+export const replaceEntries =
+  ({ afterIndex, commands, term }: Replacement): NodeChange =>
   (node) => {
     const added = commands.map((command) => ({ term: term ?? node.currentTerm, command }))
-    return { ...node, log: { ...node.log, entries: [...node.log.entries.slice(0, kept), ...added] } }
+    return { ...node, log: { ...node.log, entries: [...node.log.entries.slice(0, afterIndex), ...added] } }
   }
 
-export const append = (...commands: readonly Json[]): NodeChange => replace(Number.POSITIVE_INFINITY, commands)
+export const append = (...commands: readonly Json[]): NodeChange =>
+  replaceEntries({ afterIndex: Number.POSITIVE_INFINITY, commands })
 
 export const both =
   (first: NodeChange, second: NodeChange): NodeChange =>
@@ -86,19 +94,19 @@ export function statesAfter(changes: readonly NodeChange[], first = server("n1")
 
 /** Successive states that need every kind of save. Most commands have characters of two, three or four bytes. */
 export const states = statesAfter([
-  newTerm(1, "n2"),
+  newTerm(1, { votedFor: "n2" }),
   append("SET Zoë ☃𝄞"),
   append("SET sky ☃☃", null, "SET clef 𝄞"),
   newTerm(2),
   voteFor("n3"),
   // Uncommitted entries are replaced by fewer entries, by the same number, or by more.
-  replace(1, ["DEL Zoë"]),
+  replaceEntries({ afterIndex: 1, commands: ["DEL Zoë"] }),
   newTerm(3),
-  replace(1, ["INCR größe"]),
-  both(newTerm(4, "n1"), replace(1, ["SET ☃ 𝄞", "GET é"])),
+  replaceEntries({ afterIndex: 1, commands: ["INCR größe"] }),
+  both(newTerm(4, { votedFor: "n1" }), replaceEntries({ afterIndex: 1, commands: ["SET ☃ 𝄞", "GET é"] })),
   // A later leader may replace entries with ones from an earlier term, as in Figure 8.
-  both(newTerm(5), replace(1, ["DEL Zoë", "b", "c"], 2)),
-  both(newTerm(6), replace(0, ["SET name Zoë"])),
+  both(newTerm(5), replaceEntries({ afterIndex: 1, commands: ["DEL Zoë", "b", "c"], term: 2 })),
+  both(newTerm(6), replaceEntries({ afterIndex: 0, commands: ["SET name Zoë"] })),
 ])
 
 /** A random state that a server might save next. */
@@ -106,9 +114,9 @@ export function randomNext(random: Random, node: RaftNode): RaftNode {
   const commands = (): readonly Json[] =>
     Array.from({ length: 1 + random.below(3) }, () => random.pick(["x", "Zoë", "☃\n𝄞", null]))
 
-  const nextTerm = newTerm(node.currentTerm + 1, random.pick([null, "n1", "n2"]))
+  const nextTerm = newTerm(node.currentTerm + 1, { votedFor: random.pick([null, "n1", "n2"]) })
   const kept = random.below(node.log.entries.length + 1)
-  const changes = [nextTerm, both(nextTerm, replace(kept, commands()))]
+  const changes = [nextTerm, both(nextTerm, replaceEntries({ afterIndex: kept, commands: commands() }))]
   if (node.currentTerm > 0) changes.push(append(...commands()), append(...commands()))
   if (node.currentTerm > 0 && node.votedFor === null) changes.push(voteFor("n3"))
 

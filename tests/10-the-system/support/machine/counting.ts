@@ -3,7 +3,7 @@ import type { Request } from "../../../../projects/10-the-system/contract.ts"
 import { Machine } from "../project.ts"
 
 /** Applies these requests to a new machine, and fails unless each one adds 1 to `applied`. */
-export function requireEachCounted(requests: readonly Request[]): void {
+export function assertEachCounted(requests: readonly Request[]): void {
   const machine = new Machine()
   for (const [i, request] of requests.entries()) {
     machine.apply(request)

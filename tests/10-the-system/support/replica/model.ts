@@ -45,7 +45,7 @@ export class ModelledReplica {
 
   #check(before: RaftNode, input: Input<string>, handled: Handled<string>): void {
     const { replica, outputs } = handled
-    citing([8], () => requireSave(before, handled))
+    citing([8], () => assertSavedIfChanged(before, handled))
 
     if (input.type === "giveUp") {
       const others = outputs.filter(({ type }) => type !== "reply")
@@ -54,7 +54,7 @@ export class ModelledReplica {
         assertEqual(others, [], "the outputs that are not replies")
       })
     } else {
-      citing(input.type === "request" ? [4, 7] : [7], () => requireStep(before, input, handled))
+      citing(input.type === "request" ? [4, 7] : [7], () => assertOneRaftStep(before, input, handled))
     }
 
     const due = [...this.#immediateReplies(input, before), ...this.#apply(before, replica.node)]
@@ -138,7 +138,7 @@ export function formatInput(input: Input<string>): string {
 /**
  * Requires one save, as the first output, if the persistent state has changed, and otherwise none (rules 8 and 41).
  */
-export function requireSave(before: RaftNode, { replica, outputs }: Handled<string>, scenario?: string): void {
+export function assertSavedIfChanged(before: RaftNode, { replica, outputs }: Handled<string>, scenario?: string): void {
   const after = replica.node
   const hasChanged =
     before.currentTerm !== after.currentTerm || before.votedFor !== after.votedFor || before.log !== after.log
@@ -161,7 +161,7 @@ export function requireSave(before: RaftNode, { replica, outputs }: Handled<stri
 }
 
 /** Requires that the node, the messages and the timer are those of one step of Raft. */
-function requireStep(
+function assertOneRaftStep(
   before: RaftNode,
   input: Exclude<Input<string>, { readonly type: "giveUp" }>,
   { replica: { node: after }, outputs }: Handled<string>,

@@ -11,9 +11,12 @@ export const inputTypes = ["message", "electionTimeout", "heartbeatTimeout"] as 
 type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
 
 /** All sequences of that many actions. */
-export function sequences(actions: readonly Action[], length = 4): readonly (readonly Action[])[] {
+export function sequences(
+  actions: readonly Action[],
+  { length }: { readonly length: number },
+): readonly (readonly Action[])[] {
   if (length === 0) return [[]]
-  return sequences(actions, length - 1).flatMap((start) => actions.map((last) => [...start, last]))
+  return sequences(actions, { length: length - 1 }).flatMap((start) => actions.map((last) => [...start, last]))
 }
 
 export function performAction(watched: WatchedEngine, action: Exclude<Action, "run">): void {

@@ -15,7 +15,7 @@ import { project } from "../project.ts"
 import { Disk } from "../../../support/disk/disk.ts"
 
 /** Fails unless `reply` starts with `beginning`. */
-export function requirePrefix(reply: string, beginning: string, scenario: string): void {
+export function assertStartsWith(reply: string, beginning: string, scenario: string): void {
   assertTrue(reply.startsWith(beginning), {
     scenario,
     expected: `a reply starting with ${beginning}`,
@@ -53,7 +53,7 @@ export async function startAndClose(after: After, options: Partial<ServerOptions
 }
 
 /** Fails unless both of n1's ports are free. */
-export async function requireFreePorts({ n1 }: Cluster, scenario: string): Promise<void> {
+export async function assertPortsAreFree({ n1 }: Cluster, scenario: string): Promise<void> {
   const [raft, client] = await Promise.all([isFree(n1?.raft.port ?? 0), isFree(n1?.client.port ?? 0)])
   assertEqual({ raft, client }, { raft: true, client: true }, `${scenario}: whether its ports are free`)
 }

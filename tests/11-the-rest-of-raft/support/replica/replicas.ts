@@ -59,7 +59,7 @@ export class TestReplica extends ReplicaDriver<FullReplica<string>, TestInput, F
   protected callProject(given: readonly TestInput[]): FullHandled<string> {
     const inputs = given.map((input) => completeInput(input, this))
     const { replica, outputs } = project.handleAll(this.#options, this.replica, inputs)
-    requireSave(this.node, replica.node, inputs, outputs)
+    assertSavedIfChanged(this.node, replica.node, inputs, outputs)
 
     for (const output of outputs) {
       if (output.type === "send") this.sent.push(output.message)
@@ -132,7 +132,7 @@ const isIdentical = (a: Saved, b: Saved): boolean =>
   a.currentTerm === b.currentTerm && a.votedFor === b.votedFor && a.log === b.log && a.snapshot === b.snapshot
 
 /** Rule 57: a batch that changes the persistent state has one save, as its first output. Any other has none. */
-function requireSave(
+function assertSavedIfChanged(
   before: FullNode,
   after: FullNode,
   inputs: readonly FullInput<string>[],
