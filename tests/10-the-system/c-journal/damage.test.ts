@@ -32,8 +32,10 @@ const saved = statesAfter(
   [
     ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, { votedFor: "left" })),
     append(...Array<string>(6).fill(command)),
-    both(newTerm(30, { votedFor: "left" }), replaceEntries({ afterIndex: 2, commands: [command] })), // the log is now shorter than it once was
-    both(newTerm(40, { votedFor: "right" }), replaceEntries({ afterIndex: 1, commands: [command, command] })), // this save changes every field
+    // The log is now shorter than it once was.
+    both(newTerm(30, { votedFor: "left" }), replaceEntries({ afterIndex: 2, commands: [command] })),
+    // This save changes every field.
+    both(newTerm(40, { votedFor: "right" }), replaceEntries({ afterIndex: 1, commands: [command, command] })),
     newTerm(41),
   ],
   server("n1", { voters }),

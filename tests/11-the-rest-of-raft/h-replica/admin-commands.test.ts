@@ -343,8 +343,9 @@ group("11h", "Admin commands", () => {
 
       for (const { between, hasSnapshot } of cases) {
         const n1 = leaderOfThree({ chapters: ["snapshots", "membership", "reads", "transfer"] })
-        for (const inputs of [[successFrom("n2", { matchIndex: "last" })], first, [between], second])
+        for (const inputs of [[successFrom("n2", { matchIndex: "last" })], first, [between], second]) {
           n1.handleTogether(...inputs)
+        }
 
         if (hasSnapshot) n1.handle(snapshot)
         const position = hasSnapshot
@@ -621,10 +622,11 @@ function assertHandover(leader: Leader, successors: readonly string[], isTransfe
   })
 
   const reply = leader.n1.replyTexts[0] ?? ""
-  if (!isTransfer)
+  if (!isTransfer) {
     assertTrue(reply.includes(notified), {
       scenario: leader.scenario,
       expected: `a reply that names ${notified}`,
       got: show(reply),
     })
+  }
 }

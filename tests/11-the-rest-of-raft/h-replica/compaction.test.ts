@@ -179,7 +179,8 @@ class CompactionChecker {
   #compare(json: string, index: number, description: string): void {
     const expected = JSON.stringify(this.machines[index])
     const scenario = `${this.#trace.join("\n")}\n${description}, compared with that of a server that has applied ${index} entries`
-    if (json !== expected) assertEqual(JSON.parse(json), JSON.parse(expected), scenario) // texts are much faster to compare
+    // Texts are much faster to compare.
+    if (json !== expected) assertEqual(JSON.parse(json), JSON.parse(expected), scenario)
   }
 
   /** Gives the server inputs that apply nothing. */

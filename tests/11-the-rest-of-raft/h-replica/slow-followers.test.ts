@@ -140,8 +140,9 @@ class Leader {
     this.#trace = [
       `compactAt 8; n1 leads; its snapshot ends at 10 and has ${snapshot.data.length} characters; n3 is ${roleOfN3}`,
     ]
-    if (roleOfN3 === "being added")
+    if (roleOfN3 === "being added") {
       this.receives(successFrom("n2", { matchIndex: "last" })).receives(changeMembershipTo(["n1", "n2", "n3"]))
+    }
   }
 
   /** Gives n1 a batch of inputs. */

@@ -171,8 +171,9 @@ group("11h", "The replica", () => {
       // A snapshot that ends in term 2 conflicts with the log, so later entries are gone. In term 1, they are kept.
       const gone = leaderOfThree({ chapters: ["snapshots"] })
       const kept = leaderOfThree({ chapters: ["snapshots"] })
-      for (const server of [gone, kept])
+      for (const server of [gone, kept]) {
         server.handleTogether(...clients.map((client) => request(client, "INCR other")))
+      }
 
       gone.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 2 }))
       const unknown = Object.fromEntries(clients.slice(0, index).map((client) => [client, errorWith("UNKNOWN")]))
