@@ -276,7 +276,8 @@ group("11h", "Requests, as in project 10", () => {
             { type: "giveUp", client: clients[gone] },
             heartbeatTimeout,
           ]
-          const start = project.startFullReplica<unknown>(leaderOfThree({ chapters: ["reads"] }).node)
+          const { node } = leaderOfThree({ step: options.step, compactAt: options.compactAt })
+          const start = project.startFullReplica<unknown>(node)
           const first = project.handleAll(options, start, inputs)
 
           const messages = first.outputs.filter((output) => output.type === "send").map(({ message }) => message)
