@@ -18,11 +18,6 @@ import {
   type Words,
 } from "./words.ts"
 
-/** Maps the name of each phrase to its values. */
-export function valuesByName(phrases: readonly Phrase[]): ReadonlyMap<string, readonly string[]> {
-  return new Map(phrases.map(({ name, values }) => [name, values]))
-}
-
 /** Parses a server, such as `leader, log 1 3, commitIndex 1`. */
 export function serverOf(text: string): RaftNode {
   const parts = phrasesOf(text).map((phrase) => fieldOf(phrase))
@@ -140,5 +135,3 @@ export function successOf(words: Words): { readonly success: boolean; readonly m
   const matchIndex = words.takeOptional(natural)
   return matchIndex === undefined ? { success } : { success, matchIndex }
 }
-
-export const orNull = (text: string): string | null => (text === "null" ? null : text)

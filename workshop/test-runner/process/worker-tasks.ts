@@ -64,7 +64,7 @@ export async function runTask(id: string): Promise<Omit<TestReport, "clean">> {
 
 async function run(id: string): Promise<Failure | undefined> {
   try {
-    // The grader's test for tampering: this comparison throws, unless the project has disabled `same`.
+    // The grader's test for tampering: this comparison throws, unless the project has disabled `assertEqual`.
     if (id === mustFail.id) {
       await withBuildFor(id, () =>
         assertEqual([{ is: ["what"] }], [{ is: ["something else"] }], "a test that must fail"),
@@ -92,9 +92,10 @@ async function run(id: string): Promise<Failure | undefined> {
  * have put other values there, and if the failure were lost, the test would count as passed.
  */
 function plainPartsOf(failure: Failure): Partial<Failure> {
-  const { project, rules, callTrace, isCutShort, isGenerated, hasRun, location, thrownAt, ...texts } = failure
+  const { project, linesBelowId, rules, callTrace, isCutShort, isGenerated, hasRun, location, thrownAt, ...texts } = failure
   const parts: [string, unknown][] = Object.entries(texts).filter(([, text]) => typeof text === "string")
   if (typeof project === "number") parts.push(["project", project])
+  if (typeof linesBelowId === "number") parts.push(["linesBelowId", linesBelowId])
   if (Array.isArray(rules)) parts.push(["rules", numbersIn(rules)])
   if (isCutShort === true) parts.push(["isCutShort", true])
   if (isGenerated === true) parts.push(["isGenerated", true])
