@@ -7,7 +7,7 @@ import { machineRow, machineRows } from "../support/tables/machine-rows.ts"
 import { mixedSizes } from "../support/mixed-sizes.ts"
 import { project, lastResultOf } from "./support/project.ts"
 import { array, bulk, command, integer, nothing } from "../support/store/values.ts"
-import { error, isBytes, requireReply, StoreModel } from "../support/store/store-model.ts"
+import { error, isBytes, assertReply, StoreModel } from "../support/store/store-model.ts"
 
 /** Starts a state machine and returns an object that runs commands on it. */
 const start = () => {
@@ -226,7 +226,7 @@ group("1a", "The state machine", () => {
         scenario += `\n${next.name} ${quotedArgs.join(" ")}`
 
         const applied = project.apply(state, next)
-        requireReply(applied.result, model.do(next), scenario)
+        assertReply(applied.result, model.do(next), scenario)
         state = applied.state
       }
     })
@@ -238,7 +238,7 @@ group("1a", "The state machine", () => {
     for (const size of mixedSizes(2_048)) {
       for (const line of lines) {
         const full = line.replaceAll("#", "-".repeat(size))
-        requireReply(execute(full), model.do(command(full)), `${lines.join("; ")}, where # is ${size} bytes: ${line}`)
+        assertReply(execute(full), model.do(command(full)), `${lines.join("; ")}, where # is ${size} bytes: ${line}`)
       }
     }
   })
@@ -252,7 +252,7 @@ group("1a", "The state machine", () => {
     const gets = keys.map((key) => `GET ${key}`)
 
     for (const line of [...sets, deletion, ...gets, "KEYS *"]) {
-      requireReply(
+      assertReply(
         execute(line),
         model.do(command(line)),
         `SET for 300 keys, DEL for 100 of them, GET for each; ${line.slice(0, 40)}`,

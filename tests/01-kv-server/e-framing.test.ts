@@ -84,7 +84,7 @@ function chunkings(wire: string): readonly { chunks: readonly Uint8Array[]; how:
 }
 
 /** Checks that the decoder returns a protocol error and no messages. */
-function requireProtocolError(wire: string, description: string, limits?: Parameters<typeof decode>[1]): void {
+function assertProtocolError(wire: string, description: string, limits?: Parameters<typeof decode>[1]): void {
   for (const { chunks, how } of chunkings(wire)) {
     const { values, error } = decode(chunks, limits)
     const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
@@ -332,13 +332,13 @@ group("1e", "Framing", () => {
   ] as const
 
   test("1e.15", "`push` reports garbage as a protocol error instead of throwing", { rules: [24] }, () => {
-    for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
+    for (const [wire, what] of malformed) assertProtocolError(wire, `${show(wire)}: ${what}`)
 
     const controlBytes = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code))
     const forbidden = controlBytes.filter((byte) => byte !== "\t" && byte !== "\n")
     for (const byte of forbidden) {
       for (const wire of [`${byte}\r\n`, `${byte}PING\r\n`, `PI${byte}NG\r\n`, `PING${byte}\r\n`]) {
-        requireProtocolError(wire, `${JSON.stringify(wire)}: a control byte in an inline command`)
+        assertProtocolError(wire, `${JSON.stringify(wire)}: a control byte in an inline command`)
       }
     }
   })
@@ -369,12 +369,12 @@ group("1e", "Framing", () => {
       ["+123456789012345678901", "22 bytes of an unterminated line"],
       ["+123456789012345678901\r\n", "a 22-byte line"],
     ] as const
-    for (const [wire, what] of tooBig) requireProtocolError(wire, `limits ${show(limits)}; ${what}`, limits)
-    requireProtocolError("$999999999999\r\n", "only maxDepth set; “$999999999999”", { maxDepth: 2 })
+    for (const [wire, what] of tooBig) assertProtocolError(wire, `limits ${show(limits)}; ${what}`, limits)
+    assertProtocolError("$999999999999\r\n", "only maxDepth set; “$999999999999”", { maxDepth: 2 })
 
     const beyond = ["$16777217\r\n", "*65537\r\n", "*1\r\n".repeat(9), `+${"x".repeat(65_536)}\r\n`]
     for (const wire of [...beyond, "*1000000000\r\n", "$999999999999\r\n"]) {
-      requireProtocolError(wire, `default limits; ${show(wire.slice(0, 40))}`)
+      assertProtocolError(wire, `default limits; ${show(wire.slice(0, 40))}`)
     }
   })
 

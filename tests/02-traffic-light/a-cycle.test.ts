@@ -4,9 +4,9 @@
  * and yellow from 95.
  */
 import { test, group, assertMatches, assertEqual } from "#suite"
-import { expectLights } from "./support/model.ts"
+import { assertLights } from "./support/model.ts"
 import {
-  requireShownMatches,
+  assertShownMatches,
   applyEffect,
   ewGreen,
   ewYellow,
@@ -14,45 +14,45 @@ import {
   nsYellow,
   play,
   project,
-  requireSafe,
+  assertSafe,
   tick,
   ticks,
 } from "./support/project.ts"
 
 group("2a", "The basic cycle", () => {
   test("2a.1", "the crossing starts with east-west green and north-south red", { rules: [1] }, () => {
-    expectLights([], ewGreen)
+    assertLights([], ewGreen)
   })
 
   test("2a.2", "east-west stays green for 30 seconds", { rules: [2] }, () => {
-    expectLights(ticks(1), ewGreen)
-    expectLights(ticks(29), ewGreen)
-    expectLights(ticks(30), ewYellow)
+    assertLights(ticks(1), ewGreen)
+    assertLights(ticks(29), ewGreen)
+    assertLights(ticks(30), ewYellow)
   })
 
   test("2a.3", "yellow lasts 5 seconds; then the other direction is green", { rules: [2] }, () => {
-    expectLights(ticks(34), ewYellow)
-    expectLights(ticks(35), nsGreen)
+    assertLights(ticks(34), ewYellow)
+    assertLights(ticks(35), nsGreen)
   })
 
   test("2a.4", "north-south stays green for 60 seconds", { rules: [2] }, () => {
-    expectLights(ticks(94), nsGreen)
-    expectLights(ticks(95), nsYellow)
-    expectLights(ticks(99), nsYellow)
+    assertLights(ticks(94), nsGreen)
+    assertLights(ticks(95), nsYellow)
+    assertLights(ticks(99), nsYellow)
   })
 
   test("2a.5", "after 100 seconds, the cycle repeats with the same timing", { rules: [2] }, () => {
-    expectLights(ticks(100), ewGreen)
-    expectLights(ticks(129), ewGreen)
-    expectLights(ticks(130), ewYellow)
-    expectLights(ticks(194), nsGreen)
-    expectLights(ticks(200), ewGreen)
+    assertLights(ticks(100), ewGreen)
+    assertLights(ticks(129), ewGreen)
+    assertLights(ticks(130), ewYellow)
+    assertLights(ticks(194), nsGreen)
+    assertLights(ticks(200), ewGreen)
   })
 
   test("2a.6", "once the effects are executed, the hardware shows what `lights` returns", { rules: [4] }, () => {
     for (let n = 0; n <= 200; n++) {
       const { state, shown } = play(ticks(n))
-      requireShownMatches(shown, state, ticks(n))
+      assertShownMatches(shown, state, ticks(n))
     }
   })
 
@@ -65,7 +65,7 @@ group("2a", "The basic cycle", () => {
       state = stepped.state
       for (const effect of stepped.effects) {
         shown = applyEffect(shown, effect)
-        requireSafe(shown, `tick ${n}, after the effect "${effect.direction} ${effect.colour}"`)
+        assertSafe(shown, `tick ${n}, after the effect "${effect.direction} ${effect.colour}"`)
       }
     }
   })

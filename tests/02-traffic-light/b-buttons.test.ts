@@ -5,9 +5,9 @@
  * made of these numbers.
  */
 import { test, fail, group, assertTrue, assertEqual } from "#suite"
-import { countStates, modelLights, expectLights, stateLimit, visitAllStates } from "./support/model.ts"
+import { countStates, modelLights, assertLights, stateLimit, visitAllStates } from "./support/model.ts"
 import {
-  requireShownMatches,
+  assertShownMatches,
   allEvents,
   applyEffect,
   ewGreen,
@@ -17,7 +17,7 @@ import {
   play,
   press,
   project,
-  requireSafe,
+  assertSafe,
   tick,
   ticks,
   formatEvents,
@@ -32,83 +32,83 @@ group("2b", "Buttons", () => {
     "a press immediately ends the other direction's green if it has lasted 15 seconds",
     { rules: [6, 7] },
     () => {
-      expectLights([...ticks(15), press("NS")], ewYellow)
-      expectLights([...ticks(22), press("NS")], ewYellow)
-      expectLights([...ticks(29), press("NS")], ewYellow)
-      expectLights([...ticks(35 + 15), press("EW")], nsYellow)
-      expectLights([...ticks(35 + 40), press("EW")], nsYellow)
+      assertLights([...ticks(15), press("NS")], ewYellow)
+      assertLights([...ticks(22), press("NS")], ewYellow)
+      assertLights([...ticks(29), press("NS")], ewYellow)
+      assertLights([...ticks(35 + 15), press("EW")], nsYellow)
+      assertLights([...ticks(35 + 40), press("EW")], nsYellow)
     },
   )
 
   test("2b.2", "a press in the first 15 seconds ends the green phase at 15 seconds", { rules: [8] }, () => {
     for (const n of [0, 1, 7, 13, 14]) {
-      expectLights([...ticks(n), press("NS")], ewGreen)
-      expectLights([...ticks(n), press("NS"), ...ticks(14 - n)], ewGreen)
-      expectLights([...ticks(n), press("NS"), ...ticks(15 - n)], ewYellow)
+      assertLights([...ticks(n), press("NS")], ewGreen)
+      assertLights([...ticks(n), press("NS"), ...ticks(14 - n)], ewGreen)
+      assertLights([...ticks(n), press("NS"), ...ticks(15 - n)], ewYellow)
     }
-    expectLights([...ticks(40), press("EW"), ...ticks(9)], nsGreen)
-    expectLights([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
+    assertLights([...ticks(40), press("EW"), ...ticks(9)], nsGreen)
+    assertLights([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
   })
 
   test("2b.3", "in every cycle, the 15 seconds start when the light turns green", { rules: [8] }, () => {
-    expectLights([...ticks(100 + 14), press("NS")], ewGreen)
-    expectLights([...ticks(100 + 15), press("NS")], ewYellow)
-    expectLights([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
-    expectLights([...ticks(15), press("NS"), ...ticks(5 + 15), press("EW")], nsYellow)
+    assertLights([...ticks(100 + 14), press("NS")], ewGreen)
+    assertLights([...ticks(100 + 15), press("NS")], ewYellow)
+    assertLights([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
+    assertLights([...ticks(15), press("NS"), ...ticks(5 + 15), press("EW")], nsYellow)
   })
 
   test("2b.4", "a shortened green phase is followed by a full yellow phase", { rules: [10] }, () => {
-    expectLights([...ticks(20), press("NS"), ...ticks(4)], ewYellow)
-    expectLights([...ticks(20), press("NS"), ...ticks(5)], nsGreen)
+    assertLights([...ticks(20), press("NS"), ...ticks(4)], ewYellow)
+    assertLights([...ticks(20), press("NS"), ...ticks(5)], nsGreen)
   })
 
   test("2b.5", "a press for a direction showing yellow applies to the next cycle", { rules: [9] }, () => {
     const pressed = [...ticks(97), press("NS")]
-    expectLights([...pressed, ...ticks(3 + 14)], ewGreen)
-    expectLights([...pressed, ...ticks(3 + 15)], ewYellow)
+    assertLights([...pressed, ...ticks(3 + 14)], ewGreen)
+    assertLights([...pressed, ...ticks(3 + 15)], ewYellow)
   })
 
   test("2b.6", "a press for a direction showing green has no effect", { rules: [9] }, () => {
-    expectLights([...ticks(10), press("EW"), ...ticks(20)], ewYellow)
-    expectLights([...ticks(10), press("EW"), ...ticks(35 - 10 + 59)], nsGreen)
-    expectLights([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
+    assertLights([...ticks(10), press("EW"), ...ticks(20)], ewYellow)
+    assertLights([...ticks(10), press("EW"), ...ticks(35 - 10 + 59)], nsGreen)
+    assertLights([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
   })
 
   test("2b.7", "a press takes effect only once: it is cleared when its direction turns green", { rules: [9] }, () => {
     const served = [...ticks(15), press("NS"), ...ticks(5 + 60 + 5)]
-    expectLights([...served, ...ticks(29)], ewGreen)
-    expectLights([...served, ...ticks(30)], ewYellow)
+    assertLights([...served, ...ticks(29)], ewGreen)
+    assertLights([...served, ...ticks(30)], ewYellow)
 
     const inYellow = [...ticks(32), press("NS"), ...ticks(3 + 60 + 5)]
-    expectLights([...inYellow, ...ticks(29)], ewGreen)
+    assertLights([...inYellow, ...ticks(29)], ewGreen)
   })
 
   test("2b.8", "a press never shortens the yellow phase, whichever button is pressed", { rules: [10] }, () => {
     for (const direction of ["NS", "EW"] as const) {
-      expectLights([...ticks(31), press(direction), ...ticks(3)], ewYellow)
-      expectLights([...ticks(31), press(direction), ...ticks(4)], nsGreen)
-      expectLights([...ticks(96), press(direction), ...ticks(3)], nsYellow)
-      expectLights([...ticks(96), press(direction), ...ticks(4)], ewGreen)
+      assertLights([...ticks(31), press(direction), ...ticks(3)], ewYellow)
+      assertLights([...ticks(31), press(direction), ...ticks(4)], nsGreen)
+      assertLights([...ticks(96), press(direction), ...ticks(3)], nsYellow)
+      assertLights([...ticks(96), press(direction), ...ticks(4)], ewGreen)
     }
   })
 
   test("2b.9", "a press never extends a phase; several presses count as one", { rules: [10] }, () => {
-    expectLights([...ticks(5), press("NS"), press("NS"), press("NS"), ...ticks(10)], ewYellow)
-    expectLights([...ticks(29), press("EW"), tick], ewYellow)
-    expectLights([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
+    assertLights([...ticks(5), press("NS"), press("NS"), press("NS"), ...ticks(10)], ewYellow)
+    assertLights([...ticks(29), press("EW"), tick], ewYellow)
+    assertLights([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
   })
 
   test("2b.10", "each button's press is remembered separately", { rules: [6, 9] }, () => {
     const both = [...ticks(32), press("EW"), press("NS")]
-    expectLights([...both, ...ticks(3 + 14)], nsGreen)
-    expectLights([...both, ...ticks(3 + 15)], nsYellow)
-    expectLights([...both, ...ticks(3 + 15 + 5 + 29)], ewGreen)
+    assertLights([...both, ...ticks(3 + 14)], nsGreen)
+    assertLights([...both, ...ticks(3 + 15)], nsYellow)
+    assertLights([...both, ...ticks(3 + 15 + 5 + 29)], ewGreen)
   })
 
   test("2b.11", "when a press changes a light, the effects are returned in the same step", { rules: [4, 7] }, () => {
     const events = [...ticks(20), press("NS")]
     const { state, shown } = play(events)
-    requireShownMatches(shown, state, events)
+    assertShownMatches(shown, state, events)
   })
 
   test(
@@ -133,7 +133,7 @@ group("2b", "Buttons", () => {
     const next = { green: "yellow", yellow: "red", red: "green" } as const
     visitAllStates(project.initial, stepState, ({ crossing, events }) => {
       const before = project.lights(crossing)
-      requireSafe(before, formatEvents(events))
+      assertSafe(before, formatEvents(events))
 
       for (const event of allEvents) {
         const after = project.lights(project.step(crossing, event).state)
@@ -153,9 +153,9 @@ group("2b", "Buttons", () => {
         let shown = project.lights(crossing)
         for (const effect of effects) {
           shown = applyEffect(shown, effect)
-          requireSafe(shown, `${formatEvents([...events, event])}: while the effects are executed`)
+          assertSafe(shown, `${formatEvents([...events, event])}: while the effects are executed`)
         }
-        requireShownMatches(shown, state, [...events, event])
+        assertShownMatches(shown, state, [...events, event])
       }
     })
   })

@@ -79,7 +79,7 @@ function withoutRepeats(datagrams: readonly string[]): readonly string[] {
 }
 
 /** Fails unless a new UDP socket can bind `port`. */
-async function requireFree(after: After, port: number, scenario: string): Promise<void> {
+async function assertFree(after: After, port: number, scenario: string): Promise<void> {
   const again = createSocket("udp4")
   after(() => again.close())
   const free = once(again, "listening").then(
@@ -231,7 +231,7 @@ group("2c", "The controller", () => {
       hardware.send("NS-B", controller.port)
       await turns()
       assertEqual(hardware.datagrams.length, before, "close, then 100 seconds and a press: number of datagrams")
-      await requireFree(after, controller.port, "the controller's port after close")
+      await assertFree(after, controller.port, "the controller's port after close")
     },
   )
 
@@ -275,7 +275,7 @@ group("2c", "The controller", () => {
       for (let i = 0; i < 20; i++) hardware.send("EW-B", controller.port)
 
       await awaiting("`controller.close` to resolve, with 500 ticks still in the queue", closing)
-      await requireFree(after, port, "500 ticks, then close: the controller's port, as soon as `close` has resolved")
+      await assertFree(after, port, "500 ticks, then close: the controller's port, as soon as `close` has resolved")
 
       await turns()
       const before = hardware.datagrams.length

@@ -71,11 +71,11 @@ function formatEffect(result: CallEffect): string {
   return `send ${type} from ${from} to ${to}, round ${round}`
 }
 
-function expectMeeting({ state, scenario }: Result, expected: Meeting): void {
+function assertMeeting({ state, scenario }: Result, expected: Meeting): void {
   assertEqual(meetingOf(state), meetingOf(expected), scenario)
 }
 
-function expectEffects({ effects, scenario }: Result, ...expected: readonly CallEffect[]): void {
+function assertEffects({ effects, scenario }: Result, ...expected: readonly CallEffect[]): void {
   assertEqual(effects.map(formatEffect), expected.map(formatEffect), `${scenario}\ncompared: the effects`)
 }
 
@@ -85,63 +85,63 @@ group("3b", "The roll call", () => {
 
     for (const question of [who("n1", "n2", 4), who("n3", "n2", 7), who("n1", "n2", 1)]) {
       const result = handle(n2, question)
-      expectEffects(result, send(me("n2", question.from, question.round)))
-      expectMeeting(result, n2)
+      assertEffects(result, send(me("n2", question.from, question.round)))
+      assertMeeting(result, n2)
     }
   })
 
   test("3b.2", "a call starts the next round, with only the caller present", { rules: [3] }, () => {
     const first = handle(server("n1", 3, { round: 0, present: [], isOpen: false }), call)
-    expectMeeting(first, { round: 1, present: ["n1"], isOpen: false })
+    assertMeeting(first, { round: 1, present: ["n1"], isOpen: false })
 
     const later = handle(server("n2", 3, { round: 4, present: ["n2", "n3"], isOpen: true }), call)
-    expectMeeting(later, { round: 5, present: ["n2"], isOpen: false })
+    assertMeeting(later, { round: 5, present: ["n2"], isOpen: false })
   })
 
   test("3b.3", "a call asks the others in the new round, which `node` does not have yet", { rules: [4] }, () => {
     const ofThree = handle(server("n1", 3, { round: 1, present: ["n1"], isOpen: false }), call)
-    expectEffects(ofThree, send(who("n1", "n2", 2)), send(who("n1", "n3", 2)))
+    assertEffects(ofThree, send(who("n1", "n2", 2)), send(who("n1", "n3", 2)))
 
     const ofTwo = handle(server("n2", 2, { round: 6, present: ["n2"], isOpen: false }), call)
-    expectEffects(ofTwo, send(who("n2", "n1", 7)))
+    assertEffects(ofTwo, send(who("n2", "n1", 7)))
   })
 
   test("3b.4", "whoever answers is present, and is listed once", { rules: [5] }, () => {
     const first = handle(server("n1", 7, { round: 2, present: ["n1", "n2"], isOpen: false }), me("n4", "n1", 2))
-    expectMeeting(first, { round: 2, present: ["n1", "n2", "n4"], isOpen: false })
-    expectEffects(first)
+    assertMeeting(first, { round: 2, present: ["n1", "n2", "n4"], isOpen: false })
+    assertEffects(first)
 
-    expectMeeting(handle(first.state, me("n4", "n1", 2)), first.state)
+    assertMeeting(handle(first.state, me("n4", "n1", 2)), first.state)
   })
 
   test("3b.5", "only a reply from this round counts", { rules: [5] }, () => {
     const n1 = server("n1", 5, { round: 2, present: ["n1"], isOpen: false })
-    expectMeeting(handle(n1, me("n2", "n1", 2)), { ...n1, present: ["n1", "n2"] })
-    expectMeeting(handle(n1, me("n2", "n1", 1)), n1)
-    expectMeeting(handle(n1, me("n2", "n1", 3)), n1)
+    assertMeeting(handle(n1, me("n2", "n1", 2)), { ...n1, present: ["n1", "n2"] })
+    assertMeeting(handle(n1, me("n2", "n1", 1)), n1)
+    assertMeeting(handle(n1, me("n2", "n1", 3)), n1)
   })
 
   test("3b.6", "the meeting opens when a majority is present, and not before", { rules: [6, 7] }, () => {
     const half = handle(server("n1", 4, { round: 1, present: ["n1"], isOpen: false }), me("n2", "n1", 1))
-    expectMeeting(half, { round: 1, present: ["n1", "n2"], isOpen: false })
+    assertMeeting(half, { round: 1, present: ["n1", "n2"], isOpen: false })
 
     const majority = handle(half.state, me("n3", "n1", 1))
-    expectMeeting(majority, { round: 1, present: ["n1", "n2", "n3"], isOpen: true })
-    expectEffects(majority, opened)
+    assertMeeting(majority, { round: 1, present: ["n1", "n2", "n3"], isOpen: true })
+    assertEffects(majority, opened)
   })
 
   test("3b.7", "a trigger opens the meeting, whatever the event was", { rules: [6, 7] }, () => {
     const alone = handle(server("n1", 1, { round: 0, present: [], isOpen: false }), call)
-    expectMeeting(alone, { round: 1, present: ["n1"], isOpen: true })
-    expectEffects(alone, opened)
+    assertMeeting(alone, { round: 1, present: ["n1"], isOpen: true })
+    assertEffects(alone, opened)
 
     const due = server("n1", 3, { round: 1, present: ["n1", "n2"], isOpen: false })
-    expectMeeting(handle(due, who("n3", "n1", 1)), { ...due, isOpen: true })
+    assertMeeting(handle(due, who("n3", "n1", 1)), { ...due, isOpen: true })
   })
 
   test("3b.8", "a server that answers late joins the meeting, which does not open again", { rules: [5, 7] }, () => {
     const late = handle(server("n1", 3, { round: 1, present: ["n1", "n2"], isOpen: true }), me("n3", "n1", 1))
-    expectMeeting(late, { round: 1, present: ["n1", "n2", "n3"], isOpen: true })
-    expectEffects(late)
+    assertMeeting(late, { round: 1, present: ["n1", "n2", "n3"], isOpen: true })
+    assertEffects(late)
   })
 })

@@ -18,7 +18,7 @@ const without = (n: number, key: string): object =>
  * Checks that the file is rejected. The error must have a separate line for each problem, containing all the words
  * listed for it.
  */
-function refusesAll(json: unknown, problems: readonly (readonly string[])[], scenario: string): void {
+function assertRefusesAll(json: unknown, problems: readonly (readonly string[])[], scenario: string): void {
   const error = assertThrows(() => project.parseCluster(json), { name: "Error" }, scenario)
   const lines = error.message.split("\n")
 
@@ -81,7 +81,7 @@ group("3c", "The cluster's configuration", () => {
     assertThrows(() => project.parseCluster([]), { name: "Error" }, "parseCluster([]), a cluster with no servers")
 
     for (const item of [null, "n1", 7, []]) {
-      refusesAll([server(1), item], [["2"]], `parseCluster([n1, ${show(item)}])`)
+      assertRefusesAll([server(1), item], [["2"]], `parseCluster([n1, ${show(item)}])`)
     }
   })
 
@@ -91,9 +91,9 @@ group("3c", "The cluster's configuration", () => {
     { rules: [11] },
     () => {
       for (const id of ["", "n 1", "n/1", "n1\n", "é", "x".repeat(33), 1, null, ["n1"], { id: "n1" }]) {
-        refusesAll([server(1), server(2, { id })], [["2", "id"]], `a second server whose id is ${show(id)}`)
+        assertRefusesAll([server(1), server(2, { id })], [["2", "id"]], `a second server whose id is ${show(id)}`)
       }
-      refusesAll([without(1, "id")], [["1", "id"]], "a server without an id")
+      assertRefusesAll([without(1, "id")], [["1", "id"]], "a server without an id")
 
       for (const id of ["a", "N-1", "n_1", "eu.west.1", "7", "x".repeat(32)]) {
         assertEqual(Object.keys(project.parseCluster([server(1, { id })])), [id], `a server whose id is ${show(id)}`)
@@ -103,7 +103,7 @@ group("3c", "The cluster's configuration", () => {
 
   test("3c.5", "a missing address is rejected; the error mentions the server and the key", { rules: [11] }, () => {
     for (const key of ["raft", "client"]) {
-      refusesAll([server(1), without(2, key)], [["n2", key]], `n2 without a ${key} address`)
+      assertRefusesAll([server(1), without(2, key)], [["n2", key]], `n2 without a ${key} address`)
     }
   })
 
@@ -135,7 +135,11 @@ group("3c", "The cluster's configuration", () => {
 
     for (const key of ["raft", "client"]) {
       for (const address of bad) {
-        refusesAll([server(1), server(2, { [key]: address })], [["n2", key]], `n2's ${key} address is ${show(address)}`)
+        assertRefusesAll(
+          [server(1), server(2, { [key]: address })],
+          [["n2", key]],
+          `n2's ${key} address is ${show(address)}`,
+        )
       }
     }
   })
@@ -148,35 +152,35 @@ group("3c", "The cluster's configuration", () => {
       for (const key of ["raft", "client"]) {
         for (const port of ["0", "65536", "99999999999999999999"]) {
           const address = `127.0.0.1:${port}`
-          refusesAll([server(1, { [key]: address })], [["n1", key]], `n1's ${key} address is ${show(address)}`)
+          assertRefusesAll([server(1, { [key]: address })], [["n1", key]], `n1's ${key} address is ${show(address)}`)
         }
       }
     },
   )
 
   test("3c.8", "an unknown key is rejected; the error mentions the server and the key", { rules: [11] }, () => {
-    refusesAll([server(1), server(2, { rafft: "127.0.0.1:7009" })], [["n2", "rafft"]], "n2 has the key rafft")
-    refusesAll([server(1, { port: 7 }), server(2)], [["n1", "port"]], "n1 has the key port")
+    assertRefusesAll([server(1), server(2, { rafft: "127.0.0.1:7009" })], [["n2", "rafft"]], "n2 has the key rafft")
+    assertRefusesAll([server(1, { port: 7 }), server(2)], [["n1", "port"]], "n1 has the key port")
   })
 
   test("3c.9", "a duplicate id is rejected; the error mentions it", { rules: [12] }, () => {
     const first = server(1)
     const second = server(2, { id: "n1" })
-    refusesAll([first, second], [["n1"]], "two servers named n1, with different addresses")
-    refusesAll([first, server(3), second, server(4)], [["n1"]], "servers named n1, n3, n1 and n4")
+    assertRefusesAll([first, second], [["n1"]], "two servers named n1, with different addresses")
+    assertRefusesAll([first, server(3), second, server(4)], [["n1"]], "servers named n1, n3, n1 and n4")
   })
 
   test("3c.10", "a duplicate raft or client address is rejected; the error mentions it", { rules: [12] }, () => {
     const raft = "127.0.0.1:7001"
     const client = "127.0.0.1:8001"
     const other = "[::1]:5"
-    refusesAll([server(1), server(2, { raft })], [[raft]], "n1 and n2 with the same raft address")
-    refusesAll([server(1), server(2, { client })], [[client]], "n1 and n2 with the same client address")
-    refusesAll([server(1), server(2, { client: raft })], [[raft]], "n2's client address is n1's raft address")
-    refusesAll([server(1, { client: raft })], [[raft]], "n1's client address is its own raft address")
+    assertRefusesAll([server(1), server(2, { raft })], [[raft]], "n1 and n2 with the same raft address")
+    assertRefusesAll([server(1), server(2, { client })], [[client]], "n1 and n2 with the same client address")
+    assertRefusesAll([server(1), server(2, { client: raft })], [[raft]], "n2's client address is n1's raft address")
+    assertRefusesAll([server(1, { client: raft })], [[raft]], "n1's client address is its own raft address")
 
     const apart = [server(1, { raft: other }), server(2), server(3, { client: other })]
-    refusesAll(apart, [[other]], "n1 and n3 both use [::1]:5")
+    assertRefusesAll(apart, [[other]], "n1 and n3 both use [::1]:5")
 
     const near = [server(1), server(2, { raft: "127.0.0.2:7001", client: "127.0.0.1:17001" })]
     assertEqual(
@@ -204,7 +208,11 @@ group("3c", "The cluster's configuration", () => {
       ["127.0.0.1:8001"],
       ["n1"],
     ]
-    refusesAll(json, problems, "five servers, eight problems, including a duplicate id and a duplicate client address")
+    assertRefusesAll(
+      json,
+      problems,
+      "five servers, eight problems, including a duplicate id and a duplicate client address",
+    )
   })
 
   test(
@@ -213,11 +221,11 @@ group("3c", "The cluster's configuration", () => {
     { rules: [10] },
     () => {
       const problems = [["1"], ["n2", "raft"], ["3"]]
-      refusesAll([null, server(2, { raft: "x" }), 5], problems, "a list of null, n2 (invalid raft address) and 5")
+      assertRefusesAll([null, server(2, { raft: "x" }), 5], problems, "a list of null, n2 (invalid raft address) and 5")
 
       const json = [server(1), server(2, { client: "127.0.0.1:7001", raft: "x" })]
       const scenario = "n2's raft address is invalid, and its client address is n1's raft address"
-      refusesAll(json, [["n2", "raft"], ["127.0.0.1:7001"]], scenario)
+      assertRefusesAll(json, [["n2", "raft"], ["127.0.0.1:7001"]], scenario)
     },
   )
 

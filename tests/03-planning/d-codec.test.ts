@@ -74,15 +74,15 @@ function withField(packet: unknown, path: readonly string[], value: unknown): ob
 }
 
 /** Checks that `encoded` cannot be decoded and that the error contains all of `words`. */
-function refusesBytes(encoded: Uint8Array, words: readonly string[], description: string): void {
+function assertRefusesBytes(encoded: Uint8Array, words: readonly string[], description: string): void {
   assertThrows(() => project.decodeMessage(encoded), { mentions: words }, `decode ${description}`)
 }
 
 /** Checks that an invalid value at `path` is rejected with an error that mentions the path. */
-function refusesAt(packet: Packet, path: string, value: unknown): void {
+function assertRefusesAt(packet: Packet, path: string, value: unknown): void {
   const description = `${packet.type} with ${path} ${value === undefined ? "missing" : show(value)}`
   const invalid = withField(packet, path.split("."), value)
-  refusesBytes(encodeByHand(invalid), [path], description)
+  assertRefusesBytes(encodeByHand(invalid), [path], description)
 }
 
 /** Returns the path of every field in a packet, such as `entries.0.term`. Keys inside a command are skipped. */
@@ -144,16 +144,16 @@ group("3d", "Packets as bytes", () => {
     { rules: [15] },
     () => {
       for (const v of [0, 2, 17]) {
-        refusesBytes(encodeByHand({ ...vote, v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
+        assertRefusesBytes(encodeByHand({ ...vote, v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
       }
 
       const future = "a version 2 packet whose type does not exist in version 1"
-      refusesBytes(encodeByHand({ v: 2, type: "Unknown" }), ["version"], future)
+      assertRefusesBytes(encodeByHand({ v: 2, type: "Unknown" }), ["version"], future)
 
       for (const v of ["1", null, true, [1], 1.5]) {
-        refusesBytes(encodeByHand({ ...vote, v }), ["version"], `a packet whose v is ${show(v)}`)
+        assertRefusesBytes(encodeByHand({ ...vote, v }), ["version"], `a packet whose v is ${show(v)}`)
       }
-      refusesBytes(bytes(JSON.stringify(vote)), ["version"], "a packet without a “v” field")
+      assertRefusesBytes(bytes(JSON.stringify(vote)), ["version"], "a packet without a “v” field")
     },
   )
 
@@ -162,7 +162,7 @@ group("3d", "Packets as bytes", () => {
       for (const path of pathsOf(packet)) {
         // A list with one entry fewer is still valid, and `conflict` is optional.
         if (/^entries\.\d+$/.test(path) || path === "conflict") continue
-        refusesAt(packet, path, undefined)
+        assertRefusesAt(packet, path, undefined)
       }
     }
   })
@@ -173,7 +173,7 @@ group("3d", "Packets as bytes", () => {
         if (path.endsWith(".command")) continue
 
         for (const value of [null, "x", -1, true, {}, []]) {
-          if (hasWrongType(packet, path, value)) refusesAt(packet, path, value)
+          if (hasWrongType(packet, path, value)) assertRefusesAt(packet, path, value)
         }
       }
     }
@@ -184,36 +184,36 @@ group("3d", "Packets as bytes", () => {
     for (const packet of packets) {
       for (const path of pathsOf(packet).filter(isTermOrIndex)) {
         seen++
-        for (const wrong of [-1, 1.5, 2 ** 53, 1e300, "3"]) refusesAt(packet, path, wrong)
+        for (const wrong of [-1, 1.5, 2 ** 53, 1e300, "3"]) assertRefusesAt(packet, path, wrong)
       }
     }
     assertEqual(seen, 15, "the number of numeric fields tried (this tests the suite itself)")
 
     const huge = JSON.stringify({ v: 1, ...voteRequest }).replace('"term":4', '"term":1e999')
-    refusesBytes(bytes(huge), ["term"], "a RequestVote with term 1e999")
+    assertRefusesBytes(bytes(huge), ["term"], "a RequestVote with term 1e999")
   })
 
   test("3d.9", "an empty server id is rejected", { rules: [16] }, () => {
     for (const packet of packets) {
-      refusesAt(packet, "from", "")
-      refusesAt(packet, "to", "")
+      assertRefusesAt(packet, "from", "")
+      assertRefusesAt(packet, "to", "")
     }
   })
 
   test("3d.10", "the error identifies a nested field by its path", { rules: [16] }, () => {
-    refusesAt(append, "entries.2.term", -3)
-    refusesAt(append, "entries.1.command", undefined)
-    refusesAt(append, "entries.0.term", "2")
-    refusesAt(refusal, "conflict.index", null)
-    refusesAt(refusal, "conflict", null)
+    assertRefusesAt(append, "entries.2.term", -3)
+    assertRefusesAt(append, "entries.1.command", undefined)
+    assertRefusesAt(append, "entries.0.term", "2")
+    assertRefusesAt(refusal, "conflict.index", null)
+    assertRefusesAt(refusal, "conflict", null)
 
     const entries = Array.from({ length: 40 }, (_, command) => ({ term: 1, command }))
-    refusesAt({ ...append, entries }, "entries.37.term", 0.5)
+    assertRefusesAt({ ...append, entries }, "entries.37.term", 0.5)
   })
 
   test("3d.11", "a packet of an unknown type is rejected", { rules: [16] }, () => {
     for (const type of ["Hello", "appendEntries", "", "toString", "__proto__", "constructor"]) {
-      refusesBytes(encodeByHand({ ...voteRequest, type }), ["type"], `a packet of type ${show(type)}`)
+      assertRefusesBytes(encodeByHand({ ...voteRequest, type }), ["type"], `a packet of type ${show(type)}`)
     }
   })
 
@@ -254,7 +254,7 @@ group("3d", "Packets as bytes", () => {
   test("3d.13", "fields inside `__proto__` are not fields of the packet", { rules: [17] }, () => {
     for (const packet of packets) {
       const nested = bytes(`{"v":1,"__proto__":${JSON.stringify(packet)}}`)
-      refusesBytes(nested, [], `a packet whose fields are all inside "__proto__"`)
+      assertRefusesBytes(nested, [], `a packet whose fields are all inside "__proto__"`)
     }
 
     const command = '{"__proto__":{"admin":true},"x":1}'
@@ -288,13 +288,13 @@ group("3d", "Packets as bytes", () => {
       '[{"v":1}]',
       `{"v":1}}`,
     ]
-    for (const text of garbage) refusesBytes(bytes(text), [], show(text))
+    for (const text of garbage) assertRefusesBytes(bytes(text), [], show(text))
 
     const whole = Buffer.from(JSON.stringify({ v: 1, ...voteRequest, from: "nX" }), "utf8")
     const at = whole.indexOf("X")
     for (const byte of [0xff, 0x80, 0xc3]) {
       const description = `a RequestVote with the byte ${byte.toString(16)} (invalid UTF-8) in a server id`
-      refusesBytes(whole.fill(byte, at, at + 1), [], description)
+      assertRefusesBytes(whole.fill(byte, at, at + 1), [], description)
     }
   })
 
@@ -305,7 +305,7 @@ group("3d", "Packets as bytes", () => {
       JSON.stringify({ v: 1, ...append, entries: [] }).replace('"entries":[]', `"entries":${list}`),
     )
     for (const text of [deep, objects, `{"v":${deep}}`, ...entries]) {
-      refusesBytes(bytes(text), [], `${show(text.slice(0, 60))}…, nested 100,000 levels deep`)
+      assertRefusesBytes(bytes(text), [], `${show(text.slice(0, 60))}…, nested 100,000 levels deep`)
     }
 
     let command: Json = 1

@@ -32,7 +32,7 @@ import {
 import { clusterOf, FrameReceiver, frame, headerOf, RawSender, portOf } from "../support/sockets/peers.ts"
 
 /** Fails unless `node` still accepts messages on a new connection. */
-async function requireServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
+async function assertServing(after: After, cluster: Cluster, node: Node, scenario: string): Promise<void> {
   const before = node.got.length
   const sender = await RawSender.open(after, portOf(cluster, "n1"))
   sender.send(textFrame("n2", "n1", "still there?"))
@@ -270,7 +270,7 @@ group("3e", "The network between servers", () => {
     await until("the valid connection's next message", () => one.got.includes("n2:3"))
     await turns()
     assertEqual(one.got, ["n2:1", "n2:2", "n2:3"], "what arrived: nothing after the garbage")
-    await requireServing(after, cluster, one, "garbage arrived on another connection")
+    await assertServing(after, cluster, one, "garbage arrived on another connection")
   })
 
   test(
@@ -301,7 +301,7 @@ group("3e", "The network between servers", () => {
       }
 
       assertEqual(one.got, [], "what arrived")
-      await requireServing(after, cluster, one, "connections with invalid senders and recipients were closed")
+      await assertServing(after, cluster, one, "connections with invalid senders and recipients were closed")
     },
   )
 
@@ -435,7 +435,7 @@ group("3e", "The network between servers", () => {
         assertEqual(receiver.payloads, [`n1>n2:${life}`], `n2 starts for the ${life} time: what it receives`)
 
         await receiver.close()
-        await waitForConnected(one, "n2", false)
+        await waitForConnected(one, "n2", { isConnected: false })
         await afterRedialDelay()
       }
     },
@@ -450,7 +450,7 @@ group("3e", "The network between servers", () => {
       const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.destroy())
       const one = await startNode(after, cluster, "n1", { backoff: oneMinuteBackoff })
       await until("n1 to connect to n2", () => receiver.sockets.length > 0)
-      await waitForConnected(one, "n2", false)
+      await waitForConnected(one, "n2", { isConnected: false })
       await afterRedialDelay()
       assertEqual(receiver.sockets.length, 1, "backoff of 60 s; n2 ends the connection: connections so far")
 
@@ -484,7 +484,7 @@ group("3e", "The network between servers", () => {
       const before = one.log.length
       await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
       for (const socket of receiver.sockets) socket.end()
-      await waitForConnected(one, "n2", false)
+      await waitForConnected(one, "n2", { isConnected: false })
       await until("a log line that mentions n2: n2 ended the connection", () =>
         one.log.slice(before).some((line) => line.includes("n2")),
       )
@@ -504,7 +504,7 @@ group("3e", "The network between servers", () => {
       else sender.socket.end()
     }
 
-    await requireServing(after, cluster, one, "15 connections end in the middle of a frame")
+    await assertServing(after, cluster, one, "15 connections end in the middle of a frame")
     assertEqual(one.got, ["n2:still there?"], "everything that arrived")
   })
 
@@ -525,7 +525,7 @@ group("3e", "The network between servers", () => {
       assertEqual([one.got, receiver.sockets.length], [[], 1], scenario)
 
       for (const socket of receiver.sockets) socket.end()
-      await waitForConnected(one, "n2", false)
+      await waitForConnected(one, "n2", { isConnected: false })
     },
   )
 
@@ -600,7 +600,7 @@ group("3e", "The network between servers", () => {
     await awaiting("the second `net.close` to resolve", one.net.close())
 
     const again = await startNode(after, cluster, "n1")
-    await requireServing(after, cluster, again, "a new RaftNet on the same address")
+    await assertServing(after, cluster, again, "a new RaftNet on the same address")
   })
 
   test(

@@ -54,7 +54,7 @@ const pong = (to: Ping, more: Partial<Ping> = {}): Ping => ({
   ...more,
 })
 
-function requireAlive(output: string, server: string, scenario: string): void {
+function assertAlive(output: string, server: string, scenario: string): void {
   const fits = new RegExp(`^${server} is alive \\(\\d+(\\.\\d+)? ms\\)$`).test(output)
   assertTrue(fits, {
     scenario,
@@ -63,7 +63,7 @@ function requireAlive(output: string, server: string, scenario: string): void {
   })
 }
 
-function requireSilent(output: string, server: string, scenario: string): void {
+function assertSilent(output: string, server: string, scenario: string): void {
   assertTrue(output.startsWith(`${server} does not answer`), {
     scenario,
     expected: `“${server} does not answer …”`,
@@ -101,7 +101,7 @@ async function runLine(line: string, commands: ConsoleCommands = echo): Promise<
   return awaiting(`the output of “${line}”`, project.runLine(commands, line))
 }
 
-function requireMentions(output: string, words: readonly string[], scenario: string): void {
+function assertMentions(output: string, words: readonly string[], scenario: string): void {
   assertTrue(
     words.every((word) => output.includes(word)),
     { scenario, expected: `output containing ${words.join(", ")}`, got: show(output) },
@@ -116,14 +116,14 @@ group("3f", "The console", () => {
     assertMatches(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
 
     console.onPing(pong(ping))
-    requireAlive(await output, "n2", "“ping n2”, then n2's Pong")
+    assertAlive(await output, "n2", "“ping n2”, then n2's Pong")
   })
 
   test("3f.2", "the Pong may arrive before `send` has returned", { rules: [33] }, async () => {
     const console = fakeConsole({}, (ping) => {
       console.onPing(pong(ping))
     })
-    requireAlive(await console.run("ping n3"), "n3", "a network whose `send` calls onPing synchronously")
+    assertAlive(await console.run("ping n3"), "n3", "a network whose `send` calls onPing synchronously")
   })
 
   test("3f.3", "two concurrent pings each get their own result", { rules: [33] }, async () => {
@@ -142,11 +142,11 @@ group("3f", "The console", () => {
     })
 
     console.onPing(pong(toN3))
-    requireAlive(await two, "n3", "n3's Pong arrives first")
+    assertAlive(await two, "n3", "n3's Pong arrives first")
     assertEqual(first, "", "n3's Pong has arrived: the output of “ping n2” so far")
 
     console.onPing(pong(toN2))
-    requireAlive(await one, "n2", "n2's Pong arrives second")
+    assertAlive(await one, "n2", "n2's Pong arrives second")
   })
 
   test("3f.4", "two concurrent pings to the same server each get a result", { rules: [33] }, async () => {
@@ -154,13 +154,13 @@ group("3f", "The console", () => {
     const both = [console.run("ping n2"), console.run("ping n2")]
     await lastPing(console, 2, "two concurrent “ping n2” commands")
     for (const ping of console.sent) console.onPing(pong(ping))
-    for (const output of both) requireAlive(await output, "n2", "two concurrent “ping n2” commands, then both Pongs")
+    for (const output of both) assertAlive(await output, "n2", "two concurrent “ping n2” commands, then both Pongs")
   })
 
   test("3f.5", "`ping` reports that a server did not respond", { rules: [34] }, async () => {
     const console = fakeConsole({ timeoutMs: 5 })
-    requireSilent(await console.run("ping n2"), "n2", "“ping n2” gets no Pong; the timeout is 5 ms")
-    requireSilent(await console.run("ping n3"), "n3", "then “ping n3” gets no Pong")
+    assertSilent(await console.run("ping n2"), "n2", "“ping n2” gets no Pong; the timeout is 5 ms")
+    assertSilent(await console.run("ping n3"), "n3", "then “ping n3” gets no Pong")
   })
 
   test("3f.6", "`ping` ignores a Pong with the wrong nonce or from the wrong server", { rules: [34] }, async () => {
@@ -171,7 +171,7 @@ group("3f", "The console", () => {
     wrong.onPing(pong(ping, { nonce: ping.nonce + 1 }))
     wrong.onPing(pong(ping, { nonce: ping.nonce - 1 }))
     wrong.onPing(pong(ping, { from: "n3" }))
-    requireSilent(
+    assertSilent(
       await output,
       "n2",
       "“ping n2”; Pongs arrive from n2 with other nonces, and from n3 with the right one",
@@ -180,19 +180,19 @@ group("3f", "The console", () => {
 
   test("3f.7", "a late Pong is not matched to a later ping; a duplicate is harmless", { rules: [34] }, async () => {
     const console = fakeConsole({ timeoutMs: 150 })
-    requireSilent(await console.run("ping n2"), "n2", "the first “ping n2” gets no Pong")
+    assertSilent(await console.run("ping n2"), "n2", "the first “ping n2” gets no Pong")
 
     const late = await lastPing(console, 1, "the first “ping n2”")
     const second = console.run("ping n2")
     await lastPing(console, 2, "a second “ping n2”")
     console.onPing(pong(late))
-    requireSilent(await second, "n2", "a second “ping n2”, during which the first one's Pong arrives")
+    assertSilent(await second, "n2", "a second “ping n2”, during which the first one's Pong arrives")
 
     const third = console.run("ping n2")
     const ping = await lastPing(console, 3, "a third “ping n2”")
     console.onPing(pong(ping))
     console.onPing(pong(ping))
-    requireAlive(await third, "n2", "a third “ping n2”, whose Pong arrives twice")
+    assertAlive(await third, "n2", "a third “ping n2”, whose Pong arrives twice")
 
     console.onPing(pong(ping))
     console.onPing(pong(late))
@@ -201,13 +201,13 @@ group("3f", "The console", () => {
   test("3f.8", "an unknown server is not pinged; the output lists the known servers", { rules: [35] }, async () => {
     const console = fakeConsole()
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
-      requireMentions(await console.run(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
+      assertMentions(await console.run(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
     }
 
     const unknown = await console.run("ping n9")
     const itself = await console.run("ping n1")
-    requireMentions(unknown, ["n9"], "“ping n9”")
-    requireMentions(itself, ["n1"], "“ping n1” at n1 itself")
+    assertMentions(unknown, ["n9"], "“ping n9”")
+    assertMentions(itself, ["n1"], "“ping n1” at n1 itself")
     const differs = itself !== unknown.replaceAll("n9", "n1")
     assertTrue(differs, {
       scenario: "“ping n1” at n1 itself",
@@ -237,7 +237,7 @@ group("3f", "The console", () => {
       const output = console.run("ping n2")
       const ping = await lastPing(console, 1, "“ping n2”")
       console.onPing({ type: "Ping", from: "n2", to: "n1", nonce: ping.nonce })
-      requireSilent(await output, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
+      assertSilent(await output, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
     },
   )
 
@@ -256,18 +256,18 @@ group("3f", "The console", () => {
       assertEqual(lines.length, 3, `the number of lines in the output of “peers”, with three peers: ${show(output)}`)
 
       const [lineOfN2 = "", lineOfN3 = "", lineOfN4 = ""] = lines
-      requireMentions(lineOfN2, ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
+      assertMentions(lineOfN2, ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
       assertTrue(!lineOfN2.includes("not connected"), {
         scenario: "the line for n2, which is connected",
         expected: "connected",
         got: "not connected",
       })
-      requireMentions(
+      assertMentions(
         lineOfN3,
         ["n3", "127.0.0.1:7003", "not connected", "17", "4"],
         "the line for n3: not connected, 17 messages queued, 4 dropped",
       )
-      requireMentions(lineOfN4, ["n4", "[::1]:9"], "the line for n4, whose host is ::1")
+      assertMentions(lineOfN4, ["n4", "[::1]:9"], "the line for n4, whose host is ::1")
     },
   )
 
@@ -288,7 +288,7 @@ group("3f", "The console", () => {
     { rules: [39] },
     async () => {
       for (const name of ["frobnicate", "constructor", "__proto__", "toString", "ECHO"]) {
-        requireMentions(await runLine(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
+        assertMentions(await runLine(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
       }
     },
   )
@@ -310,8 +310,8 @@ group("3f", "The console", () => {
         })
       }
 
-      requireMentions(await runLine("help"), ["help"], "“help” itself is a command")
-      requireMentions(
+      assertMentions(await runLine("help"), ["help"], "“help” itself is a command")
+      assertMentions(
         await fakeConsole().run("help"),
         ["ping <server>", "peers"],
         "“help” with the commands from netCommands",
@@ -328,10 +328,10 @@ group("3f", "The console", () => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startConsole("n1", after, cluster)
     await startConsole("n2", after, cluster)
-    requireAlive(await runLine("ping n2", one.commands), "n2", "“ping n2”, while n2 is running")
+    assertAlive(await runLine("ping n2", one.commands), "n2", "“ping n2”, while n2 is running")
 
     const peers = await runLine("peers", one.commands)
-    requireMentions(peers, ["n2", "connected"], "“peers” after the ping")
+    assertMentions(peers, ["n2", "connected"], "“peers” after the ping")
     assertTrue(!peers.includes("not connected"), {
       scenario: "“peers” after the ping",
       expected: "n2 to be connected",

@@ -12,7 +12,7 @@ group("4b", "A leader appends a command", () => {
   })
 
   test("4b.2", "each command becomes one new entry at the end; the other entries are kept", { rules: [4] }, () => {
-    const before = compacted(3, 2, 2, 4)
+    const before = compacted({ index: 3, term: 2 }, 2, 4)
     const after = project.appendNewCommand(before, 6, "go")
     assertMatches(after.base, before.base, "the base after appendNewCommand")
     assertMatches(

@@ -8,7 +8,7 @@ group("4c", "A follower refuses messages that do not match its log", () => {
     assertRefuses({ log: logOf(), prevIndex: 1, prevTerm: 1, entryTerms: [1] })
     assertRefuses({ log: logOf(1, 1), prevIndex: 3, prevTerm: 1, entryTerms: [1] })
     assertRefuses({ log: logOf(1, 1), prevIndex: 10, prevTerm: 1, entryTerms: [2, 2] })
-    assertRefuses({ log: compacted(3, 2, 2), prevIndex: 5, prevTerm: 2, entryTerms: [2] })
+    assertRefuses({ log: compacted({ index: 3, term: 2 }, 2), prevIndex: 5, prevTerm: 2, entryTerms: [2] })
   })
 
   test("4c.2", "the entry before the new ones must have the right term", { rules: [6] }, () => {

@@ -89,7 +89,7 @@ group("4e", "Late, repeated and empty messages", () => {
         const once = append({ log: before, prevIndex: 1, prevTerm: 1, entryTerms: [1, 3] }).log
         const twice = append({ log: once, prevIndex: 1, prevTerm: 1, entryTerms: [1, 3] })
 
-        const scenario = `${formatCall(before, 1, 1, entries(2, [1, 3]))}, twice`
+        const scenario = `${formatCall(before, 1, 1, entries({ firstIndex: 2, terms: [1, 3] }))}, twice`
         assertEqual(twice.success, true, scenario)
         assertEqualLogs(twice.log, once, scenario)
       }

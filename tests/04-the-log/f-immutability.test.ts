@@ -55,13 +55,13 @@ group("4f", "A log that does not change", () => {
   })
 
   test("4f.5", "the base never moves, and an unchanged log is returned as the same object", { rules: [15] }, () => {
-    const log = compacted(5, 3, 3)
+    const log = compacted({ index: 5, term: 3 }, 3)
     assertReturnsSameLog({ log, prevIndex: 5, prevTerm: 3, entryTerms: [] })
     assertReturnsSameLog({ log, prevIndex: 5, prevTerm: 3, entryTerms: [3] })
     assertReturnsSameLog({ log, prevIndex: 6, prevTerm: 3, entryTerms: [] })
     assertReturnsSameLog({ log, prevIndex: 6, prevTerm: 4, entryTerms: [4] })
     assertReturnsSameLog({ log, prevIndex: 9, prevTerm: 3, entryTerms: [3] })
 
-    assertEqualLogs(log, compacted(5, 3, 3), `a log with ${formatLog(log)}, after all these messages`)
+    assertEqualLogs(log, compacted({ index: 5, term: 3 }, 3), `a log with ${formatLog(log)}, after all these messages`)
   })
 })

@@ -123,20 +123,20 @@ group("4g", "One leader, many followers", () => {
     { rules: [6, 10] },
     () => {
       assertAccepts({
-        log: compacted(3, 2),
+        log: compacted({ index: 3, term: 2 }),
         prevIndex: 3,
         prevTerm: 2,
         entryTerms: [2, 4],
-        expected: compacted(3, 2, 2, 4),
+        expected: compacted({ index: 3, term: 2 }, 2, 4),
       })
-      assertRefuses({ log: compacted(3, 2), prevIndex: 3, prevTerm: 1, entryTerms: [2] })
-      assertRefuses({ log: compacted(3, 2, 2), prevIndex: 3, prevTerm: 3, entryTerms: [3] })
+      assertRefuses({ log: compacted({ index: 3, term: 2 }), prevIndex: 3, prevTerm: 1, entryTerms: [2] })
+      assertRefuses({ log: compacted({ index: 3, term: 2 }, 2), prevIndex: 3, prevTerm: 3, entryTerms: [3] })
       assertAccepts({
-        log: compacted(3, 2, 2, 2),
+        log: compacted({ index: 3, term: 2 }, 2, 2),
         prevIndex: 4,
         prevTerm: 2,
         entryTerms: [3],
-        expected: compacted(3, 2, 2, 3),
+        expected: compacted({ index: 3, term: 2 }, 2, 3),
       })
     },
   )

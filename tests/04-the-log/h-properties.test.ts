@@ -21,7 +21,7 @@ import { sampledProject } from "./support/project.ts"
 
 /** The log with these terms, after its entries up to `baseIndex` were discarded. */
 function compactedAt(baseIndex: number, terms: readonly number[]): Log {
-  return compacted(baseIndex, terms[baseIndex - 1] ?? 0, ...terms.slice(baseIndex))
+  return compacted({ index: baseIndex, term: terms[baseIndex - 1] ?? 0 }, ...terms.slice(baseIndex))
 }
 
 /**
@@ -45,7 +45,7 @@ function messagesAfter(prevIndex: number, prevTerm: number) {
   return termLists(maxSent, prevTerm, maxTerm).map((terms) => ({
     prevIndex,
     prevTerm,
-    sent: entries(prevIndex + 1, terms),
+    sent: entries({ firstIndex: prevIndex + 1, terms }),
   }))
 }
 
@@ -95,7 +95,7 @@ function randomCase(random: Random): Case {
   const prevIndex = random.below(leaderTerms.length + 1)
   const baseIndex = random.chance(0.5) ? 0 : random.below(Math.min(prevIndex, sharedCount) + 1)
 
-  const sent = entries(prevIndex + 1, leaderTerms.slice(prevIndex, prevIndex + random.below(12)))
+  const sent = entries({ firstIndex: prevIndex + 1, terms: leaderTerms.slice(prevIndex, prevIndex + random.below(12)) })
   return { log: compactedAt(baseIndex, followerTerms), prevIndex, prevTerm: leaderTerms[prevIndex - 1] ?? 0, sent }
 }
 
@@ -121,7 +121,7 @@ function forCases(kind: Kind, verify: (example: Case) => void): void {
   }
 }
 
-const tryMessages = (kind: Kind) => () => forCases(kind, requireMerged)
+const tryMessages = (kind: Kind) => () => forCases(kind, assertMerged)
 
 function kindOf({ log, prevIndex, prevTerm, sent }: Case): Kind {
   const after = merge(log, prevIndex, prevTerm, sent)
@@ -131,7 +131,7 @@ function kindOf({ log, prevIndex, prevTerm, sent }: Case): Kind {
 }
 
 /** Compares `appendEntries` with the simplest possible implementation of project 4's rules. */
-function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
+function assertMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   const merged = merge(before, prevIndex, prevTerm, sent)
   const after = merged ?? before.entries
   const isUnchanged = areEqual(after, before.entries)
@@ -150,7 +150,7 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
 }
 
 /** Checks the functions other than `appendEntries` on one log. */
-function requireRead(log: Log): void {
+function assertRead(log: Log): void {
   const { base, entries } = log
   const end = base.index + entries.length
   const last = entries.at(-1)?.term ?? base.term
@@ -278,7 +278,7 @@ group("4h", "Properties of every log and every message", () => {
     for (const [i, offsets] of boundaryOffsets.entries()) {
       const copiesPerEntry = i + 1
       for (const example of sample(cases, { period: 53, offset: i })) {
-        requireMerged(withOffsets(stretched(example, copiesPerEntry), offsets))
+        assertMerged(withOffsets(stretched(example, copiesPerEntry), offsets))
       }
     }
   })
@@ -294,7 +294,7 @@ group("4h", "Properties of every log and every message", () => {
       const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
 
       for (const offsets of [...seededOffsets, ...boundaryOffsets]) {
-        for (const log of logs) requireRead(withOffsets(log, offsets))
+        for (const log of logs) assertRead(withOffsets(log, offsets))
       }
     },
   )
@@ -306,10 +306,10 @@ group("4h", "Properties of every log and every message", () => {
     () => {
       for (const [i, command] of emptyJsonValues.entries()) {
         try {
-          for (const log of sample(logs, { period: 12, offset: i })) requireRead(withCommand(log, command))
+          for (const log of sample(logs, { period: 12, offset: i })) assertRead(withCommand(log, command))
           for (const example of sample(cases, { period: 101, offset: i })) {
             const sent = example.sent.map(({ term }) => ({ term, command }))
-            requireMerged({ ...example, log: withCommand(example.log, command), sent })
+            assertMerged({ ...example, log: withCommand(example.log, command), sent })
           }
         } catch (failure) {
           rethrow(failure, `every entry's command is ${show(command)}`)
@@ -344,7 +344,7 @@ group("4h", "Properties of every log and every message", () => {
       })
 
       citing([9], () => {
-        const { log } = sampledProject.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
+        const { log } = sampledProject.appendEntries(long, 150_000, 1, entries({ firstIndex: 150_001, terms: [2, 2] }))
         assertEqual(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
       })
 
@@ -358,7 +358,7 @@ group("4h", "Properties of every log and every message", () => {
       })
 
       citing([10], () => {
-        const truncated = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
+        const truncated = sampledProject.appendEntries(long, 10, 1, entries({ firstIndex: 11, terms: [2] }))
         assertEqual(
           truncated.log.entries.length,
           11,
@@ -366,9 +366,9 @@ group("4h", "Properties of every log and every message", () => {
         )
       })
 
-      for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))
+      for (const example of sample(cases, { period: 499, offset: 0 })) assertMerged(stretched(example, 500))
 
-      const newEntries = entries(2, Array<number>(12_000).fill(3))
+      const newEntries = entries({ firstIndex: 2, terms: Array<number>(12_000).fill(3) })
       for (const sharedCount of [0, 6_000]) {
         // The log is built here, since on a full stack V8 would have no room to compile `logOf`.
         const before = logOf(1, ...Array<number>(sharedCount).fill(3), 4)

@@ -28,7 +28,7 @@ group("5d", "What a leader learns from replies", () => {
     const node = leader("n1", { log: logOf(...Array.from({ length: 250 }, () => 1)), nextIndex: { n2: 1, n3: 1 } })
 
     const afterHeartbeat = project.step(node, { type: "heartbeatTimeout" })
-    const answered = project.step(afterHeartbeat.state, successReply("n2", "n1", 1, 10))
+    const answered = project.step(afterHeartbeat.state, successReply({ from: "n2", to: "n1", term: 1, matchIndex: 10 }))
     const proposed = project.step(answered.state, { type: "propose", command: "set x 1" })
 
     const messages = [afterHeartbeat, answered, proposed].flatMap(({ effects }) => sentOfType(effects, "AppendEntries"))
@@ -60,7 +60,10 @@ group("5d", "What a leader learns from replies", () => {
 
   test("5d.10", "a reply changes nextIndex and matchIndex only for its sender", { rules: [10, 11] }, () => {
     const node = leader("n1", { voters: servers(4), currentTerm: 5, log: logOf(1, 2, 3), nextIndex: { n2: 3 } })
-    for (const reply of [successReply("n2", "n1", 5, 2), refusalReply("n2", "n1", 5)]) {
+    for (const reply of [
+      successReply({ from: "n2", to: "n1", term: 5, matchIndex: 2 }),
+      refusalReply({ from: "n2", to: "n1", term: 5 }),
+    ]) {
       const { nextIndex, matchIndex } = project.step(node, reply).state
       assertEqual([nextIndex["n3"], nextIndex["n4"]], [4, 4], `${formatStep(node, reply)}\nnextIndex of n3 and n4`)
       assertEqual([matchIndex["n3"], matchIndex["n4"]], [0, 0], `${formatStep(node, reply)}\nmatchIndex of n3 and n4`)

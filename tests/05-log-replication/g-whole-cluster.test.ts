@@ -21,7 +21,7 @@ const figure6: readonly (readonly number[])[] = [
 ]
 
 /** A cluster with one server for each log, which is given as its terms. The first server leads. */
-function clusterOf(logs: readonly (readonly number[])[], currentTerm: number): Cluster {
+function clusterOf(logs: readonly (readonly number[])[], { currentTerm }: { currentTerm: number }): Cluster {
   const names = servers(logs.length)
   const nodes = names.map((id, i) => server(id, { voters: names, currentTerm, log: logOf(...(logs[i] ?? [])) }))
   return clusterLedByN1(nodes)
@@ -51,7 +51,7 @@ function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
 group("5g", "The whole cluster", () => {
   test("5g.1", "a command is replicated from the leader to every follower", { rules: [21] }, () => {
     for (const n of [2, 3, 5]) {
-      const cluster = clusterOf(Array<[]>(n).fill([]), 1)
+      const cluster = clusterOf(Array<[]>(n).fill([]), { currentTerm: 1 })
       cluster.propose("n1", "set x 1")
       cluster.propose("n1", "set y 2")
       makeLogsEqual(cluster)
@@ -68,7 +68,7 @@ group("5g", "The whole cluster", () => {
     "commands arrive unchanged, even if they are repeated, empty or long, or look like numbers",
     { rules: [2, 21] },
     () => {
-      const cluster = clusterOf([[], [], []], 1)
+      const cluster = clusterOf([[], [], []], { currentTerm: 1 })
       const all = [...edgeCaseCommands, ...edgeCaseCommands]
       for (const command of all) cluster.propose("n1", command)
       makeLogsEqual(cluster)
@@ -80,7 +80,7 @@ group("5g", "The whole cluster", () => {
   )
 
   test("5g.3", "followers that are behind by different amounts receive the leader's log", { rules: [21] }, () => {
-    makeLogsEqual(clusterOf(figure6, 3))
+    makeLogsEqual(clusterOf(figure6, { currentTerm: 3 }))
   })
 
   test("5g.4", "a follower with terms 1 1 1 4 4 5 5 6 6 receives the leader's log", { rules: [21] }, () => {
@@ -112,7 +112,7 @@ group("5g", "The whole cluster", () => {
     "six different followers receive the leader's log while clients send more commands",
     { rules: [21] },
     () => {
-      const cluster = clusterOf(Object.values(figure7), 8)
+      const cluster = clusterOf(Object.values(figure7), { currentTerm: 8 })
       for (let command = 0; command < 5; command++) {
         cluster.propose("n1", `command ${command}`)
         cluster.deliver()
@@ -123,8 +123,8 @@ group("5g", "The whole cluster", () => {
 
   test("5g.11", "a follower that is hundreds of entries behind catches up", { rules: [3, 21] }, () => {
     const long = Array.from({ length: 350 }, (_, i) => 1 + Math.floor(i / 50))
-    makeLogsEqual(clusterOf([long, []], 9))
-    makeLogsEqual(clusterOf([long, long.slice(0, 340)], 9))
+    makeLogsEqual(clusterOf([long, []], { currentTerm: 9 }))
+    makeLogsEqual(clusterOf([long, long.slice(0, 340)], { currentTerm: 9 }))
   })
 
   test("5g.12", "entries that do not fit in one message are sent in the next one", { rules: [10] }, () => {
@@ -153,7 +153,7 @@ group("5g", "The whole cluster", () => {
   })
 
   test("5g.13", "300 consecutive commands reach every server", { rules: [8, 21], weight: 10 }, () => {
-    const cluster = clusterOf([[], [], []], 1)
+    const cluster = clusterOf([[], [], []], { currentTerm: 1 })
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
       cluster.settleOrFail()
@@ -175,7 +175,7 @@ group("5g", "The whole cluster", () => {
   )
 
   test("5g.15", "lost entries are sent again", { rules: [6, 21] }, () => {
-    const cluster = clusterOf([[], [], []], 1)
+    const cluster = clusterOf([[], [], []], { currentTerm: 1 })
     cluster.settleOrFail()
     for (let command = 0; command < 10; command++) {
       cluster.propose("n1", `command ${command}`)
@@ -191,7 +191,7 @@ group("5g", "The whole cluster", () => {
   })
 
   test("5g.16", "old replies that arrive late are harmless", { rules: [12, 13, 21] }, () => {
-    const cluster = clusterOf([leaderTerms, followers.a, followers.b, followers.c], 8)
+    const cluster = clusterOf([leaderTerms, followers.a, followers.b, followers.c], { currentTerm: 8 })
 
     const late = []
     for (let round = 0; round < 40; round++) {
@@ -224,7 +224,7 @@ group("5g", "The whole cluster", () => {
   test("5g.17", "50 pairs of logs converge over a faulty network", { rules: [20, 21], timeFactor: 5 }, () => {
     forSeeds({ first: 5000, count: 50 }, (seed) => {
       const random = new Random(seed)
-      const cluster = clusterOf(randomLogs(seed), 99)
+      const cluster = clusterOf(randomLogs(seed), { currentTerm: 99 })
       runWithFaults(cluster, random, 60)
       makeLogsEqual(cluster)
     })
@@ -234,7 +234,7 @@ group("5g", "The whole cluster", () => {
     forSeeds({ first: 5000, count: 10 }, (seed) => {
       const random = new Random(seed)
       const [leaderLog = [], followerLog = []] = randomLogs(seed)
-      const cluster = clusterOf([leaderLog, followerLog, [], [], leaderLog.slice(0, 3)], 99)
+      const cluster = clusterOf([leaderLog, followerLog, [], [], leaderLog.slice(0, 3)], { currentTerm: 99 })
 
       for (let part = 0; part < 4; part++) {
         runWithFaults(cluster, random, 30)
@@ -245,14 +245,14 @@ group("5g", "The whole cluster", () => {
   })
 
   test("5g.19", "when all logs are the same, the servers stop sending messages", { rules: [15] }, () => {
-    const cluster = clusterOf(figure6, 3)
+    const cluster = clusterOf(figure6, { currentTerm: 3 })
     makeLogsEqual(cluster)
     cluster.heartbeatRounds("n1", 1)
     assertEqual(cluster.inFlight.length, 0, "messages in flight")
   })
 
   test("5g.20", "a server's state is plain JSON: storing and loading it changes nothing", { rules: [20] }, () => {
-    const cluster = clusterOf(figure6, 3)
+    const cluster = clusterOf(figure6, { currentTerm: 3 })
     for (let moves = 0; moves < 30 && cluster.inFlight.length > 0; moves++) {
       const message = cluster.inFlight[0]
       if (!message || message.type === "RequestVote" || message.type === "RequestVoteResponse") {
@@ -278,7 +278,7 @@ group("5g", "The whole cluster", () => {
 
 /** Checks that a follower with these terms ends up with the log of Figure 7's leader. */
 function assertReceivesLeadersLog(log: readonly number[]): void {
-  const cluster = clusterOf([leaderTerms, log], 8)
+  const cluster = clusterOf([leaderTerms, log], { currentTerm: 8 })
   makeLogsEqual(cluster)
 
   const wanted = [...leaderTerms, 8]

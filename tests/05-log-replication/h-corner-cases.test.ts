@@ -34,7 +34,10 @@ group("5h", "Corner cases", () => {
       const proposed = project.step(node, event)
       const afterHeartbeat = project.step(proposed.state, { type: "heartbeatTimeout" })
       // The heartbeat may have carried no entries.
-      const answered = project.step(afterHeartbeat.state, successReply("n2", "n1", 2, 1))
+      const answered = project.step(
+        afterHeartbeat.state,
+        successReply({ from: "n2", to: "n1", term: 2, matchIndex: 1 }),
+      )
 
       const entry = { term: 2, command }
       assertMatches(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
@@ -148,7 +151,7 @@ group("5h", "Corner cases", () => {
     const stepper: Stepper = sampledProject
     const calls: { node: RaftNode; event: RaftEvent; expected: string }[] = []
 
-    const checkPlain = (node: RaftNode, description: string) => {
+    const assertPlain = (node: RaftNode, description: string) => {
       const restored: unknown = JSON.parse(JSON.stringify(node))
       assertTrue(isDeepStrictEqual(restored, node), {
         scenario: description,
@@ -161,13 +164,13 @@ group("5h", "Corner cases", () => {
       let node = serverOf(server)
       for (const event of events.split(" then ").map((text) => eventOf(text, node))) {
         const { state, effects } = stepper.step(node, event)
-        checkPlain(state, formatStep(node, event))
+        assertPlain(state, formatStep(node, event))
         calls.push({ node, event, expected: JSON.stringify([state, effects]) })
         node = state
       }
     }
 
-    checkPlain({ ...serverOf("log 1"), ...project.lead(serverOf("log 1")).set }, "lead")
+    assertPlain({ ...serverOf("log 1"), ...project.lead(serverOf("log 1")).set }, "lead")
     for (const id of ["n1", "n3"]) {
       const leads = "heartbeatTimeout then propose then success false then success false, from n4 then success 3"
       run(`id ${id}, servers 4, leader, log 1 1 5, nextIndex n2=4`, `${leads} then ${leads} then success 4, from n4`)

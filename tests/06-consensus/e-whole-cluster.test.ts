@@ -7,7 +7,7 @@ import { makeLeader, runLongPartition, runSchedule, runSchedules } from "../supp
 import { sampledProject } from "./support/project.ts"
 
 /** A new cluster led by n1. */
-function clusterLedByN1(n: number): Cluster {
+function clusterLedByN1({ servers: n }: { servers: number }): Cluster {
   const voters = servers(n)
   const followers = voters.slice(1).map((id) => server(id, { voters, currentTerm: 1 }))
   return new Cluster(sampledProject, [leader("n1", { voters }), ...followers])
@@ -31,7 +31,7 @@ function replicateAmong(cluster: Cluster, leaderId: string, ids: readonly string
 }
 
 /** Checks that each server has committed and applied the entries up to `index`, and no others. */
-function requireAppliedUpTo(cluster: Cluster, index: number, description: string): void {
+function assertAppliedUpTo(cluster: Cluster, index: number, description: string): void {
   const got = cluster.nodes.map(({ commitIndex, lastApplied }) => [commitIndex, lastApplied])
   const expected = got.map(() => [index, index])
   assertEqual(got, expected, `${description}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
@@ -80,7 +80,7 @@ group("6e", "The whole cluster", () => {
   })
 
   test("6e.7", "300 consecutive commands are applied everywhere", { rules: [1, 11] }, () => {
-    const cluster = clusterLedByN1(3)
+    const cluster = clusterLedByN1({ servers: 3 })
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
       cluster.settleOrFail()
@@ -88,7 +88,7 @@ group("6e", "The whole cluster", () => {
 
     // A leader may send only one entry per heartbeat.
     cluster.heartbeatRounds("n1", 302, ({ lastApplied }) => lastApplied === 300)
-    requireAppliedUpTo(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
+    assertAppliedUpTo(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
   })
 
   test(
@@ -96,7 +96,7 @@ group("6e", "The whole cluster", () => {
     "in a network partition, a leader commits only if it can reach a majority of the servers",
     { rules: [1, 11] },
     () => {
-      const cluster = clusterLedByN1(5)
+      const cluster = clusterLedByN1({ servers: 5 })
       cluster.partition("n4", "n5")
       cluster.propose("n1", "with three of five")
       cluster.settleOrFail()
@@ -120,7 +120,7 @@ group("6e", "The whole cluster", () => {
 
       cluster.heal()
       cluster.heartbeatRounds("n1")
-      requireAppliedUpTo(cluster, 2, "the partition heals")
+      assertAppliedUpTo(cluster, 2, "the partition heals")
     },
   )
 
@@ -144,7 +144,7 @@ group("6e", "The whole cluster", () => {
       makeLeader(cluster, "n5", ["n2", "n3", "n4", "n5"]) // (d) n5 leads in term 5 and overwrites that entry everywhere
       cluster.propose("n5", "of term 5")
       cluster.heartbeatRounds("n5", 6)
-      requireAppliedUpTo(
+      assertAppliedUpTo(
         cluster,
         lastIndex(cluster.node("n5").log),
         "n5, which lacks the term 2 entry, leads in term 5, accepts a command and sends heartbeats",
@@ -182,7 +182,7 @@ group("6e", "The whole cluster", () => {
     () => {
       const cluster = runLongPartition(sampledProject, "suite")
       cluster.heartbeatRounds("n1", 2)
-      requireAppliedUpTo(
+      assertAppliedUpTo(
         cluster,
         lastIndex(cluster.node("n1").log),
         "n3 misses 1,100 commands, then n1 sends heartbeats",
@@ -219,8 +219,8 @@ group("6e", "The whole cluster", () => {
 })
 
 function assertCommandsAreApplied({ servers: n }: { readonly servers: number }): void {
-  const cluster = clusterLedByN1(n)
+  const cluster = clusterLedByN1({ servers: n })
   for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
   cluster.heartbeatRounds("n1")
-  requireAppliedUpTo(cluster, 3, "three commands, then heartbeats")
+  assertAppliedUpTo(cluster, 3, "three commands, then heartbeats")
 }

@@ -33,7 +33,10 @@ group("7d", "Voting", () => {
   `)
 
   test("7d.6", "a vote survives a crash: votedFor is part of the persistent state", { rules: [14] }, () => {
-    const { votedFor } = project.step(server("n1", { currentTerm: 5 }), requestVote("n2", "n1", 5)).state
+    const { votedFor } = project.step(
+      server("n1", { currentTerm: 5 }),
+      requestVote({ from: "n2", to: "n1", term: 5 }),
+    ).state
     row(`votedFor ${votedFor} | RequestVote, from n3 | voteGranted false`)
   })
 

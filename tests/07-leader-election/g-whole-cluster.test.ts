@@ -13,7 +13,7 @@ function newCluster(n: number): Cluster {
 }
 
 /** Checks that all servers follow `leader` and have committed the `expected` commands and nothing else. */
-function requireAllFollow(cluster: Cluster, leader: string, expected: readonly string[], description: string): void {
+function assertAllFollow(cluster: Cluster, leader: string, expected: readonly string[], description: string): void {
   for (const node of cluster.nodes) {
     const scenario = `${description}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
     assertEqual([node.leader, commands(node), node.commitIndex], [leader, expected, lastIndex(node.log)], scenario)
@@ -21,7 +21,7 @@ function requireAllFollow(cluster: Cluster, leader: string, expected: readonly s
 }
 
 /** Checks that every server has committed its whole log. */
-function requireAllCommitted(cluster: Cluster): void {
+function assertAllCommitted(cluster: Cluster): void {
   const late = cluster.nodes.filter(({ commitIndex, log }) => commitIndex !== lastIndex(log)).map(({ id }) => id)
   assertEqual(late, [], `after heartbeats\n${cluster.format()}\nservers that have not committed everything`)
 }
@@ -114,7 +114,7 @@ group("7g", "The whole cluster", () => {
       cluster.heal()
       cluster.heartbeatRounds("n1", 1)
       cluster.heartbeatRounds("n2", 8)
-      requireAllFollow(cluster, "n2", ["kept", "instead"], "the partition heals")
+      assertAllFollow(cluster, "n2", ["kept", "instead"], "the partition heals")
     },
   )
 
@@ -193,7 +193,7 @@ group("7g", "The whole cluster", () => {
       cluster.partition("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
       cluster.timeout("n1")
       cluster.settleOrFail()
-      elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
+      elect(cluster, "n1", { tries: 3 }) // n1 may need several tries, because its term may be behind
       cluster.heartbeatRounds("n1", 4)
       const before = cluster.monitor.committed
 
@@ -207,7 +207,7 @@ group("7g", "The whole cluster", () => {
 
       cluster.heal()
       const winner = cluster.leader()?.id ?? "n2"
-      if (cluster.leader() === undefined) elect(cluster, winner, 6)
+      if (cluster.leader() === undefined) elect(cluster, winner, { tries: 6 })
       cluster.propose(winner, "after all that")
       cluster.heartbeatRounds(winner, 8)
 
@@ -237,7 +237,7 @@ group("7g", "The whole cluster", () => {
       expected: "all logs to be the same",
       got: cluster.format(),
     })
-    requireAllCommitted(cluster)
+    assertAllCommitted(cluster)
   })
 
   test("7g.14", "after a step, running the triggers again changes nothing", { rules: [10, 12], timeFactor: 5 }, () => {
@@ -254,7 +254,7 @@ group("7g", "The whole cluster", () => {
     () => {
       const cluster = runLongPartition(sampledProject, "project")
       cluster.heartbeatRounds("n1", 2)
-      requireAllCommitted(cluster)
+      assertAllCommitted(cluster)
     },
   )
 
@@ -318,5 +318,5 @@ function assertLeaderIsElected({ servers: n }: { readonly servers: number }): vo
   elect(cluster, "n1")
   cluster.propose("n1", "set x 1")
   cluster.heartbeatRounds("n1")
-  requireAllFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
+  assertAllFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
 }

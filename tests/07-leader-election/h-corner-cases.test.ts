@@ -106,7 +106,7 @@ group("7h", "Corner cases", () => {
       row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
 
       const node = serverOf(follower)
-      const unknown = { ...refusalReply("n2", "n1", 8), type: "InstallSnapshot" } as const
+      const unknown = { ...refusalReply({ from: "n2", to: "n1", term: 8 }), type: "InstallSnapshot" } as const
       assertMatches(
         project.step(node, unknown as unknown as Message).state,
         { currentTerm: 8, role: "follower", votedFor: null, leader: null },

@@ -9,7 +9,7 @@ import { happens, noServer, observer, sometimesNames, stateProperty } from "../s
 import { project } from "./support/project.ts"
 import { referenceRaft } from "../support/protocols/rafts.ts"
 import { failingRestart, timeoutCounters } from "./support/toy-protocols.ts"
-import { expectFinds, formatOptions, quickBugs, requireReplayable } from "./support/searches.ts"
+import { assertFinds, formatOptions, quickBugs, assertReplayable } from "./support/searches.ts"
 
 group("8c", "The fuzzer", { timeFactor: 6 }, () => {
   test("8c.1", "the same options give the same result", { rules: [20] }, async () => {
@@ -40,7 +40,7 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
       for (const { what, raft, servers } of quickBugs) {
         for (const seed of [1, 4000]) {
           const options = { raft, servers, seed, schedules: 5000, properties: figure3 }
-          const { found, searched, scenario } = expectFinds(what, options)
+          const { found, searched, scenario } = assertFinds(what, options)
           const { schedules } = searched
           assertEqual(found.seed, seed + schedules - 1, `${scenario}\nthe seed of the last schedule that was tried`)
 
@@ -63,8 +63,8 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
 
   test("8c.3", "a schedule can be written to a file, read back, and replayed", { rules: [21] }, () => {
     for (const { what, raft, servers } of quickBugs) {
-      const { found, scenario } = expectFinds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
-      requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nsaved to a file and read back`)
+      const { found, scenario } = assertFinds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
+      assertReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nsaved to a file and read back`)
     }
   })
 
@@ -158,7 +158,7 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
       const options = { raft, servers: 3, seed: 4, schedules: 40, properties: [noServer(`no ${what}`, hasReached)] }
       const { found } = project.search(options)
       if (found || isReached) {
-        expectFinds(`a correct Raft, in which a server reaches ${what}`, options)
+        assertFinds(`a correct Raft, in which a server reaches ${what}`, options)
       }
     }
   })
@@ -255,7 +255,7 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
       })
 
       const options = { raft, servers: 3, seed: 1, schedules: 200, properties: figure3 }
-      const { found, scenario } = expectFinds(`a Raft whose step throws when a server ${what}`, options)
+      const { found, scenario } = assertFinds(`a Raft whose step throws when a server ${what}`, options)
       assertEqual(found.violation.property, "step throws", `${scenario}\nthe violated property`)
 
       const description = found.violation.what

@@ -9,7 +9,7 @@ import { affectedServer, project } from "./support/project.ts"
 import { referenceRaft } from "../support/protocols/rafts.ts"
 import { watchedFigure8 } from "./support/figure-8.ts"
 import { count } from "../../workshop/lib/text/style.ts"
-import { expectFinds, planted, requireReplayable } from "./support/searches.ts"
+import { assertFinds, planted, assertReplayable } from "./support/searches.ts"
 
 // A subset of the planted bugs, for a test that would otherwise be slow.
 const rareBugIds = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
@@ -30,7 +30,7 @@ const oneCommitTerm = stateProperty("all entries are committed in one term", ({ 
  * Checks that the fuzzer's schedules contain each kind of action in `names` for each of the `n` servers. `nameOf` gives
  * an action's kind. A search returns a schedule only on a violation, so it is given the property `noProgress`.
  */
-function requireOnEveryServer(n: number, names: readonly string[], nameOf: (action: Action) => string): void {
+function assertOnEveryServer(n: number, names: readonly string[], nameOf: (action: Action) => string): void {
   const missing = new Set(names.flatMap((name) => servers(n).map((id) => `${name} ${id}`)))
 
   for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
@@ -52,7 +52,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
      * What happens in the second half of each schedule, as text. Schedules must differ in more than their first
      * command.
      */
-    const secondHalves = (seed: number, schedules: number): readonly string[] => {
+    const secondHalves = ({ seed, schedules }: { seed: number; schedules: number }): readonly string[] => {
       const eventsBySchedule: string[][] = [[]]
       const raft = withStepCallback(referenceRaft, ({ type }, { id }) => eventsBySchedule.at(-1)?.push(`${type} ${id}`))
       const onProgress = () => eventsBySchedule.push([])
@@ -60,23 +60,27 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
       return eventsBySchedule.slice(0, schedules).map((events) => events.slice(events.length / 2).join())
     }
 
-    const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => secondHalves(seed, 1))
+    const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => secondHalves({ seed, schedules: 1 }))
     assertEqual(
       new Set(single).size,
       6,
       "six searches of one schedule each, with seeds 1 to 6: the number of distinct schedules",
     )
-    assertEqual(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of distinct ones")
+    assertEqual(
+      new Set(secondHalves({ seed: 1, schedules: 6 })).size,
+      6,
+      "a search of six schedules: the number of distinct ones",
+    )
   })
 
   test("8d.2", "every kind of action occurs on every server", { rules: [25] }, () => {
     const types = ["timeout", "heartbeat", "propose", "crash", "deliver", "duplicate", "drop"]
-    for (const n of [3, 5]) requireOnEveryServer(n, types, ({ type }) => type)
+    for (const n of [3, 5]) assertOnEveryServer(n, types, ({ type }) => type)
   })
 
   test("8d.3", "messages of all four types arrive at every server", { rules: [25] }, () => {
     const types = ["AppendEntries", "AppendEntriesResponse", "RequestVote", "RequestVoteResponse"]
-    requireOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
+    assertOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
   })
 
   test(
@@ -85,7 +89,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
     { rules: [23, 25] },
     () => {
       for (const n of [3, 5]) {
-        expectFinds("a correct Raft", {
+        assertFinds("a correct Raft", {
           raft: referenceRaft,
           servers: n,
           seed: 1,
@@ -113,8 +117,8 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
 
   test("8d.5", "a failing schedule can be replayed and ends with the violation", { rules: [21, 26] }, () => {
     for (const { what, raft, servers } of frequentBugs) {
-      const { found, scenario } = expectFinds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
-      requireReplayable(raft, found, scenario)
+      const { found, scenario } = assertFinds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
+      assertReplayable(raft, found, scenario)
     }
   })
 
@@ -126,7 +130,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
     { rules: [26], timeFactor: 40, points: 3 },
     () => {
       const description = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
-      const { searched } = expectFinds(description, {
+      const { searched } = assertFinds(description, {
         ...watchedFigure8(),
         servers: 3,
         seed: 1,
@@ -147,7 +151,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
     { rules: [26], expensive: true, timeFactor: 40, points: 2 },
     () => {
       for (const { what, servers, raft } of planted) {
-        expectFinds(what, { raft, servers, seed: 12, schedules: 10_000, properties: figure3 })
+        assertFinds(what, { raft, servers, seed: 12, schedules: 10_000, properties: figure3 })
       }
     },
   )

@@ -38,7 +38,7 @@ const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
  * Shrinks a schedule. The suite's own replay checks that the same property is broken, and that every action is needed.
  * @returns the shrunk schedule
  */
-function expectShrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], description: string): Schedule {
+function assertShrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], description: string): Schedule {
   const whole = replay(raft, schedule, properties)
   if (!whole.violation) throw new Error(`${description}: the schedule breaks nothing`)
   const { property } = whole.violation
@@ -65,14 +65,14 @@ function expectShrinks(raft: Raft, schedule: Schedule, properties: readonly Prop
 }
 
 /** Shrinks a schedule that can be shrunk in only one way, and checks that the result is `left`. */
-function expectShrinksTo(
+function assertShrinksTo(
   left: readonly Action[],
   raft: Raft,
   schedule: Schedule,
   properties: readonly Property[],
 ): void {
   const description = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
-  const { actions } = expectShrinks(raft, schedule, properties, description)
+  const { actions } = assertShrinks(raft, schedule, properties, description)
   assertMatches(actions, left, `${description}\n${formatSchedule(schedule)}\nthe remaining actions`)
 }
 
@@ -134,7 +134,7 @@ group("8e", "Shrinking", () => {
       [atMostTwo, noLeader],
       [noLeader, atMostTwo],
     ]) {
-      expectShrinksTo(
+      assertShrinksTo(
         [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
         leadsBeforeHeartbeat,
         scheduleOf(2, actions),
@@ -154,13 +154,13 @@ group("8e", "Shrinking", () => {
       timeout("n2"),
       heartbeat("n1"),
     ]
-    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], heartbeatCounters(9), scheduleOf(2, idle), [
+    assertShrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], heartbeatCounters(9), scheduleOf(2, idle), [
       atMostTwo,
     ])
   })
 
   test("8e.3", "impossible actions and actions after the violation are removed", { rules: [28] }, () => {
-    const impossible = [drop(requestVote("n1", "n2", 5))]
+    const impossible = [drop(requestVote({ from: "n1", to: "n2", term: 5 }))]
     const twice = [heartbeat("n1"), heartbeat("n1")]
     const schedule = scheduleOf(2, [
       ...impossible,
@@ -171,15 +171,15 @@ group("8e", "Shrinking", () => {
       ...impossible,
       ...twice,
     ])
-    expectShrinksTo([...twice, heartbeat("n1")], heartbeatCounters(9), schedule, [atMostTwo])
+    assertShrinksTo([...twice, heartbeat("n1")], heartbeatCounters(9), schedule, [atMostTwo])
   })
 
   test("8e.4", "a schedule in which every action is needed is left unchanged", { rules: [28] }, () => {
     const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
-    expectShrinksTo(all, heartbeatCounters(9), scheduleOf(2, all), [atMostTwo])
+    assertShrinksTo(all, heartbeatCounters(9), scheduleOf(2, all), [atMostTwo])
 
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
-    expectShrinksTo([heartbeat("n1")], heartbeatCounters(9), scheduleOf(1, [heartbeat("n1")]), [one])
+    assertShrinksTo([heartbeat("n1")], heartbeatCounters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
 
   test(
@@ -195,7 +195,7 @@ group("8e", "Shrinking", () => {
 
       for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
         const description = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
-        const small = expectShrinks(commandLoggers, proposals(commands), [chain], description)
+        const small = assertShrinks(commandLoggers, proposals(commands), [chain], description)
         assertEqual(small.actions.length, 1, `${description}\nthe number of remaining actions`)
       }
     },
@@ -210,7 +210,7 @@ group("8e", "Shrinking", () => {
 
       const needs = clauses.map(({ a, b, relation }) => `${a} ${relation} ${b}`)
       const commands = oneTo(n).toSorted(() => random.next() - 0.5)
-      expectShrinks(
+      assertShrinks(
         commandLoggers,
         proposals(commands),
         [property],
@@ -230,21 +230,21 @@ group("8e", "Shrinking", () => {
       heartbeat("n2"),
       timeout("n1"),
     ]
-    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], throwsOnTimeout, scheduleOf(2, actions), figure3)
+    assertShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], throwsOnTimeout, scheduleOf(2, actions), figure3)
   })
 
   test("8e.8", "a duplicate that is needed for the violation is kept", { rules: [27, 28] }, () => {
     const countsRequests = toyProtocol(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0) {
-        return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
+        return { set: { currentTerm: 1 }, send: [requestVote({ from: id, to: "n2", term: 1 })] }
       }
       return type === "RequestVote" ? { set: { commitIndex: commitIndex + 1 } } : undefined
     })
 
-    const message = requestVote("n1", "n2", 1)
+    const message = requestVote({ from: "n1", to: "n2", term: 1 })
     const deliveries = [duplicate(message), crash("n3"), duplicate(message), deliver(message)]
 
-    const small = expectShrinks(
+    const small = assertShrinks(
       countsRequests,
       scheduleOf(3, [timeout("n1"), heartbeat("n2"), ...deliveries]),
       [atMostTwo],
@@ -255,7 +255,7 @@ group("8e", "Shrinking", () => {
 
   test("8e.9", "long schedules are fully shrunk", { rules: [27, 28], expensive: true, timeFactor: 10 }, () => {
     for (const { id, raft } of planted) {
-      expectShrinks(raft, findViolatingSchedule(raft), figure3, `planted bug: ${id}; a random schedule`)
+      assertShrinks(raft, findViolatingSchedule(raft), figure3, `planted bug: ${id}; a random schedule`)
     }
   })
 
@@ -265,7 +265,7 @@ group("8e", "Shrinking", () => {
     { rules: [27, 28], timeFactor: 5, points: 2 },
     () => {
       const schedule = findViolatingSchedule(figure8)
-      const small = expectShrinks(
+      const small = assertShrinks(
         figure8,
         schedule,
         figure3,
@@ -273,9 +273,9 @@ group("8e", "Shrinking", () => {
       )
 
       const read = JSON.parse(JSON.stringify(schedule)) as Schedule
-      expectShrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
+      assertShrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
 
-      const again = expectShrinks(figure8, small, figure3, "Figure 8, shrunk again")
+      const again = assertShrinks(figure8, small, figure3, "Figure 8, shrunk again")
       const most = small.actions.length
       const got = again.actions.length
       assertTrue(got <= most, {

@@ -66,7 +66,7 @@ function isNumbered(line: string, number: number): boolean {
  * Explains a schedule and checks rules 30 to 32. Every action in `schedule` must be possible.
  * @returns the part of the explanation before the first action
  */
-function expectExplains(raft: Raft, schedule: Schedule, properties: readonly Property[], description: string): string {
+function assertExplains(raft: Raft, schedule: Schedule, properties: readonly Property[], description: string): string {
   const { world, violation, schedule: taken } = replay(raft, schedule, properties)
   const text = project.explain(raft, schedule, properties)
   const scenario = `${description}\n${formatSchedule(schedule)}`
@@ -74,17 +74,17 @@ function expectExplains(raft: Raft, schedule: Schedule, properties: readonly Pro
   const label = `${scenario}\nexplain:\n${text}`
   const head = before.join("\n")
 
-  requireHead(head, violation, properties, label)
-  requireActionLines(actions, taken, label)
+  assertHead(head, violation, properties, label)
+  assertActionLines(actions, taken, label)
 
   const extraLine = after.find((line) => isNumbered(line, taken.actions.length + 1))
   assertEqual(extraLine ?? null, null, `${label}\nan extra numbered line after the last action`)
-  for (const node of world.nodes) requireRow(node, after, label)
+  for (const node of world.nodes) assertRow(node, after, label)
   return head
 }
 
 /** The text before the actions must name the violation, or no property if there is none. */
-function requireHead(head: string, violation: Violation | null, properties: readonly Property[], label: string): void {
+function assertHead(head: string, violation: Violation | null, properties: readonly Property[], label: string): void {
   assertTrue(head.trim() !== "", {
     scenario: label,
     expected: "lines before the first action that say what is broken, or that nothing is",
@@ -111,7 +111,7 @@ function requireHead(head: string, violation: Violation | null, properties: read
 }
 
 /** Each action's line must name its server, and different kinds of actions must be worded differently. */
-function requireActionLines(lines: readonly string[], taken: Schedule, label: string): void {
+function assertActionLines(lines: readonly string[], taken: Schedule, label: string): void {
   for (const [i, action] of taken.actions.entries()) {
     const line = lines[i] ?? ""
     assertTrue(occursAsWord(affectedServer(action), line), {
@@ -134,7 +134,7 @@ function requireActionLines(lines: readonly string[], taken: Schedule, label: st
 const roles = ["follower", "candidate", "leader"] as const
 
 /** Checks that the tables have a row for the server, with its name, the terms in its log (in order) and its role. */
-function requireRow(node: RaftNode, lines: readonly string[], label: string): void {
+function assertRow(node: RaftNode, lines: readonly string[], label: string): void {
   const { id, log, role } = node
   const rows = lines
     .map((line) => line.trim())
@@ -168,21 +168,25 @@ function showsServer(row: string, { id, log, role }: RaftNode): boolean {
 }
 
 /** n3 votes for n1, which leads term 1; with the planted bug vote-twice, n3 votes for n2 as well. */
-const elect = [timeout("n1"), deliver(requestVote("n1", "n3", 1)), deliver(vote("n3", "n1", 1))]
+const elect = [
+  timeout("n1"),
+  deliver(requestVote({ from: "n1", to: "n3", term: 1 })),
+  deliver(vote({ from: "n3", to: "n1", term: 1 })),
+]
 const twoLeaders = scheduleOf(3, [
   ...elect,
   timeout("n2"),
-  deliver(requestVote("n2", "n3", 1)),
-  deliver(vote("n3", "n2", 1)),
+  deliver(requestVote({ from: "n2", to: "n3", term: 1 })),
+  deliver(vote({ from: "n3", to: "n2", term: 1 })),
 ])
 
 group("8f", "Explaining", () => {
   test("8f.1", "an explanation starts with the broken property's name and description", { rules: [30] }, () => {
-    expectExplains(voteTwice, twoLeaders, figure3, "planted bug: vote-twice")
+    assertExplains(voteTwice, twoLeaders, figure3, "planted bug: vote-twice")
 
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const heartbeats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
-    expectExplains(
+    assertExplains(
       heartbeatCounters(9),
       scheduleOf(2, heartbeats),
       [many],
@@ -194,7 +198,7 @@ group("8f", "Explaining", () => {
       return undefined
     })
     const thrown = scheduleOf(2, [...heartbeats, propose("n2", "x")])
-    const head = expectExplains(failing, thrown, figure3, "a step that throws on a proposal")
+    const head = assertExplains(failing, thrown, figure3, "a step that throws on a proposal")
     const scenario = `a step that throws "no proposals today"\n${formatSchedule(thrown)}\nexplain`
     assertTrue(head.includes("no proposals today"), { scenario, expected: "the error message at the start", got: head })
   })
@@ -207,26 +211,37 @@ group("8f", "Explaining", () => {
       project.explain(voteTwice, twoLeaders, project.properties),
       `${scenario}, with and without \`properties\``,
     )
-    expectExplains(voteTwice, twoLeaders, project.properties, "planted bug: vote-twice")
+    assertExplains(voteTwice, twoLeaders, project.properties, "planted bug: vote-twice")
   })
 
   test("8f.3", "every kind of action gets a line that includes its number and its server", { rules: [31] }, () => {
     const first = [
       timeout("n1"),
-      duplicate(requestVote("n1", "n2", 1)),
-      drop(requestVote("n1", "n3", 1)),
+      duplicate(requestVote({ from: "n1", to: "n2", term: 1 })),
+      drop(requestVote({ from: "n1", to: "n3", term: 1 })),
       heartbeat("n3"),
-      deliver(requestVote("n1", "n2", 1)),
+      deliver(requestVote({ from: "n1", to: "n2", term: 1 })),
       crash("n2"),
     ]
-    const more = [propose("n3", "x"), timeout("n1"), timeout("n3"), heartbeat("n2"), drop(requestVote("n1", "n3", 2))]
-    expectExplains(referenceRaft, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
-    expectExplains(referenceRaft, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
+    const more = [
+      propose("n3", "x"),
+      timeout("n1"),
+      timeout("n3"),
+      heartbeat("n2"),
+      drop(requestVote({ from: "n1", to: "n3", term: 2 })),
+    ]
+    assertExplains(referenceRaft, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
+    assertExplains(referenceRaft, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
   })
 
   test("8f.4", "`explain` also works for a schedule that breaks nothing", { rules: [30, 31, 32] }, () => {
-    const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
-    expectExplains(referenceRaft, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
+    const more = [
+      propose("n1", "x"),
+      drop(requestVote({ from: "n1", to: "n2", term: 1 })),
+      crash("n2"),
+      heartbeat("n1"),
+    ]
+    assertExplains(referenceRaft, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
   })
 
   test("8f.5", "the tables show the terms in the final logs", { rules: [32] }, () => {
@@ -244,13 +259,13 @@ group("8f", "Explaining", () => {
 
     const first = [...timeouts("n1", 31), propose("n1", "x"), ...timeouts("n1", 4)]
     const schedule = scheduleOf(3, [...first, ...timeouts("n2", 33), heartbeat("n1")])
-    expectExplains(logging, schedule, [], "servers that log every command and count timeouts as terms")
+    assertExplains(logging, schedule, [], "servers that log every command and count timeouts as terms")
   })
 
   test("8f.6", "`explain` works for random schedules", { rules: [30, 31, 32] }, () => {
     forSeeds({ first: 1, count: 1 }, (seed) => {
       for (const raft of [logGap, voteTwice]) {
-        expectExplains(
+        assertExplains(
           raft,
           findViolatingSchedule(raft, seed),
           figure3,
@@ -258,8 +273,11 @@ group("8f", "Explaining", () => {
         )
       }
 
-      const actions = Array.from(randomSteps(referenceRaft, 5, seed + 2, 120), ({ action }) => action)
-      expectExplains(
+      const actions = Array.from(
+        randomSteps(referenceRaft, { servers: 5, seed: seed + 2, length: 120 }),
+        ({ action }) => action,
+      )
+      assertExplains(
         referenceRaft,
         { servers: 5, actions },
         figure3,

@@ -15,7 +15,7 @@ import {
 } from "./support/scores.ts"
 
 /** Checks that none of the student's tests throws on a correct Raft. */
-function requireNoFailure(failure: FailedTest | null, description: string): void {
+function assertNoFailure(failure: FailedTest | null, description: string): void {
   if (failure?.hung) fail("cpu-timeout", `your test "${failure.test}" did not finish on ${description}`)
   if (!failure) return
 
@@ -32,8 +32,8 @@ function requireNoFailure(failure: FailedTest | null, description: string): void
  */
 const resultOnReference = perProject(() => ({ failure: runTestsOn({ raft: referenceRaft }) }))
 
-async function requirePassOnReference(): Promise<void> {
-  requireNoFailure(await resultOnReference().failure, "the reference Raft, without a planted bug")
+async function assertPassOnReference(): Promise<void> {
+  assertNoFailure(await resultOnReference().failure, "the reference Raft, without a planted bug")
 }
 
 /**
@@ -58,7 +58,7 @@ const catalogueOf = (project: number) => inCatalogue.filter(({ stage }) => stage
 
 group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
   test("8h.1", "your tests pass on the reference Raft", { rules: [41] }, async () => {
-    await requirePassOnReference()
+    await assertPassOnReference()
     await firstFound().bug
   })
 
@@ -164,7 +164,7 @@ group("8h", "Your tests", { timeFactor: 100, expensive: true }, () => {
   // 8h.13, 8h.14 and so on exist only in a course with private bugs.
   for (const [i, { id, raft }] of instructorBugs.entries()) {
     test(`8h.${13 + i}`, `your tests find ${id}, a bug planted by your instructor`, { rules: [43] }, async () => {
-      await requirePassOnReference()
+      await assertPassOnReference()
       const failure = await runTestsOn({ raft })
       assertTrue(failure !== null, {
         scenario: "the reference Raft with a planted bug that is not in the catalogue",
@@ -182,14 +182,14 @@ async function assertTestsPassOnVariants({ project: stage }: { readonly project:
     const scenario = `a correct Raft, which differs from the reference in project ${stage}: ${what}\n(this is allowed: ${why})`
     const expected = "your tests to take at most a second on each Raft"
     assertTrue(cpuTime() < end, { scenario, expected, got: "time ran out before this Raft was tried" })
-    requireNoFailure(await findFalsePositive(variant), scenario)
+    assertNoFailure(await findFalsePositive(variant), scenario)
   }
   await firstFound().bug
 }
 
 async function assertTestsFindCatalogue({ project: stage }: { readonly project: number }): Promise<void> {
   const end = cpuTime() + budgetMs
-  await requirePassOnReference()
+  await assertPassOnReference()
 
   const missed: MutantRaft[] = []
   for (const bug of catalogueOf(stage)) {
@@ -208,7 +208,7 @@ async function assertTestsFindCatalogue({ project: stage }: { readonly project: 
 
 /** Goes on from the previous test's results, so a test that follows another has `afterPrevious`. */
 async function assertTestsFindOtherBugs({ atLeast: enough }: { readonly atLeast: number }): Promise<void> {
-  await requirePassOnReference()
+  await assertPassOnReference()
 
   const { caught, tried, all, projects } = await score(enough, budgetMs)
   const got =

@@ -57,7 +57,7 @@ group("9a", "A clock that never waits", () => {
   test("9a.1", "the clock starts at 0 and calls callbacks in time order", { rules: [1, 2] }, () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 5, b: 1, c: 3, d: 0, e: 4, f: 2 })
-    clock.expectRun(10, { d: 0, b: 1, f: 2, c: 3, e: 4, a: 5 })
+    clock.assertRun(10, { d: 0, b: 1, f: 2, c: 3, e: 4, a: 5 })
   })
 
   test("9a.2", "callbacks for the same time are called in the order they were scheduled", { rules: [1] }, () => {
@@ -70,7 +70,7 @@ group("9a", "A clock that never waits", () => {
       clock.schedule(Object.fromEntries(callbacks))
 
       const inOrder = callbacks.toSorted(([, a], [, b]) => a - b)
-      clock.expectRun(Math.max(0, ...times), Object.fromEntries(inOrder))
+      clock.assertRun(Math.max(0, ...times), Object.fromEntries(inOrder))
     })
   })
 
@@ -81,7 +81,7 @@ group("9a", "A clock that never waits", () => {
       clock.schedule({ h: 8, e: 6 })
     })
     clock.schedule({ b: 5, g: 8 })
-    clock.expectRun(10, { a: 5, b: 5, c: 5, d: 5, e: 6, g: 8, h: 8 })
+    clock.assertRun(10, { a: 5, b: 5, c: 5, d: 5, e: 6, g: 8, h: 8 })
   })
 
   test("9a.4", "within a callback, `now` is exactly the callback's scheduled time", { rules: [2] }, () => {
@@ -91,17 +91,17 @@ group("9a", "A clock that never waits", () => {
     const c = 1e-9
     const d = 1e6 + 1 / 7
     clock.schedule({ a, b, c, d })
-    clock.expectRun(2_000_000, { c, a, b, d })
+    clock.assertRun(2_000_000, { c, a, b, d })
   })
 
   test("9a.5", "`run` calls all callbacks up to and including `until`, and no others", { rules: [3] }, () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 1, b: 10, c: 10.5, d: 20 })
-    clock.expectRun(10, { a: 1, b: 10 })
-    clock.expectRun(15, { c: 10.5 })
+    clock.assertRun(10, { a: 1, b: 10 })
+    clock.assertRun(15, { c: 10.5 })
     clock.at(15, "e")
-    clock.expectRun(15, { e: 15 })
-    clock.expectRun(30, { d: 20 })
+    clock.assertRun(15, { e: 15 })
+    clock.assertRun(30, { d: 20 })
   })
 
   test(
@@ -110,16 +110,16 @@ group("9a", "A clock that never waits", () => {
     { rules: [3, 4] },
     () => {
       const idle = new RecordingClock()
-      idle.expectRun(0, {})
-      idle.expectRun(12.5, {})
+      idle.assertRun(0, {})
+      idle.assertRun(12.5, {})
       idle.at(20, "a")
       idle.cancel("a")
-      idle.expectRun(30, {})
+      idle.assertRun(30, {})
 
       const busy = new RecordingClock()
       busy.at(35, "a", () => busy.at(38, "b", () => busy.at(41, "c")))
-      busy.expectRun(40, { a: 35, b: 38 })
-      busy.expectRun(50, { c: 41 })
+      busy.assertRun(40, { a: 35, b: 38 })
+      busy.assertRun(50, { c: 41 })
     },
   )
 
@@ -167,7 +167,7 @@ group("9a", "A clock that never waits", () => {
     clock.schedule({ a: 1, b: 2, c: 2, d: 3, e: 4 })
     clock.cancel("b")
     clock.cancel("d")
-    clock.expectRun(10, { a: 1, c: 2, e: 4 })
+    clock.assertRun(10, { a: 1, c: 2, e: 4 })
 
     const call = fc.record({ name: fc.constantFrom("f", "g"), at: fc.nat({ max: 2 }), isCancelled: fc.boolean() })
     forAll(fc.array(call), (calls) => {
@@ -198,7 +198,7 @@ group("9a", "A clock that never waits", () => {
       clock.cancel("d")
     })
     clock.schedule({ b: 5, c: 5, d: 6, e: 6 })
-    clock.expectRun(10, { a: 5, c: 5, e: 6 })
+    clock.assertRun(10, { a: 5, c: 5, e: 6 })
   })
 
   test("9a.10", "cancelling twice, or too late, does nothing", { rules: [4] }, () => {
@@ -208,19 +208,19 @@ group("9a", "A clock that never waits", () => {
       clock.cancel("d")
       clock.cancel("d")
     })
-    clock.expectRun(5, { a: 5, b: 5 })
+    clock.assertRun(5, { a: 5, b: 5 })
 
     clock.cancel("a")
     clock.cancel("a")
     clock.at(6, "e")
     clock.cancel("a")
-    clock.expectRun(6, { d: 6, e: 6 })
+    clock.assertRun(6, { d: 6, e: 6 })
 
     clock.at(8, "f")
     clock.cancel("f")
     clock.at(8, "g")
     clock.cancel("f")
-    clock.expectRun(10, { c: 7, g: 8 })
+    clock.assertRun(10, { c: 7, g: 8 })
   })
 
   test("9a.11", "random callbacks that schedule and cancel others are called in order", { rules: [1, 4] }, () => {
@@ -243,22 +243,22 @@ group("9a", "A clock that never waits", () => {
 
       for (const until of [4, 20]) {
         const expected = Object.fromEntries(reference.run(until))
-        underTest.expectRun(until, expected)
+        underTest.assertRun(until, expected)
       }
     })
   })
 
   test("9a.12", "past times and NaN are rejected, and nothing changes", { rules: [5] }, () => {
     const clock = new RecordingClock()
-    clock.expectRefusal("at", -1)
+    clock.assertRefusal("at", -1)
     clock.schedule({ a: 15, b: 20 })
-    clock.expectRun(10, {})
+    clock.assertRun(10, {})
 
     for (const method of ["at", "run"] as const) {
-      for (const time of [9, 9.999, -1, NaN, -Infinity]) clock.expectRefusal(method, time)
+      for (const time of [9, 9.999, -1, NaN, -Infinity]) clock.assertRefusal(method, time)
     }
-    clock.at(16, "c", () => clock.expectRefusal("at", 15.5))
-    clock.expectRun(30, { a: 15, c: 16, b: 20 })
+    clock.at(16, "c", () => clock.assertRefusal("at", 15.5))
+    clock.assertRun(30, { a: 15, c: 16, b: 20 })
   })
 
   test("9a.13", "100,000 callbacks run quickly", { rules: [24] }, () => {

@@ -1,11 +1,11 @@
 // Tests of how `simulate` runs servers: their timers and their messages.
-// The shorthand for simulations is explained in `expect-run.ts`.
+// The shorthand for simulations is explained in `assert-run.ts`.
 import { test, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../support/raft/build.ts"
 import { withStepCallback } from "../support/protocols/toy-protocol.ts"
-import { expectRun } from "./support/expect-run.ts"
+import { assertRun } from "./support/assert-run.ts"
 import { protocols } from "./support/protocols.ts"
 import { constant, every, run, stepTimes } from "./support/runs.ts"
 import {
@@ -62,7 +62,7 @@ group("9b", "A server that runs", () => {
   })
 
   test("9b.3", "an idle server handles an event immediately", { rules: [7, 8] }, () => {
-    expectRun(
+    assertRun(
       protocols.sender,
       { heartbeat: 100, latency: 100, duration: 950 },
       {

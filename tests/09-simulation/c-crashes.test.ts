@@ -1,10 +1,10 @@
 // Tests of how `simulate` crashes servers and partitions the network.
-// The shorthand for simulations is explained in `expect-run.ts`.
+// The shorthand for simulations is explained in `assert-run.ts`.
 import { test, group, assertMatches, assertEqual } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../support/raft/build.ts"
-import { expectRun, oneClient } from "./support/expect-run.ts"
-import { expectReply, kinds } from "./support/overlaps.ts"
+import { assertRun, oneClient } from "./support/assert-run.ts"
+import { assertReply, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
 import { constant, every, run, crash } from "./support/runs.ts"
 import { withStepsRecorded, stepsOf, toyProtocol, instantApplier, type RecordedStep } from "./support/toy-protocols.ts"
@@ -49,7 +49,7 @@ group("9c", "Crash a server", () => {
   })
 
   test("9c.3", "a server that is down misses messages; those it sent earlier still arrive", { rules: [10, 12] }, () => {
-    expectRun(
+    assertRun(
       protocols.sender,
       { heartbeat: 100, latency: 30, duration: 580, faults: [crash("n2", { at: 220, for: 120 })] },
       {
@@ -61,13 +61,13 @@ group("9c", "Crash a server", () => {
       },
     )
 
-    expectRun(
+    assertRun(
       protocols.sender,
       { heartbeat: 100, latency: 30, duration: 400, faults: [crash("n1", { at: 210, for: 15 })] },
       { RequestVoteResponse: { n2: [130, 230, 355] } },
     )
 
-    expectRun(
+    assertRun(
       protocols.sender,
       { heartbeat: 100, latency: 30, duration: 290, faults: [crash("n2", { at: 210, for: 10 })] },
       { RequestVoteResponse: { n2: [130, 230] } },
@@ -76,7 +76,7 @@ group("9c", "Crash a server", () => {
 
   test("9c.4", "a server that crashes loses its state machine and forgets its waiting clients", { rules: [12] }, () => {
     // The proposal at 105 is in the log. After the crash, the server does not know that a client is waiting for it.
-    expectRun(
+    assertRun(
       protocols.applyingAtHeartbeat,
       {
         servers: 1,
@@ -116,15 +116,15 @@ group("9c", "Crash a server", () => {
     { rules: [7, 12] },
     () => {
       for (const to of [80, 120]) {
-        expectReply(kinds.slowDisk(70, to), 105)
-        expectReply(kinds.drift(70, to), 105)
-        expectReply(kinds.crash(70, to), null)
+        assertReply(kinds.slowDisk(70, to), 105)
+        assertReply(kinds.drift(70, to), 105)
+        assertReply(kinds.crash(70, to), null)
       }
     },
   )
 
   test("9c.6", "a partition blocks only the messages that cross it, in either direction", { rules: [13] }, () => {
-    expectRun(
+    assertRun(
       protocols.gossip,
       {
         servers: 4,
@@ -144,7 +144,7 @@ group("9c", "Crash a server", () => {
   })
 
   test("9c.7", "a one-way partition leaves the other direction open, and partitions stack", { rules: [13] }, () => {
-    expectRun(
+    assertRun(
       protocols.gossip,
       {
         servers: 4,
@@ -171,7 +171,7 @@ group("9c", "Crash a server", () => {
     "a partition stops a message only if it is active when the message is sent or would arrive",
     { rules: [10, 13] },
     () => {
-      expectRun(
+      assertRun(
         protocols.senderToSaver,
         {
           heartbeat: 100,
@@ -182,7 +182,7 @@ group("9c", "Crash a server", () => {
         { RequestVoteResponse: { n2: [] }, missed: [] },
       )
 
-      expectRun(
+      assertRun(
         protocols.senderToSaver,
         {
           heartbeat: 100,
@@ -193,7 +193,7 @@ group("9c", "Crash a server", () => {
         { RequestVoteResponse: { n2: [] }, missed: [{ at: 130, why: "partitioned" }] },
       )
 
-      expectRun(
+      assertRun(
         protocols.senderToSaver,
         {
           heartbeat: 100,
@@ -207,7 +207,7 @@ group("9c", "Crash a server", () => {
   )
 
   test("9c.9", "a partition never delays clients", { rules: [13] }, () => {
-    expectRun(
+    assertRun(
       protocols.applyingAtOnce,
       {
         servers: 2,

@@ -1,8 +1,8 @@
 // Tests of how a server waits for its disk. To *save* is to write the term, the vote or the log to the simulated disk,
 // which delays the end of the step.
-// The shorthand for simulations is explained in `expect-run.ts`.
+// The shorthand for simulations is explained in `assert-run.ts`.
 import { test, group, assertEqual } from "#suite"
-import { expectRun } from "./support/expect-run.ts"
+import { assertRun } from "./support/assert-run.ts"
 import { compareAlone, compareWithModel, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
 import { constant, every, run, stepTimes, crash } from "./support/runs.ts"
@@ -66,19 +66,19 @@ group("9d", "Wait for the disk", () => {
     "a timer restarts when its event is handled, so at most one of its events is queued",
     { rules: [14, 15] },
     () => {
-      expectRun(
+      assertRun(
         protocols.saving,
         { heartbeat: 100, disk: 30, duration: 950 },
         { heartbeatTimeout: { n2: every(100, { from: 130, to: 930 }) } },
       )
 
-      expectRun(
+      assertRun(
         protocols.saving,
         { heartbeat: 500, election: 80, disk: 250, duration: 950 },
         { electionTimeout: { n1: [...every(80, { from: 80, to: 480 }), 750, 830, 910] } },
       )
 
-      expectRun(
+      assertRun(
         protocols.saving,
         { heartbeat: 100, disk: 250, duration: 1300 },
         { heartbeatTimeout: { n1: [350, 600, 850, 1100] } },
@@ -87,13 +87,13 @@ group("9d", "Wait for the disk", () => {
   )
 
   test("9d.5", "a reset removes an `electionTimeout` that is waiting in the queue", { rules: [14, 15] }, () => {
-    expectRun(
+    assertRun(
       protocols.savingAndResetting,
       { heartbeat: 1000, election: 1100, disk: 250, duration: 4000 },
       { electionTimeout: { n1: [] }, heartbeatTimeout: { n1: [1250, 2250, 3250] } },
     )
 
-    expectRun(
+    assertRun(
       protocols.saving,
       { heartbeat: 1000, election: 1100, disk: 250, duration: 2300 },
       { electionTimeout: { n1: [1250] } },

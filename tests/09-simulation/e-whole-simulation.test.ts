@@ -37,7 +37,15 @@ const plan = (until: number): FaultPlan => ({
 })
 
 /** A simulation with many faults in its first half. */
-function withFaults(seed: number, node: SimulateOptions["node"], duration = 20_000): SimulateOptions {
+function withFaults({
+  seed,
+  node,
+  duration = 20_000,
+}: {
+  seed: number
+  node: SimulateOptions["node"]
+  duration?: number
+}): SimulateOptions {
   return {
     seed,
     servers: seed % 2 === 0 ? 5 : 3,
@@ -53,7 +61,7 @@ function describeOptions({ seed, servers }: SimulateOptions): string {
   return `seed ${seed}, ${servers} servers, many faults in the first half`
 }
 
-function expectPasses(description: string, options: SimulateOptions): Simulated {
+function assertPasses(description: string, options: SimulateOptions): Simulated {
   const simulated = project.simulate(options)
   assertEqual(simulated.violation, null, `${description}; ${describeOptions(options)}: violation`)
 
@@ -75,10 +83,14 @@ group("9e", "A whole simulation", () => {
     "the same options give the same result and hash; a different seed gives a different run",
     { rules: [17] },
     () => {
-      const first = project.simulate(withFaults(1, raft, 4_000))
-      assertEqual(project.simulate(withFaults(1, raft, 4_000)), first, "the same simulation twice (seed 1)")
+      const first = project.simulate(withFaults({ seed: 1, node: raft, duration: 4_000 }))
+      assertEqual(
+        project.simulate(withFaults({ seed: 1, node: raft, duration: 4_000 })),
+        first,
+        "the same simulation twice (seed 1)",
+      )
 
-      const { hash } = project.simulate({ ...withFaults(1, raft, 4_000), seed: 3 })
+      const { hash } = project.simulate({ ...withFaults({ seed: 1, node: raft, duration: 4_000 }), seed: 3 })
       assertTrue(hash !== first.hash, {
         scenario: "seeds 1 and 3: hash",
         expected: "a different hash",
@@ -98,7 +110,7 @@ group("9e", "A whole simulation", () => {
   )
 
   test("9e.2", "a simulation uses only its own clock and its seeded random numbers", { rules: [17] }, ({ after }) => {
-    const options = withFaults(4, raft, 5_000)
+    const options = withFaults({ seed: 4, node: raft, duration: 5_000 })
     const { hash } = project.simulate(options)
 
     const { random } = Math
@@ -174,7 +186,10 @@ group("9e", "A whole simulation", () => {
     }
 
     forSeeds({ first: 1, count: 2 }, (seed) =>
-      expectPasses("n1 runs the reference Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)),
+      assertPasses(
+        "n1 runs the reference Raft; n2 and n3 run two variants",
+        withFaults({ seed, node: mixed, duration: 12_000 }),
+      ),
     )
   })
 
@@ -213,7 +228,7 @@ group("9e", "A whole simulation", () => {
 
 function assertPassesWithFaults({ what, raft: right }: DescribedRaft): void {
   forSeeds({ first: 1, count: 3 }, (seed) => {
-    const { statistics } = expectPasses(what, withFaults(seed, right, 12_000))
+    const { statistics } = assertPasses(what, withFaults({ seed, node: right, duration: 12_000 }))
     assertTrue(statistics.operations.answered > 10, {
       scenario: `${what}, seed ${seed}`,
       expected: "many replies",
@@ -224,7 +239,7 @@ function assertPassesWithFaults({ what, raft: right }: DescribedRaft): void {
 
 function assertBugIsFound({ what, raft: wrong }: DescribedRaft): void {
   for (let seed = 1; seed <= 40; seed++) {
-    const { violation, history } = project.simulate(withFaults(seed, wrong, 8_000))
+    const { violation, history } = project.simulate(withFaults({ seed, node: wrong, duration: 8_000 }))
     if (violation !== null || !checkLinearizable(history).linearizable) return
   }
   assertTrue(false, {

@@ -6,11 +6,11 @@ import { test, group, assertTrue, assertThrows, assertEqual, show } from "#suite
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
 import {
   count,
-  requireEvenCounts,
-  requireProportion,
+  assertEvenCounts,
+  assertProportion,
   generate,
-  requireUniform,
-  refusesNaming,
+  assertUniform,
+  assertRefusesNaming,
 } from "./support/statistical-assertions.ts"
 import { project } from "./support/project.ts"
 import { constant, between, quantiles } from "./support/runs.ts"
@@ -22,13 +22,16 @@ function drawFromEachMethod(random: Random): readonly unknown[] {
   return generate(10, () => [random.next(), random.below(1000), random.chance(0.5), random.pick("abcdef".split(""))])
 }
 
-function samplesOf(distribution: Distribution, n: number, seed = 5): readonly number[] {
+function samplesOf(
+  distribution: Distribution,
+  { count: n, seed = 5 }: { count: number; seed?: number },
+): readonly number[] {
   const random = project.createRandom(seed)
   return generate(n, () => project.sample(distribution, random))
 }
 
 /** Fails if any two of the given streams share a pair of consecutive numbers. */
-function requireUnrelated(streams: Readonly<Record<string, Random>>, scenario: string): void {
+function assertUnrelated(streams: Readonly<Record<string, Random>>, scenario: string): void {
   const seen = new Map<string, string>()
   for (const [name, random] of Object.entries(streams)) {
     const numbers = drawNumbers(random, 100)
@@ -43,22 +46,31 @@ function requireUnrelated(streams: Readonly<Record<string, Random>>, scenario: s
 }
 
 /** Compares the numbers from two streams pairwise, and fails unless the streams are independent. */
-function requireIndependent(one: Random, other: Random, scenario: string): void {
+function assertIndependent(one: Random, other: Random, scenario: string): void {
   const thirdOf = (random: Random) => Math.floor(random.next() * 3)
   const pairs = generate(8_000, () => 3 * thirdOf(one) + thirdOf(other))
-  requireEvenCounts(pairs, 9, scenario, (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`)
+  assertEvenCounts(
+    pairs,
+    { outcomes: 9 },
+    scenario,
+    (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`,
+  )
 }
 
 /** Checks which fraction of a distribution's samples lies in each range of times. */
-function expectSamples(
+function assertSamples(
   distribution: Distribution,
   ranges: readonly { from: number; to: number; fraction: number }[],
 ): void {
   const n = 10_000
-  const samples = samplesOf(distribution, n)
+  const samples = samplesOf(distribution, { count: n })
   for (const { from, to, fraction } of ranges) {
     const inside = count(samples, (ms) => ms >= from - 1e-9 && ms <= to + 1e-9)
-    requireProportion(inside, n, fraction, `${show(distribution)}: samples from ${from} to ${to} ms`)
+    assertProportion(
+      inside,
+      { trials: n, probability: fraction },
+      `${show(distribution)}: samples from ${from} to ${to} ms`,
+    )
   }
 }
 
@@ -97,7 +109,7 @@ group("9g", "Randomness", () => {
 
   test("9g.3", "a seed that is not a natural number is rejected", { rules: [25] }, () => {
     for (const seed of [-1, 0.5, 1e-9, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
-      refusesNaming(() => project.createRandom(seed), ["seed"], `createRandom(${seed})`)
+      assertRefusesNaming(() => project.createRandom(seed), ["seed"], `createRandom(${seed})`)
     }
   })
 
@@ -112,27 +124,27 @@ group("9g", "Randomness", () => {
     })
 
     const tenths = numbers.map((number) => Math.floor(number * 10))
-    requireEvenCounts(tenths, 10, "`next`, 20,000 times", (i) => `numbers starting with 0.${i}`)
+    assertEvenCounts(tenths, { outcomes: 10 }, "`next`, 20,000 times", (i) => `numbers starting with 0.${i}`)
 
     const fine = numbers.map((number) => Math.floor(number * 5_000) % 5)
-    requireEvenCounts(fine, 5, "`next`, 20,000 times: ⌊5000 · number⌋ modulo 5", (i) => String(i))
+    assertEvenCounts(fine, { outcomes: 5 }, "`next`, 20,000 times: ⌊5000 · number⌋ modulo 5", (i) => String(i))
 
     // Three of the ten digits are multiples of 4, so 9% of the pairs have two such digits.
     const pairs = generate(10_000, (i) => tenths.slice(2 * i, 2 * i + 2))
     const wanted = count(pairs, (pair) => pair.every((digit) => digit % 4 === 0))
-    requireProportion(wanted, 10_000, 0.09, "`next` twice: both start with 0.0, 0.4 or 0.8")
+    assertProportion(wanted, { trials: 10_000, probability: 0.09 }, "`next` twice: both start with 0.0, 0.4 or 0.8")
   })
 
   test("9g.5", "the first numbers of many streams are evenly distributed", { rules: [26] }, () => {
     const first = generate(2_000, (seed) => project.createRandom(seed).next())
-    requireUniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
+    assertUniform(first, { from: 0, to: 1 }, "`createRandom(seed).next()` for seeds 0 to 1999")
   })
 
   test("9g.6", "`below(n)` returns each natural number below n with equal probability", { rules: [26] }, () => {
     for (const n of [1, 2, 3, 6, 10]) {
       const random = project.createRandom(n)
       const drawn = generate(6_000, () => random.below(n))
-      requireEvenCounts(drawn, n, `below(${n}), 6,000 times`)
+      assertEvenCounts(drawn, { outcomes: n }, `below(${n}), 6,000 times`)
     }
 
     const random = project.createRandom(77)
@@ -143,14 +155,14 @@ group("9g", "Randomness", () => {
       expected: "natural numbers below 2^40",
       got: String(wrong),
     })
-    requireUniform(large, 0, 2 ** 40, "below(2^40), 3,000 times")
+    assertUniform(large, { from: 0, to: 2 ** 40 }, "below(2^40), 3,000 times")
   })
 
   test("9g.7", "`pick` returns each item in the list with equal probability", { rules: [26] }, () => {
     const random = project.createRandom(8)
     const list = ["a", "b", "c", "d", "e"]
     const picked = generate(5_000, () => list.indexOf(random.pick(list)))
-    requireEvenCounts(picked, list.length, `pick(${show(list)}), 5,000 times`, (i) => list[i] ?? "")
+    assertEvenCounts(picked, { outcomes: list.length }, `pick(${show(list)}), 5,000 times`, (i) => list[i] ?? "")
     assertEqual(random.pick(["only"]), "only", 'pick(["only"])')
     assertEqual(random.pick([null]), null, "pick([null])")
   })
@@ -159,14 +171,14 @@ group("9g", "Randomness", () => {
     const random = project.createRandom(9)
     for (const probability of [0, 1, 0.01, 0.3, 0.9]) {
       const drawn = generate(6_000, () => random.chance(probability))
-      requireProportion(count(drawn, Boolean), 6_000, probability, `chance(${probability}) is true`)
+      assertProportion(count(drawn, Boolean), { trials: 6_000, probability }, `chance(${probability}) is true`)
     }
   })
 
   test("9g.9", "`below` accepts only 1, 2, 3, …; `pick` rejects an empty list", { rules: [27] }, () => {
     const random = project.createRandom(1)
     for (const n of [0, -1, 1.5, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
-      refusesNaming(() => random.below(n), ["n"], `below(${n})`)
+      assertRefusesNaming(() => random.below(n), ["n"], `below(${n})`)
     }
     assertThrows(() => random.pick([]), { name: "RangeError" }, "pick([])")
   })
@@ -236,16 +248,16 @@ group("9g", "Randomness", () => {
     for (const name of ["a", "n1>n2"]) streams[`seed 6, fork "${name}"`] = project.createRandom(6).fork(name)
     streams[`seed ${2 ** 32 + 5}, fork "a"`] = project.createRandom(2 ** 32 + 5).fork("a")
 
-    requireUnrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
+    assertUnrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
   test("9g.13", "different streams are independent", { rules: [28] }, () => {
     const root = project.createRandom(6)
-    requireIndependent(root, root.fork("a"), 'seed 6, and its fork("a")')
-    requireIndependent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
-    requireIndependent(project.createRandom(7), project.createRandom(8), "seeds 7 and 8")
+    assertIndependent(root, root.fork("a"), 'seed 6, and its fork("a")')
+    assertIndependent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
+    assertIndependent(project.createRandom(7), project.createRandom(8), "seeds 7 and 8")
     const first = generate(2_000, (i) => root.fork(`n${i}`).next())
-    requireUniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
+    assertUniform(first, { from: 0, to: 1 }, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
 
   test("9g.14", "a fork of a fork differs from a single fork with the two names joined", { rules: [28] }, () => {
@@ -256,14 +268,14 @@ group("9g", "Randomness", () => {
         streams[`fork ${JSON.stringify(name)}`] = root.fork(name)
       }
     }
-    requireUnrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
+    assertUnrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
   })
 
   test("9g.15", "`constant` always gives the same time", { rules: [29] }, () => {
-    expectSamples(constant(0), [{ from: 0, to: 0, fraction: 1 }])
-    expectSamples(constant(5), [{ from: 5, to: 5, fraction: 1 }])
-    expectSamples(constant(0.25), [{ from: 0.25, to: 0.25, fraction: 1 }])
-    expectSamples(constant(1e9), [{ from: 1e9, to: 1e9, fraction: 1 }])
+    assertSamples(constant(0), [{ from: 0, to: 0, fraction: 1 }])
+    assertSamples(constant(5), [{ from: 5, to: 5, fraction: 1 }])
+    assertSamples(constant(0.25), [{ from: 0.25, to: 0.25, fraction: 1 }])
+    assertSamples(constant(1e9), [{ from: 1e9, to: 1e9, fraction: 1 }])
   })
 
   test("9g.16", "`uniform` gives times that are evenly distributed between `from` and `to`", { rules: [29] }, () => {
@@ -275,20 +287,24 @@ group("9g", "Randomness", () => {
 
     for (const { from, to } of ranges) {
       const scenario = `uniform, ${from} to ${to} ms, 5,000 samples`
-      const samples = samplesOf({ kind: "uniform", from, to }, 5_000)
-      requireUniform(samples, from, to, scenario)
+      const samples = samplesOf({ kind: "uniform", from, to }, { count: 5_000 })
+      assertUniform(samples, { from, to }, scenario)
       const hasFractions = samples.some((ms) => !Number.isInteger(ms))
       assertTrue(hasFractions, { scenario, expected: "some fractional values", got: "whole numbers only" })
     }
-    assertEqual(samplesOf({ kind: "uniform", from: 7, to: 7 }, 3), [7, 7, 7], "uniform, 7 to 7 ms, three samples")
+    assertEqual(
+      samplesOf({ kind: "uniform", from: 7, to: 7 }, { count: 3 }),
+      [7, 7, 7],
+      "uniform, 7 to 7 ms, three samples",
+    )
   })
 
   test("9g.17", "samples depend only on the given stream", { rules: [29] }, () => {
     for (const distribution of [between(0, 9), quantiles([0, 0], [0.5, 10], [1, 100])]) {
       const scenario = `${distribution.kind}, 20 samples`
-      const expected = samplesOf(distribution, 20)
-      assertEqual(samplesOf(distribution, 20), expected, `${scenario} from the same stream, again`)
-      const other = samplesOf(distribution, 20, 6)
+      const expected = samplesOf(distribution, { count: 20 })
+      assertEqual(samplesOf(distribution, { count: 20 }), expected, `${scenario} from the same stream, again`)
+      const other = samplesOf(distribution, { count: 20, seed: 6 })
       assertTrue(show(other) !== show(expected), {
         scenario: `${scenario} from another stream`,
         expected: "different samples",
@@ -303,7 +319,7 @@ group("9g", "Randomness", () => {
     "quantiles: each point gives the fraction of samples at or below its time, with linear interpolation",
     { rules: [30] },
     () => {
-      expectSamples(quantiles([0, 1], [0.5, 3], [0.9, 10], [1, 110]), [
+      assertSamples(quantiles([0, 1], [0.5, 3], [0.9, 10], [1, 110]), [
         { from: 1, to: 110, fraction: 1 },
         { from: 1, to: 2, fraction: 0.25 },
         { from: 1, to: 3, fraction: 0.5 },
@@ -314,7 +330,7 @@ group("9g", "Randomness", () => {
         { from: 1, to: 85, fraction: 0.975 },
       ])
 
-      expectSamples(quantiles([0, 10], [1, 20]), [
+      assertSamples(quantiles([0, 10], [1, 20]), [
         { from: 10, to: 20, fraction: 1 },
         { from: 10, to: 12, fraction: 0.2 },
         { from: 12, to: 14, fraction: 0.2 },
@@ -330,19 +346,19 @@ group("9g", "Randomness", () => {
     "two points with the same fraction leave a gap; two with the same time make that exact time occur often",
     { rules: [30] },
     () => {
-      expectSamples(quantiles([0, 0], [0.5, 10], [0.5, 20], [1, 30]), [
+      assertSamples(quantiles([0, 0], [0.5, 10], [0.5, 20], [1, 30]), [
         { from: 0, to: 30, fraction: 1 },
         { from: 10.01, to: 19.99, fraction: 0 },
         { from: 0, to: 10, fraction: 0.5 },
         { from: 25, to: 30, fraction: 0.25 },
       ])
 
-      expectSamples(quantiles([0, 5], [0.3, 5], [0.3, 6], [0.3, 8], [1, 8]), [
+      assertSamples(quantiles([0, 5], [0.3, 5], [0.3, 6], [0.3, 8], [1, 8]), [
         { from: 5, to: 5, fraction: 0.3 },
         { from: 8, to: 8, fraction: 0.7 },
       ])
 
-      expectSamples(quantiles([0, 1], [0, 4], [1, 6], [1, 9]), [{ from: 4, to: 6, fraction: 1 }])
+      assertSamples(quantiles([0, 1], [0, 4], [1, 6], [1, 9]), [{ from: 4, to: 6, fraction: 1 }])
     },
   )
 
@@ -350,15 +366,15 @@ group("9g", "Randomness", () => {
     const random = project.createRandom(1)
     const nan = Number.NaN
     const infinite = Number.POSITIVE_INFINITY
-    const expectRefused = (distribution: Distribution, ...words: readonly string[]): void => {
-      refusesNaming(() => project.sample(distribution, random), words, `sample(${show(distribution)})`)
+    const assertRefused = (distribution: Distribution, ...words: readonly string[]): void => {
+      assertRefusesNaming(() => project.sample(distribution, random), words, `sample(${show(distribution)})`)
     }
 
-    for (const ms of [-1, nan, infinite]) expectRefused({ kind: "constant", ms }, "ms")
-    for (const from of [-1, nan]) expectRefused({ kind: "uniform", from, to: 5 }, "from")
-    for (const to of [nan, infinite]) expectRefused({ kind: "uniform", from: 1, to }, "to")
-    expectRefused({ kind: "uniform", from: 6, to: 5 }, "from", "to")
-    expectRefused({ kind: "quantiles", points: [] }, "points")
+    for (const ms of [-1, nan, infinite]) assertRefused({ kind: "constant", ms }, "ms")
+    for (const from of [-1, nan]) assertRefused({ kind: "uniform", from, to: 5 }, "from")
+    for (const to of [nan, infinite]) assertRefused({ kind: "uniform", from: 1, to }, "to")
+    assertRefused({ kind: "uniform", from: 6, to: 5 }, "from", "to")
+    assertRefused({ kind: "quantiles", points: [] }, "points")
 
     const incomplete = [quantiles([0, 1]), quantiles([1, 1]), quantiles([0.1, 1], [1, 2]), quantiles([0, 1], [0.9, 2])]
     const falling = [
@@ -373,6 +389,6 @@ group("9g", "Randomness", () => {
       quantiles([0, 1], [0.5, NaN], [1, 4]),
       quantiles([0, 1], [1, Infinity]),
     ]
-    for (const wrong of [...incomplete, ...falling, ...impossible]) expectRefused(wrong, "points")
+    for (const wrong of [...incomplete, ...falling, ...impossible]) assertRefused(wrong, "points")
   })
 })

@@ -5,12 +5,12 @@ import { test, forAll, group, assertTrue, assertEqual, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
 import {
   count,
-  requireEvenCounts,
-  requireProportion,
+  assertEvenCounts,
+  assertProportion,
   generate,
-  requireFrequencies,
-  requireUniform,
-  refusesNaming,
+  assertFrequencies,
+  assertUniform,
+  assertRefusesNaming,
 } from "./support/statistical-assertions.ts"
 import { project } from "./support/project.ts"
 import { constant, between, quantiles } from "./support/runs.ts"
@@ -35,7 +35,7 @@ const rounded = (ms: number): number => Number(ms.toFixed(6))
 const isNear = (a: number, b: number): boolean => Math.abs(a - b) < 1e-6
 
 /** Checks which fraction of the messages is lost, arrives once, and arrives twice. */
-function expectArrivals(
+function assertArrivals(
   options: Partial<NetworkOptions>,
   expected: { lost?: number; once?: number; twice?: number },
 ): void {
@@ -51,7 +51,7 @@ function expectArrivals(
     if (fraction === undefined) continue
 
     const happened = count(times, (arrived) => arrived === copies)
-    requireProportion(happened, n, fraction, `${show(options)}: messages that ${what}`)
+    assertProportion(happened, { trials: n, probability: fraction }, `${show(options)}: messages that ${what}`)
   }
 }
 
@@ -59,12 +59,12 @@ function expectArrivals(
  * Gives the link from n1 to n2 its own options. Checks that a message on that link arrives at the times `arrivals`, and
  * that messages on other links still take the default 5 ms.
  */
-function expectOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): void {
+function assertOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): void {
   const net = new RecordingNetwork({ links: { "n1>n2": link } })
-  net.expectSend("n1", "n2", arrivals)
-  net.expectSend("n2", "n1", [5])
-  net.expectSend("n1", "n3", [5])
-  net.expectSend("n3", "n2", [5])
+  net.assertSend("n1", "n2", arrivals)
+  net.assertSend("n2", "n1", [5])
+  net.assertSend("n1", "n3", [5])
+  net.assertSend("n3", "n2", [5])
 }
 
 group("9h", "The network", () => {
@@ -81,15 +81,15 @@ group("9h", "The network", () => {
       const scenario = `latency 20 to 60 ms, reorder ${reorder}, one message a second`
       const net = network({ latency: between(20, 60), reorder })
       const took = generate(4_000, (i) => delaysOf(net, 1_000 * i)[0] ?? Number.NaN)
-      requireUniform(took, 20, 60, scenario)
+      assertUniform(took, { from: 20, to: 60 }, scenario)
     }
   })
 
   test("9h.3", "messages are lost with probability `loss`", { rules: [33] }, () => {
-    expectArrivals({ loss: 0 }, { lost: 0 })
-    expectArrivals({ loss: 1 }, { lost: 1 })
-    expectArrivals({ loss: 0.02 }, { lost: 0.02 })
-    expectArrivals({ loss: 0.3 }, { lost: 0.3 })
+    assertArrivals({ loss: 0 }, { lost: 0 })
+    assertArrivals({ loss: 1 }, { lost: 1 })
+    assertArrivals({ loss: 0.02 }, { lost: 0.02 })
+    assertArrivals({ loss: 0.3 }, { lost: 0.3 })
   })
 
   test("9h.4", "whether a message is lost does not depend on the previous one", { rules: [33] }, () => {
@@ -99,25 +99,25 @@ group("9h", "The network", () => {
       return first + 2 * second // an index into `label`
     })
     const label = ["both lost", "the second one lost", "the first one lost", "both arrive"]
-    requireEvenCounts(pairs, 4, "loss 0.5, pairs of messages", (i) => label[i] ?? "")
+    assertEvenCounts(pairs, { outcomes: 4 }, "loss 0.5, pairs of messages", (i) => label[i] ?? "")
   })
 
   test("9h.5", "messages arrive twice with probability `duplicate`, and never more than twice", { rules: [34] }, () => {
-    expectArrivals({ duplicate: 0 }, { once: 1 })
-    expectArrivals({ duplicate: 1 }, { twice: 1 })
-    expectArrivals({ duplicate: 0.05 }, { once: 0.95, twice: 0.05 })
-    expectArrivals({ duplicate: 0.4 }, { once: 0.6, twice: 0.4 })
+    assertArrivals({ duplicate: 0 }, { once: 1 })
+    assertArrivals({ duplicate: 1 }, { twice: 1 })
+    assertArrivals({ duplicate: 0.05 }, { once: 0.95, twice: 0.05 })
+    assertArrivals({ duplicate: 0.4 }, { once: 0.6, twice: 0.4 })
   })
 
   test("9h.6", "only a message that is not lost can arrive twice", { rules: [33, 34] }, () => {
-    expectArrivals({ loss: 0.4, duplicate: 0.5 }, { lost: 0.4, once: 0.3, twice: 0.3 })
+    assertArrivals({ loss: 0.4, duplicate: 0.5 }, { lost: 0.4, once: 0.3, twice: 0.3 })
   })
 
   test("9h.7", "if a message arrives twice, each arrival has its own latency", { rules: [34] }, () => {
     const twice = network({ duplicate: 1, reorder: 1, latency: between(0, 100) })
     const early = generate(4_000, (i) => count(delaysOf(twice, 1_000 * i), (delay) => delay < 50))
     const label = "duplicate 1, reorder 1, latency 0 to 100 ms: how many copies of a message arrive within 50 ms"
-    requireFrequencies(early, { 0: 0.25, 1: 0.5, 2: 0.25 }, label)
+    assertFrequencies(early, { 0: 0.25, 1: 0.5, 2: 0.25 }, label)
   })
 
   test("9h.8", "without `reorder`, no message overtakes another: the faster one is delayed", { rules: [35] }, () => {
@@ -140,7 +140,7 @@ group("9h", "The network", () => {
     }
 
     const scenario = "latency 10 or 100 ms, a message every 7 ms"
-    requireProportion(late, 2_000, 0.5, `${scenario}: messages that arrive after 100 ms`)
+    assertProportion(late, { trials: 2_000, probability: 0.5 }, `${scenario}: messages that arrive after 100 ms`)
     assertTrue(held > 100, {
       scenario,
       expected: "many messages that arrive together with an earlier one",
@@ -167,7 +167,7 @@ group("9h", "The network", () => {
   test("9h.10", "with `reorder` 1, every message arrives after exactly its latency", { rules: [35] }, () => {
     const free = network({ latency: fastOrSlow, reorder: 1, duplicate: 0.5 })
     const took = generate(2_000, (i) => delaysOf(free, 7 * i)).flat()
-    requireFrequencies(
+    assertFrequencies(
       took.map(rounded),
       { [fast]: 0.5, [slow]: 0.5 },
       "latency 10 or 100 ms, reorder 1: arrivals by delay in ms",
@@ -191,7 +191,7 @@ group("9h", "The network", () => {
 
         const held = 0.25 * (1 - reorder) ** 2
         const scenario = `latency 10 or 100 ms, reorder ${reorder}; two messages at 0 and 1: when the second arrives`
-        requireFrequencies(
+        assertFrequencies(
           secondArrivals.map(rounded),
           { [slow]: held, [fast + 1]: 0.5 - held, [slow + 1]: 0.5 },
           scenario,
@@ -205,24 +205,24 @@ group("9h", "The network", () => {
     "each directed link is ordered separately: a message never waits for one on another link",
     { rules: [35] },
     () => {
-      expectOnlyOneLink({ latency: constant(100) }, [100])
+      assertOnlyOneLink({ latency: constant(100) }, [100])
     },
   )
 
   test("9h.13", "a link may have its own options, which apply only to its direction", { rules: [36] }, () => {
-    expectOnlyOneLink({ loss: 1 }, [])
-    expectOnlyOneLink({ latency: constant(50) }, [50])
-    expectOnlyOneLink({ duplicate: 1 }, [5, 5])
-    expectOnlyOneLink({ duplicate: 1, latency: constant(50) }, [50, 50])
+    assertOnlyOneLink({ loss: 1 }, [])
+    assertOnlyOneLink({ latency: constant(50) }, [50])
+    assertOnlyOneLink({ duplicate: 1 }, [5, 5])
+    assertOnlyOneLink({ duplicate: 1, latency: constant(50) }, [50, 50])
 
     const lossy = new RecordingNetwork({ loss: 1, duplicate: 1, links: { "n1>n2": { loss: 0, duplicate: 0 } } })
-    lossy.expectSend("n1", "n2", [5])
-    lossy.expectSend("n2", "n1", [])
+    lossy.assertSend("n1", "n2", [5])
+    lossy.assertSend("n2", "n1", [])
 
     const free = network({ latency: fastOrSlow, links: { "n1>n2": { reorder: 1 } } })
     const took = generate(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
     const scenario = "latency 10 or 100 ms, reorder 0 (but 1 on link n1>n2); arrivals by delay in ms"
-    requireFrequencies(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
+    assertFrequencies(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
   })
 
   test("9h.14", "messages on one link do not affect another link", { rules: [36] }, () => {
@@ -277,21 +277,21 @@ group("9h", "The network", () => {
       const undo = net.partition(senders, receivers)
       for (const from of senders) {
         for (const to of receivers) {
-          net.expectSend(from, to, "partitioned")
-          net.expectSend(to, from, [5])
+          net.assertSend(from, to, "partitioned")
+          net.assertSend(to, from, [5])
         }
       }
-      net.expectSend("n1", "n2", [5])
-      net.expectSend("n2", "n1", [5])
-      net.expectSend("n3", "n4", [5])
-      net.expectSend("n1", "n5", [5])
-      net.expectSend("n5", "n3", [5])
+      net.assertSend("n1", "n2", [5])
+      net.assertSend("n2", "n1", [5])
+      net.assertSend("n3", "n4", [5])
+      net.assertSend("n1", "n5", [5])
+      net.assertSend("n5", "n3", [5])
 
       undo()
       for (const from of senders) {
-        for (const to of receivers) net.expectSend(from, to, [5])
+        for (const to of receivers) net.assertSend(from, to, [5])
       }
-      net.expectSend("n3", "n1", [5])
+      net.assertSend("n3", "n1", [5])
     },
   )
 
@@ -305,18 +305,18 @@ group("9h", "The network", () => {
       const undoSecond = net.partition(["n1"], ["n2", "n3"])
 
       undoFirst()
-      net.expectSend("n1", "n2", "partitioned")
+      net.assertSend("n1", "n2", "partitioned")
       undoFirst()
-      net.expectSend("n1", "n2", "partitioned")
+      net.assertSend("n1", "n2", "partitioned")
       undoSecond()
-      net.expectSend("n1", "n2", [5])
+      net.assertSend("n1", "n2", [5])
 
       const undoThird = net.partition(["n1"], ["n2"])
       undoFirst()
       undoSecond()
-      net.expectSend("n1", "n2", "partitioned")
+      net.assertSend("n1", "n2", "partitioned")
       undoThird()
-      net.expectSend("n1", "n2", [5])
+      net.assertSend("n1", "n2", [5])
 
       const server = fc.constantFrom("n1", "n2", "n3")
       const change = fc.record({ isUndo: fc.boolean(), which: fc.nat({ max: 5 }), from: server, to: server })
@@ -342,7 +342,7 @@ group("9h", "The network", () => {
 
           for (const { sender, receiver } of probes) {
             const isPartitioned = partitions.some(({ link, isUndone }) => link === `${sender}>${receiver}` && !isUndone)
-            random.expectSend(sender, receiver, isPartitioned ? "partitioned" : [5])
+            random.assertSend(sender, receiver, isPartitioned ? "partitioned" : [5])
           }
         }
       })
@@ -381,14 +381,14 @@ group("9h", "The network", () => {
 
     for (const link of wrong) {
       const fields = Object.keys(link)
-      refusesNaming(
+      assertRefusesNaming(
         () => project.createNetwork({ ...fine, ...link }, random),
         fields,
         `createNetwork with ${show(link)}`,
       )
 
       const links = { "n1>n2": { loss: 0.5 }, "n2>n3": link }
-      refusesNaming(
+      assertRefusesNaming(
         () => project.createNetwork({ ...fine, links }, random),
         fields,
         `createNetwork with links ${show(links)}`,

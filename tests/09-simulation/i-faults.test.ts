@@ -1,7 +1,13 @@
 /** Tests of `scheduleFaults`, which turns a plan (how many faults of each kind per minute) into a list of faults. */
 import { test, group, assertTrue, assertEqual, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
-import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./support/statistical-assertions.ts"
+import {
+  assertCountNear,
+  count,
+  generate,
+  assertRefusesNaming,
+  assertUniform,
+} from "./support/statistical-assertions.ts"
 import { project } from "./support/project.ts"
 import { constant, between } from "./support/runs.ts"
 
@@ -29,10 +35,9 @@ function ofKind<K extends Kind>(faults: readonly Fault[], kind: K): readonly Fau
 }
 
 /** Fails unless each list names between 1 and `max` of the `servers`, and every server is in some list. */
-function requireServerLists(
+function assertServerLists(
   lists: readonly (readonly string[])[],
-  servers: readonly string[],
-  max: number,
+  { servers, maxLength: max }: { servers: readonly string[]; maxLength: number },
   description: string,
 ): void {
   const scenario = `many faults on servers ${servers.join(", ")}: ${description}`
@@ -97,7 +102,7 @@ group("9i", "Random faults", () => {
 
       const variedFaults = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40)
       const lengths = variedFaults.filter(({ at }) => at < until - 4_000).map(({ for: time }) => time)
-      requireUniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
+      assertUniform(lengths, { from: 2_000, to: 4_000 }, "lasting 2000 to 4000 ms, well before the end of the plan")
 
       const long = faultsOf({ ...busy, lasting: constant(1e6) }, 3)
       const early = long.find(({ at, for: time }) => Math.abs(at + time - until) > 1e-6)
@@ -125,7 +130,7 @@ group("9i", "Random faults", () => {
     for (const kind of kinds) {
       const scenario = `${perMinute[kind]} a minute, from 5000 until 35000, 800 seeds: faults of kind ${kind}`
       const expected = (seeds * perMinute[kind]) / 2 // the plan lasts half a minute
-      requireCountNear(ofKind(faults, kind).length, expected, scenario)
+      assertCountNear(ofKind(faults, kind).length, expected, scenario)
     }
   })
 
@@ -133,7 +138,7 @@ group("9i", "Random faults", () => {
     const faults = faultsOf({ ...busy, lasting: constant(30_000) }, 60) // even faults that last 30 s
     for (const kind of kinds) {
       const begins = ofKind(faults, kind).map(({ at }) => at)
-      requireUniform(begins, 10_000, 70_000, `from 10000 until 70000: when faults of kind ${kind} start`)
+      assertUniform(begins, { from: 10_000, to: 70_000 }, `from 10000 until 70000: when faults of kind ${kind} start`)
     }
   })
 
@@ -152,7 +157,7 @@ group("9i", "Random faults", () => {
     const faults = faultsOf(busy, 20, servers)
     for (const kind of ["pause", "crash", "slowDisk", "drift"] as const) {
       const targets = ofKind(faults, kind).map(({ server }) => [server])
-      requireServerLists(targets, servers, 1, `servers with a fault of kind ${kind}`)
+      assertServerLists(targets, { servers, maxLength: 1 }, `servers with a fault of kind ${kind}`)
     }
   })
 
@@ -164,8 +169,8 @@ group("9i", "Random faults", () => {
       for (const servers of [["n1", "n2"], five]) {
         const insides = ofKind(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
         const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))
-        requireServerLists(insides, servers, servers.length - 1, "servers inside a partition")
-        requireServerLists(outsides, servers, servers.length - 1, "servers outside a partition")
+        assertServerLists(insides, { servers, maxLength: servers.length - 1 }, "servers inside a partition")
+        assertServerLists(outsides, { servers, maxLength: servers.length - 1 }, "servers outside a partition")
         if (servers.length === 2) continue
 
         const sizes = new Set(insides.map((inside) => new Set(inside).size))
@@ -195,7 +200,7 @@ group("9i", "Random faults", () => {
         const partitions = ofKind(faultsOf(busy, 20, servers), "oneWay")
         for (const side of ["from", "to"] as const) {
           const lists = partitions.map((fault) => fault[side])
-          requireServerLists(lists, servers, servers.length - 1, `\`${side}\` of a one-way partition`)
+          assertServerLists(lists, { servers, maxLength: servers.length - 1 }, `\`${side}\` of a one-way partition`)
         }
 
         const both = partitions.find(({ from, to }) => from.some((server) => to.includes(server)))
@@ -273,23 +278,23 @@ group("9i", "Random faults", () => {
 
   test("9i.12", "an invalid plan is rejected", { rules: [43] }, () => {
     const random = project.createRandom(1)
-    const expectRefused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
-      refusesNaming(
+    const assertRefused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
+      assertRefusesNaming(
         () => project.scheduleFaults({ ...busy, ...wrong }, five, random),
         words,
         `from 10000, until 70000, but ${show(wrong)}`,
       )
     }
 
-    for (const from of [-1, Number.NaN]) expectRefused({ from }, "from")
-    expectRefused({ until: Number.NaN }, "until")
-    expectRefused({ until: 9_999 }, "from", "until")
+    for (const from of [-1, Number.NaN]) assertRefused({ from }, "from")
+    assertRefused({ until: Number.NaN }, "until")
+    assertRefused({ until: 9_999 }, "from", "until")
 
     for (const kind of kinds) {
-      for (const rate of [-1, Number.NaN]) expectRefused({ perMinute: { [kind]: rate } }, "perMinute")
+      for (const rate of [-1, Number.NaN]) assertRefused({ perMinute: { [kind]: rate } }, "perMinute")
     }
 
     const invalid: readonly Distribution[] = [constant(-1), between(5, 4), { kind: "quantiles", points: [] }]
-    for (const lasting of invalid) expectRefused({ lasting }, "lasting")
+    for (const lasting of invalid) assertRefused({ lasting }, "lasting")
   })
 })

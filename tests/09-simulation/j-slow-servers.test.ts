@@ -1,8 +1,8 @@
 // Tests of how `simulate` injects clock drift, slow disks and pauses, and faults that overlap.
-// The shorthand for simulations is explained in `expect-run.ts`.
+// The shorthand for simulations is explained in `assert-run.ts`.
 import { test, group, assertEqual } from "#suite"
-import { expectRun } from "./support/expect-run.ts"
-import { compareAlone, compareOverlapping, expectReply, kinds } from "./support/overlaps.ts"
+import { assertRun } from "./support/assert-run.ts"
+import { compareAlone, compareOverlapping, assertReply, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
 import { constant, every, run, stepTimes, crash, linesOf, pause } from "./support/runs.ts"
 import {
@@ -82,7 +82,7 @@ group("9j", "Slow servers", () => {
   )
 
   test("9j.7", "timers that start while the clock is drifting take 1 / rate times as long", { rules: [45] }, () => {
-    expectRun(
+    assertRun(
       protocols.counter,
       {
         heartbeat: 100,
@@ -99,13 +99,13 @@ group("9j", "Slow servers", () => {
       },
     )
 
-    expectRun(
+    assertRun(
       protocols.counter,
       { heartbeat: 100, duration: 795, faults: [{ kind: "drift", server: "n1", rate: 0.5, at: 150, for: 290 }] },
       { steps: { n1: [100, 200, 400, 600, 700] } },
     )
 
-    expectRun(
+    assertRun(
       protocols.counter,
       {
         heartbeat: 100,
@@ -118,7 +118,7 @@ group("9j", "Slow servers", () => {
       { steps: { n1: [100, 200, 220, 240, 260, 280, 300, 350, 400] } },
     )
 
-    expectRun(
+    assertRun(
       protocols.counter,
       {
         heartbeat: 100,
@@ -158,7 +158,7 @@ group("9j", "Slow servers", () => {
   )
 
   test("9j.11", "each save that starts while the disk is slow takes `extra` longer", { rules: [47] }, () => {
-    expectRun(
+    assertRun(
       protocols.saving,
       {
         heartbeat: 200,
@@ -169,7 +169,7 @@ group("9j", "Slow servers", () => {
       { steps: { n1: [210, 510, 710, 810, 1010], n2: every(200, { from: 210, to: 1010 }) } },
     )
 
-    expectRun(
+    assertRun(
       protocols.saving,
       {
         heartbeat: 200,
@@ -183,7 +183,7 @@ group("9j", "Slow servers", () => {
     )
 
     const extra = constant(50) // the faults in a plan share one object
-    expectRun(
+    assertRun(
       protocols.saving,
       {
         heartbeat: 200,
@@ -196,7 +196,7 @@ group("9j", "Slow servers", () => {
       { steps: { n1: [200, 450, 700, 850, 1000] } },
     )
 
-    expectRun(
+    assertRun(
       protocols.counter,
       {
         heartbeat: 200,
@@ -241,13 +241,13 @@ group("9j", "Slow servers", () => {
   })
 
   test("9j.14", "a save that would finish during a pause finishes when the pause ends", { rules: [48] }, () => {
-    expectRun(
+    assertRun(
       protocols.savingSender,
       { servers: 2, heartbeat: 100, disk: 50, duration: 310, faults: [pause("n1", { at: 120, for: 180 })] },
       { heartbeatTimeout: { n1: [300] }, RequestVoteResponse: { n2: [305] } },
     )
 
-    expectRun(
+    assertRun(
       protocols.savingSender,
       { servers: 2, heartbeat: 100, disk: 50, duration: 160, faults: [pause("n1", { at: 149, for: 2 })] },
       { heartbeatTimeout: { n1: [151] }, RequestVoteResponse: { n2: [156] } },
@@ -255,7 +255,7 @@ group("9j", "Slow servers", () => {
   })
 
   test("9j.15", "after a pause, each queued event is handled once the previous one is saved", { rules: [48] }, () => {
-    expectRun(
+    assertRun(
       protocols.senderToSaver,
       { heartbeat: 50, disk: 30, duration: 460, faults: [pause("n2", { at: 150, for: 200 })] },
       { RequestVoteResponse: { n2: [85, 135, 380, 410, 440] } },
@@ -263,7 +263,7 @@ group("9j", "Slow servers", () => {
   })
 
   test("9j.16", "a pause leaves at most one event from each timer in the queue", { rules: [15, 48] }, () => {
-    expectRun(
+    assertRun(
       protocols.counter,
       { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", { at: 150, for: 500 })] },
       { heartbeatTimeout: { n1: [100, 650, 750, 850] }, electionTimeout: { n1: [80, 650, 730, 810] } },
@@ -272,12 +272,12 @@ group("9j", "Slow servers", () => {
 
   test("9j.17", "a pause may begin and end before, during or after a save or a request", { rules: [48] }, () => {
     compareAlone(kinds.pause)
-    expectReply(kinds.pause(70, 80), 105)
-    expectReply(kinds.pause(70, 120), 125)
+    assertReply(kinds.pause(70, 80), 105)
+    assertReply(kinds.pause(70, 120), 125)
   })
 
   test("9j.18", "a pause delays clients", { rules: [48] }, () => {
-    expectRun(
+    assertRun(
       protocols.applyingAtOnce,
       { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", { at: 100, for: 200 })] },
       { returned: [60, 305] },
@@ -289,7 +289,7 @@ group("9j", "Slow servers", () => {
     "a server is down or paused until the last of its overlapping faults has ended",
     { rules: [49] },
     () => {
-      expectRun(
+      assertRun(
         protocols.counter,
         {
           heartbeat: 100,
@@ -299,7 +299,7 @@ group("9j", "Slow servers", () => {
         { steps: { n1: [100, 200, 850, 950] } },
       )
 
-      expectRun(
+      assertRun(
         protocols.counter,
         {
           heartbeat: 100,
@@ -309,7 +309,7 @@ group("9j", "Slow servers", () => {
         { steps: { n1: [100, 200, 850, 950] } },
       )
 
-      expectRun(
+      assertRun(
         protocols.counter,
         {
           heartbeat: 100,
@@ -319,7 +319,7 @@ group("9j", "Slow servers", () => {
         { steps: { n1: [100, 200, 750, 850, 950] } },
       )
 
-      expectRun(
+      assertRun(
         protocols.counter,
         {
           heartbeat: 100,
@@ -329,7 +329,7 @@ group("9j", "Slow servers", () => {
         { steps: { n1: [100, 200, 620, 720, 820, 920] } },
       )
 
-      expectRun(
+      assertRun(
         protocols.counter,
         {
           heartbeat: 100,
@@ -342,7 +342,7 @@ group("9j", "Slow servers", () => {
   )
 
   test("9j.20", "a save waits until the last of several pauses has ended", { rules: [48, 49] }, () => {
-    expectRun(
+    assertRun(
       protocols.savingSender,
       {
         servers: 2,
@@ -354,7 +354,7 @@ group("9j", "Slow servers", () => {
       { heartbeatTimeout: { n1: [400] }, RequestVoteResponse: { n2: [405] } },
     )
 
-    expectRun(
+    assertRun(
       protocols.savingSender,
       {
         servers: 2,
@@ -372,7 +372,7 @@ group("9j", "Slow servers", () => {
     "a save that was due during a pause is lost if the server crashes before the pause ends",
     { rules: [48, 49] },
     () => {
-      expectRun(
+      assertRun(
         protocols.savingSender,
         {
           servers: 2,

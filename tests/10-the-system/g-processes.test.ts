@@ -7,7 +7,7 @@ import {
   awaitOrFail,
   leaderOf,
   prepare,
-  requireWritten,
+  assertWritten,
   start,
   startProcesses,
 } from "../support/real-cluster/processes.ts"
@@ -124,7 +124,7 @@ group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsProg
 
       cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
       const code = await awaitOrFail("the server to exit", cluster.exited("n1"))
-      requireWritten(cluster.linesOf("n1"))
+      assertWritten(cluster.linesOf("n1"))
 
       const output = cluster.linesOf("n1").join("\n")
       assertEqual(code, 2, "--id n9, which is not in the cluster: the exit code")

@@ -80,7 +80,7 @@ group("1b", "The server", () => {
       // From now on, every timer shorter than 250 ms fires after 1 ms. `wait` still waits in real time.
       const wait = speedUpTimers(after, 250)
 
-      const requireStillReading = async (last: string): Promise<void> => {
+      const assertStillReading = async (last: string): Promise<void> => {
         // On a busy machine, the grace period may end before the suite has sent everything, so it tries three times.
         for (let attempt = 1; ; attempt++) {
           const socket = await provokeHangUp(after, port, last)
@@ -93,7 +93,7 @@ group("1b", "The server", () => {
         }
       }
 
-      for (const last of lastLines) await requireStillReading(last)
+      for (const last of lastLines) await assertStillReading(last)
     },
   )
 

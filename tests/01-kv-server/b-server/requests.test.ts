@@ -35,7 +35,7 @@ async function connectToNewServer(after: After): Promise<Wire> {
 }
 
 /** Fails unless the server at `port` still responds. */
-async function requireServing(port: number, after: After, scenario: string): Promise<void> {
+async function assertServing(port: number, after: After, scenario: string): Promise<void> {
   const wire = await Wire.open(port, after)
   assertEqual(await wire.command("PING"), pong, `${scenario}; then another client sends PING`)
 }
@@ -218,7 +218,7 @@ group("1b", "The server", () => {
       await turn()
       wire.socket.resetAndDestroy()
     }
-    await requireServing(port, after, "20 clients send half a request and reset their connections")
+    await assertServing(port, after, "20 clients send half a request and reset their connections")
   })
 
   test(
@@ -234,7 +234,7 @@ group("1b", "The server", () => {
         await turn()
         wire.socket.resetAndDestroy()
       }
-      await requireServing(port, after, "10 clients send 50 requests each and reset their connections")
+      await assertServing(port, after, "10 clients send 50 requests each and reset their connections")
     },
   )
 
@@ -294,7 +294,7 @@ group("1b", "The server", () => {
         port,
         `after close, a new server with \`options.port\` ${port}: the port that it listens on`,
       )
-      await requireServing(port, after, "a new server on the same port")
+      await assertServing(port, after, "a new server on the same port")
     },
   )
 
@@ -309,7 +309,7 @@ group("1b", "The server", () => {
         { name: "Error" },
         "a second server on the same port",
       )
-      await requireServing(server.port, after, "a second server failed to start on the same port")
+      await assertServing(server.port, after, "a second server failed to start on the same port")
       await server.close()
       await awaiting("the second `server.close` to resolve", server.close())
     },

@@ -114,7 +114,7 @@ export function countStates(start: unknown, step: Step): number {
 }
 
 /** Checks the lights after `events`. A failure reports the first point at which they are wrong. */
-export function expectLights(events: readonly CrossingEvent[], expected: Lights): void {
+export function assertLights(events: readonly CrossingEvent[], expected: Lights): void {
   const got = project.lights(play(events).state)
   if (got.NS === expected.NS && got.EW === expected.EW) return
 

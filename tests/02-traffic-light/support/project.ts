@@ -84,13 +84,13 @@ export function formatLights({ NS, EW }: Lights): string {
 }
 
 /** Checks that the hardware shows what `lights` returns for `state`. */
-export function requireShownMatches(shown: Lights, state: unknown, events: readonly CrossingEvent[]): void {
+export function assertShownMatches(shown: Lights, state: unknown, events: readonly CrossingEvent[]): void {
   const scenario = `${formatEvents(events)}: lights after the effects, compared with \`lights\``
   assertEqual(formatLights(shown), formatLights(project.lights(state)), scenario)
 }
 
 /** Checks that at least one direction is red. */
-export function requireSafe(shown: Lights, scenario: string): void {
+export function assertSafe(shown: Lights, scenario: string): void {
   assertTrue(shown.NS === "red" || shown.EW === "red", {
     scenario,
     expected: "at least one direction red",

@@ -72,7 +72,11 @@ export async function waitForMessages(node: Node, texts: readonly string[], scen
 
 export const peerStatus = ({ net }: Node, peer: ServerId) => net.peers().find(({ id }) => id === peer)
 
-export async function waitForConnected(node: Node, peer: ServerId, expected = true): Promise<void> {
+export async function waitForConnected(
+  node: Node,
+  peer: ServerId,
+  { isConnected: expected = true } = {},
+): Promise<void> {
   const description = `peers() to say that ${peer} is ${expected ? "" : "not "}connected`
   await until(description, () => peerStatus(node, peer)?.connected === expected)
 }

@@ -1,9 +1,9 @@
 /**
  * The shorthand for logs and messages, and assertions about `appendEntries`. An entry is written as its term:
  *
- *     logOf(1, 1, 2)          entries 1 to 3, with the terms 1, 1 and 2
- *     compacted(3, 2, 4, 4)   a base at index 3 with term 2, then entries 4 and 5, both with term 4
- *     entries(5, [2, 4])      entries 5 and 6, with the terms 2 and 4
+ *     logOf(1, 1, 2)                              entries 1 to 3, with the terms 1, 1 and 2
+ *     compacted({ index: 3, term: 2 }, 4, 4)      that base, and then entries 4 and 5, both with term 4
+ *     entries({ firstIndex: 5, terms: [2, 4] })   entries 5 and 6, with the terms 2 and 4
  */
 import { citing, fail, assertTrue, isEqual, assertEqual, requireUsage } from "#suite"
 import type { AppendResult, Entry, Index, Log, Term } from "../../../projects/04-the-log/contract.ts"
@@ -42,7 +42,7 @@ function toCall(example: Example): AppendCall {
   const isComplete = [log, prevIndex, prevTerm, entryTerms].every((field) => field !== undefined)
   requireUsage(isComplete && Object.keys(example).length === 4, "{ log, prevIndex, prevTerm, entryTerms }")
 
-  return { log, prevIndex, prevTerm, sent: entries(prevIndex + 1, entryTerms) }
+  return { log, prevIndex, prevTerm, sent: entries({ firstIndex: prevIndex + 1, terms: entryTerms }) }
 }
 
 /** Calls `appendEntries`. */

@@ -27,7 +27,7 @@ export const sampledProject = recorded(subject<Project>(shapes, "sampled"))
  * Triggers a server's election timeout and delivers all messages, up to `tries` times. Fails if the server is still not
  * the leader.
  */
-export function elect(cluster: Cluster, id: string, tries = 1): void {
+export function elect(cluster: Cluster, id: string, { tries = 1 } = {}): void {
   for (let round = 0; round < tries && cluster.node(id).role !== "leader"; round++) {
     cluster.timeout(id)
     cluster.settleOrFail()

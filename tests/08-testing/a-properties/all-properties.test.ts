@@ -52,7 +52,7 @@ group("8a", "Properties", () => {
       const currentTerm = 47 + shift
       const n1 = server("n1", { currentTerm, log: shiftedLog(41, 41, 41, 45) })
 
-      verdictsOf("Election Safety").expectMentions(
+      verdictsOf("Election Safety").assertMentions(
         ["n1", "n2", currentTerm],
         transitionOf({
           before: [leader("n1", { currentTerm }), candidate("n2", { currentTerm })],
@@ -61,7 +61,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      verdictsOf("Leader Append-Only").expectMentions(
+      verdictsOf("Leader Append-Only").assertMentions(
         ["n2", currentTerm, 5],
         transitionOf({
           before: [leader("n2", { currentTerm, log: shiftedLog(41, 41, 41, 41, 41) })],
@@ -69,7 +69,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      verdictsOf("Log Matching").expectMentions(
+      verdictsOf("Log Matching").assertMentions(
         ["n1", "n3", 4],
         transitionOf({
           before: [n1],
@@ -77,13 +77,13 @@ group("8a", "Properties", () => {
         }),
       )
 
-      verdictsOf("Log Matching").expectMentions(
+      verdictsOf("Log Matching").assertMentions(
         ["n1", "n3"],
         transitionOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
       )
 
       const entry = { term: 41 + shift, by: 45 + shift }
-      verdictsOf("Leader Completeness").expectMentions(
+      verdictsOf("Leader Completeness").assertMentions(
         ["n3", currentTerm, 4],
         transitionOf({
           before: [n1, candidate("n3", { currentTerm, log: shiftedLog(41, 41, 41) })],
@@ -92,12 +92,12 @@ group("8a", "Properties", () => {
         }),
       )
 
-      verdictsOf("State Machine Safety").expectMentions(
+      verdictsOf("State Machine Safety").assertMentions(
         ["n3", 4],
         transitionOf({
           before: [server("n3", { currentTerm, log: shiftedLog(41, 41, 41, 46), commitIndex: 4, lastApplied: 3 })],
           after: { id: "n3", lastApplied: 4 },
-          history: { applied: entries(1, shifted(41, 41, 41, 45)) },
+          history: { applied: entries({ firstIndex: 1, terms: shifted(41, 41, 41, 45) }) },
         }),
       )
     },
@@ -107,7 +107,7 @@ group("8a", "Properties", () => {
     forSeeds({ first: 800, count: 3 }, (seed) => {
       for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
-        for (const { transition, action } of randomSteps(raft, servers, seed, 150)) {
+        for (const { transition, action } of randomSteps(raft, { servers, seed, length: 150 })) {
           if (!transition) continue
 
           const wrong = project.properties.find(
@@ -132,7 +132,7 @@ group("8a", "Properties", () => {
       const underTest = figure3.map(({ name }) => alwaysProperty(name))
       forSeeds({ first: 8003, count: 3 }, (seed) => {
         for (const { id, raft } of buggyRafts) {
-          for (const { transition, action } of randomSteps(raft, 3, seed, 250)) {
+          for (const { transition, action } of randomSteps(raft, { servers: 3, seed, length: 250 })) {
             if (!transition) continue
 
             const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
@@ -153,27 +153,27 @@ group("8a", "Properties", () => {
 
   test("8a.25", "each of the three `sometimes` properties is true exactly when it should be", { rules: [10] }, () => {
     const before = [leader("n2", { currentTerm: 7, log: logOf(7, 7) })]
-    verdictsOf("a leader is elected").expectHappens(
+    verdictsOf("a leader is elected").assertHappens(
       true,
       transitionOf({ before: [candidate("n2", { currentTerm: 7 })], after: { id: "n2", role: "leader" } }),
     )
 
-    verdictsOf("a leader is elected").expectHappens(
+    verdictsOf("a leader is elected").assertHappens(
       false,
       transitionOf({ after: { id: "n2", role: "candidate", currentTerm: 7 } }),
     )
 
-    verdictsOf("an entry is committed").expectHappens(
+    verdictsOf("an entry is committed").assertHappens(
       true,
       transitionOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
     )
 
-    verdictsOf("an entry is committed").expectHappens(
+    verdictsOf("an entry is committed").assertHappens(
       false,
       transitionOf({ before, after: { id: "n2", log: logOf(7, 7, 7) }, history: { leaders: { 7: "n2" } } }),
     )
 
-    verdictsOf("entries are committed in two terms").expectHappens(
+    verdictsOf("entries are committed in two terms").assertHappens(
       true,
       transitionOf({
         before: [leader("n3", { currentTerm: 9, log: logOf(7, 7), commitIndex: 1 })],
@@ -182,7 +182,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    verdictsOf("entries are committed in two terms").expectHappens(
+    verdictsOf("entries are committed in two terms").assertHappens(
       false,
       transitionOf({
         before: [leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 1 })],
@@ -191,12 +191,12 @@ group("8a", "Properties", () => {
       }),
     )
 
-    verdictsOf("entries are committed in two terms").expectHappens(
+    verdictsOf("entries are committed in two terms").assertHappens(
       false,
       transitionOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
     )
 
-    verdictsOf("entries are committed in two terms").expectHappens(
+    verdictsOf("entries are committed in two terms").assertHappens(
       true,
       transitionOf({
         after: { id: "n2", currentTerm: 9 },
@@ -204,7 +204,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    verdictsOf("entries are committed in two terms").expectHappens(
+    verdictsOf("entries are committed in two terms").assertHappens(
       false,
       transitionOf({
         before: [leader("n3", { currentTerm: 9, log: logOf(5, 7) })],
@@ -223,12 +223,12 @@ group("8a", "Properties", () => {
         .filter(({ name }) => sometimesNames.includes(name))
 
       forSeeds({ first: 827, count: 6 }, (seed) => {
-        for (const { transition } of randomSteps(referenceRaft, 3, seed, 250)) {
+        for (const { transition } of randomSteps(referenceRaft, { servers: 3, seed, length: 250 })) {
           if (!transition) continue
           const wrong = required.find(
             ({ name, happens }) => sometimesProperty(name).happens(transition) !== happens(transition),
           )
-          if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(transition), transition, "a correct Raft")
+          if (wrong) verdictsOf(wrong.name).assertHappens(wrong.happens(transition), transition, "a correct Raft")
         }
       })
     },
@@ -241,7 +241,7 @@ group("8a", "Properties", () => {
     const rare = happens("rare", "step", () => true)
     const transition = transitionOf({ after: { id: "n2", currentTerm: 7 } })
 
-    const expectInspect = (properties: readonly Property[], expected: unknown) => {
+    const assertInspect = (properties: readonly Property[], expected: unknown) => {
       const names = properties.map(({ name }) => name).join(", ")
       assertMatches(
         project.inspect(properties, transition),
@@ -250,15 +250,15 @@ group("8a", "Properties", () => {
       )
     }
 
-    expectInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
-    expectInspect([wrong, late], { property: "wrong", what: "all wrong" })
-    expectInspect([fine, rare], null)
-    expectInspect([], null)
+    assertInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
+    assertInspect([wrong, late], { property: "wrong", what: "all wrong" })
+    assertInspect([fine, rare], null)
+    assertInspect([], null)
 
     forSeeds({ first: 822, count: 20 }, (seed) => {
       const random = new Random(seed)
       const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
-      expectInspect(list, inspect(list, transition))
+      assertInspect(list, inspect(list, transition))
     })
 
     const twoLeaders = transitionOf({

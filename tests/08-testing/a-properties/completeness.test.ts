@@ -11,13 +11,13 @@ group("8a", "Properties", () => {
     "Leader Completeness: broken when a leader lacks an entry that was committed in an earlier term",
     { rules: [6] },
     () => {
-      const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
+      const { assertBroken, assertHolds } = verdictsOf("Leader Completeness")
       const history = {
         leaders: { 7: "n1" },
         committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
       }
 
-      expectBroken(
+      assertBroken(
         "a leader is elected without the last committed entry",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
@@ -26,7 +26,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "the leader of the very next term lacks the last committed entry",
         transitionOf({
           before: [candidate("n3", { currentTerm: 8, log: logOf(1, 2) })],
@@ -35,7 +35,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "it lacks a term 2 entry that was committed in term 7",
         transitionOf({
           before: [candidate("n3", { currentTerm: 8, log: logOf(1) })],
@@ -44,12 +44,12 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "its log is empty",
         transitionOf({ before: [candidate("n3", { currentTerm: 9 })], after: { id: "n3", role: "leader" }, history }),
       )
 
-      expectBroken(
+      assertBroken(
         "it has a different entry at index 3",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 6) })],
@@ -58,7 +58,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "it has a different entry at index 3, and a longer log",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 8, 8) })],
@@ -67,7 +67,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "it has a different command at index 2",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: otherCommandAt(2, logOf(1, 2, 7)) })],
@@ -76,16 +76,16 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "its log is compacted and lacks entry 3",
         transitionOf({
-          before: [candidate("n3", { currentTerm: 9, log: compacted(1, 1, 2) })],
+          before: [candidate("n3", { currentTerm: 9, log: compacted({ index: 1, term: 1 }, 2) })],
           after: { id: "n3", role: "leader" },
           history,
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "the only entry was committed in term 1",
         transitionOf({
           before: [candidate("n3", { currentTerm: 5 })],
@@ -94,7 +94,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "it has that entry",
         transitionOf({
           before: [candidate("n3", { currentTerm: 5, log: logOf(1) })],
@@ -110,10 +110,10 @@ group("8a", "Properties", () => {
     "Leader Completeness: broken when a leader loses a committed entry, or a slow server commits one that the leader lacks",
     { rules: [6] },
     () => {
-      const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
+      const { assertBroken, assertHolds } = verdictsOf("Leader Completeness")
       const history = { leaders: { 7: "n1", 9: "n3" }, committed: committed({ term: 1, by: 1 }) }
 
-      expectBroken(
+      assertBroken(
         "a leader's committed entry is replaced",
         transitionOf({
           before: [leader("n3", { currentTerm: 9, log: logOf(1, 7, 9) })],
@@ -122,7 +122,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "the term 7 leader, unaware of the new one, commits an entry that the term 9 leader lacks",
         transitionOf({
           before: [
@@ -134,7 +134,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "a follower in term 7 is the first to learn that the entry is committed",
         transitionOf({
           before: [
@@ -146,7 +146,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "the term 9 leader has the entry",
         transitionOf({
           before: [
@@ -165,10 +165,10 @@ group("8a", "Properties", () => {
     "Leader Completeness: broken when a leader that lacks a committed entry keeps leading in a later term",
     { rules: [6] },
     () => {
-      const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
+      const { assertBroken, assertHolds } = verdictsOf("Leader Completeness")
       const history = { leaders: { 3: "n3" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) }
 
-      expectBroken(
+      assertBroken(
         "the term 3 leader, whose log lacks entry 2, learns of term 9 and does not step down",
         transitionOf({
           before: [leader("n3", { currentTerm: 3, log: logOf(1) })],
@@ -177,7 +177,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "its log has both entries",
         transitionOf({
           before: [leader("n3", { currentTerm: 3, log: logOf(1, 2) })],
@@ -193,13 +193,13 @@ group("8a", "Properties", () => {
     "Leader Completeness holds for followers, and for leaders of the same or earlier terms",
     { rules: [6, 9] },
     () => {
-      const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
+      const { assertBroken, assertHolds } = verdictsOf("Leader Completeness")
       const history = {
         leaders: { 5: "n3", 7: "n1" },
         committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
       }
 
-      expectHolds(
+      assertHolds(
         "it has all committed entries",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7) })],
@@ -208,7 +208,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "it has all committed entries and more",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7, 7, 8) })],
@@ -217,7 +217,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "its entries are equal but are different objects",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: reread(logOf(1, 2, 7)) })],
@@ -226,25 +226,25 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "its log is compacted",
         transitionOf({
-          before: [candidate("n3", { currentTerm: 9, log: compacted(2, 2, 7) })],
+          before: [candidate("n3", { currentTerm: 9, log: compacted({ index: 2, term: 2 }, 7) })],
           after: { id: "n3", role: "leader" },
           history,
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "its log is fully compacted",
         transitionOf({
-          before: [candidate("n3", { currentTerm: 9, log: compacted(3, 7) })],
+          before: [candidate("n3", { currentTerm: 9, log: compacted({ index: 3, term: 7 }) })],
           after: { id: "n3", role: "leader" },
           history,
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "it leads term 7 itself, so the entry was not committed in an earlier term",
         transitionOf({
           before: [candidate("n3", { currentTerm: 7, log: logOf(1) })],
@@ -253,7 +253,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "the term 5 leader lacks the entry, but its term precedes the commit",
         transitionOf({
           before: [
@@ -265,7 +265,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "entry 2, from term 2, was committed in term 7; the term 5 leader need not have it",
         transitionOf({
           before: [leader("n3", { currentTerm: 5, log: logOf(1, 2) })],
@@ -274,14 +274,14 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "a candidate lacks committed entries",
         transitionOf({ after: { id: "n3", role: "candidate", currentTerm: 9, log: logOf(1) }, history }),
       )
 
-      expectHolds("a follower lacks committed entries", transitionOf({ after: { id: "n3", currentTerm: 9 }, history }))
+      assertHolds("a follower lacks committed entries", transitionOf({ after: { id: "n3", currentTerm: 9 }, history }))
 
-      expectHolds(
+      assertHolds(
         "it has equal commands with their properties in a different order",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: reread(logOfObjects(1, 2)) })],
@@ -293,7 +293,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken(
+      assertBroken(
         "it lacks the last committed entry",
         transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],

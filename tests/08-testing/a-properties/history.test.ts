@@ -16,13 +16,13 @@ function callRemember(before: Partial<HistoryVariables>, node: RaftNode) {
   return { history, got: project.remember(history, node), scenario }
 }
 
-function expectRemembers(before: Partial<HistoryVariables>, node: RaftNode, changes: Partial<HistoryVariables>): void {
+function assertRemembers(before: Partial<HistoryVariables>, node: RaftNode, changes: Partial<HistoryVariables>): void {
   const { history, got, scenario } = callRemember(before, node)
   const expected = { ...history, ...changes }
   assertMatches(got, expected, scenario)
 }
 
-function expectSameHistory(before: Partial<HistoryVariables>, node: RaftNode): void {
+function assertSameHistory(before: Partial<HistoryVariables>, node: RaftNode): void {
   const { history, got, scenario } = callRemember(before, node)
   const description = show(got) === show(history) ? "a copy of it" : show(got)
   assertTrue(got === history, { scenario, expected: "the history object that was passed in", got: description })
@@ -32,10 +32,10 @@ group("8a", "Properties", () => {
   test("8a.1", "`remember` records which server leads a term", { rules: [1] }, () => {
     assertMatches(project.emptyHistory, emptyHistory, "`emptyHistory`")
     const history = { leaders: { 3: "n1", 7: "n2" } }
-    expectRemembers({}, leader("n2", { currentTerm: 7 }), { leaders: { 7: "n2" } })
-    expectRemembers(history, leader("n1", { currentTerm: 9 }), { leaders: { 3: "n1", 7: "n2", 9: "n1" } })
-    expectSameHistory(history, candidate("n1", { currentTerm: 9 }))
-    expectSameHistory(history, server("n1", { currentTerm: 9 }))
+    assertRemembers({}, leader("n2", { currentTerm: 7 }), { leaders: { 7: "n2" } })
+    assertRemembers(history, leader("n1", { currentTerm: 9 }), { leaders: { 3: "n1", 7: "n2", 9: "n1" } })
+    assertSameHistory(history, candidate("n1", { currentTerm: 9 }))
+    assertSameHistory(history, server("n1", { currentTerm: 9 }))
   })
 
   test(
@@ -44,11 +44,11 @@ group("8a", "Properties", () => {
     { rules: [1] },
     () => {
       assertMatches(project.emptyHistory, emptyHistory, "`emptyHistory`")
-      expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
+      assertRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
         committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
       })
 
-      expectRemembers(
+      assertRemembers(
         { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }) },
         leader("n3", { currentTerm: 9, log: logOf(1, 1, 4, 4), commitIndex: 4 }),
         {
@@ -60,19 +60,19 @@ group("8a", "Properties", () => {
   )
 
   test("8a.3", "`remember` records applied entries", { rules: [1] }, () => {
-    expectRemembers(
+    assertRemembers(
       { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }) },
       server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 2 }),
-      { applied: entries(1, [1, 1]) },
+      { applied: entries({ firstIndex: 1, terms: [1, 1] }) },
     )
 
-    expectRemembers(
+    assertRemembers(
       {
         committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }),
-        applied: entries(1, [1, 1]),
+        applied: entries({ firstIndex: 1, terms: [1, 1] }),
       },
       server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 4 }),
-      { applied: entries(1, [1, 1, 4, 4]) },
+      { applied: entries({ firstIndex: 1, terms: [1, 1, 4, 4] }) },
     )
   })
 
@@ -80,37 +80,40 @@ group("8a", "Properties", () => {
     const history = {
       leaders: { 7: "n2" },
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
-      applied: entries(1, [1, 4]),
+      applied: entries({ firstIndex: 1, terms: [1, 4] }),
     }
-    expectSameHistory(history, leader("n3", { currentTerm: 7 }))
+    assertSameHistory(history, leader("n3", { currentTerm: 7 }))
 
-    expectRemembers(history, server("n3", { currentTerm: 9, log: logOf(2, 2, 9), commitIndex: 3, lastApplied: 3 }), {
+    assertRemembers(history, server("n3", { currentTerm: 9, log: logOf(2, 2, 9), commitIndex: 3, lastApplied: 3 }), {
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }, { term: 9, by: 9 }),
-      applied: entries(1, [1, 4, 9]),
+      applied: entries({ firstIndex: 1, terms: [1, 4, 9] }),
     })
 
-    expectSameHistory(history, server("n3", { currentTerm: 9, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+    assertSameHistory(history, server("n3", { currentTerm: 9, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
   })
 
   test("8a.5", "`remember` records only entries that are in the log", { rules: [1] }, () => {
     assertMatches(project.emptyHistory, emptyHistory, "`emptyHistory`")
 
-    expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
+    assertRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
-      applied: entries(1, [1, 4]),
+      applied: entries({ firstIndex: 1, terms: [1, 4] }),
     })
 
-    expectSameHistory(
-      { committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }), applied: entries(1, [1, 4]) },
-      server("n3", { currentTerm: 7, log: compacted(3, 4, 4, 4), commitIndex: 5, lastApplied: 5 }),
+    assertSameHistory(
+      {
+        committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }),
+        applied: entries({ firstIndex: 1, terms: [1, 4] }),
+      },
+      server("n3", { currentTerm: 7, log: compacted({ index: 3, term: 4 }, 4, 4), commitIndex: 5, lastApplied: 5 }),
     )
 
-    expectRemembers(
+    assertRemembers(
       {
         committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }, { term: 4, by: 4 }),
-        applied: entries(1, [1, 4, 4]),
+        applied: entries({ firstIndex: 1, terms: [1, 4, 4] }),
       },
-      server("n3", { currentTerm: 7, log: compacted(3, 4, 4, 4), commitIndex: 5, lastApplied: 5 }),
+      server("n3", { currentTerm: 7, log: compacted({ index: 3, term: 4 }, 4, 4), commitIndex: 5, lastApplied: 5 }),
       {
         committed: committed(
           { term: 1, by: 4 },
@@ -119,28 +122,32 @@ group("8a", "Properties", () => {
           { term: 4, by: 7 },
           { term: 4, by: 7 },
         ),
-        applied: entries(1, [1, 4, 4, 4, 4]),
+        applied: entries({ firstIndex: 1, terms: [1, 4, 4, 4, 4] }),
       },
     )
   })
 
   test("8a.6", "when nothing is new, `remember` returns the same history object", { rules: [2] }, () => {
-    const history = { leaders: { 7: "n2" }, committed: committed({ term: 1, by: 7 }), applied: entries(1, [1]) }
-    expectSameHistory(history, server("n1", { currentTerm: 7 }))
-    expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
-    expectSameHistory(history, leader("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
-    expectSameHistory(history, leader("n3", { currentTerm: 7, log: logOf(1, 4) }))
-    expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1), commitIndex: 9, lastApplied: 9 }))
+    const history = {
+      leaders: { 7: "n2" },
+      committed: committed({ term: 1, by: 7 }),
+      applied: entries({ firstIndex: 1, terms: [1] }),
+    }
+    assertSameHistory(history, server("n1", { currentTerm: 7 }))
+    assertSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+    assertSameHistory(history, leader("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
+    assertSameHistory(history, leader("n3", { currentTerm: 7, log: logOf(1, 4) }))
+    assertSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1), commitIndex: 9, lastApplied: 9 }))
 
-    expectSameHistory(
+    assertSameHistory(
       history,
-      server("n1", { currentTerm: 7, log: compacted(2, 1, 4), commitIndex: 3, lastApplied: 3 }),
+      server("n1", { currentTerm: 7, log: compacted({ index: 2, term: 1 }, 4), commitIndex: 3, lastApplied: 3 }),
     )
 
-    expectRemembers(history, leader("n1", { currentTerm: 8, log: logOf(1, 4), commitIndex: 2, lastApplied: 2 }), {
+    assertRemembers(history, leader("n1", { currentTerm: 8, log: logOf(1, 4), commitIndex: 2, lastApplied: 2 }), {
       leaders: { 7: "n2", 8: "n1" },
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 8 }),
-      applied: entries(1, [1, 4]),
+      applied: entries({ firstIndex: 1, terms: [1, 4] }),
     })
   })
 })

@@ -8,14 +8,14 @@ import { project, sometimesProperty } from "../support/project.ts"
 import { verdictsOf } from "../support/verdicts.ts"
 
 const logAfter = (base: { index: number; term: number }, terms: readonly number[]) =>
-  compacted(base.index, base.term, ...terms)
+  compacted({ index: base.index, term: base.term }, ...terms)
 
 group("8a", "Properties", () => {
   test("8a.7", "Election Safety: broken by a second leader in the same term (split brain)", { rules: [3] }, () => {
-    const { expectBroken, expectHolds } = verdictsOf("Election Safety")
+    const { assertBroken, assertHolds } = verdictsOf("Election Safety")
     const history = { leaders: { 3: "n3", 7: "n1" } }
 
-    expectBroken(
+    assertBroken(
       "n1 leads, and n2 is elected in the same term",
       transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
@@ -24,7 +24,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "n1 was the leader and has since crashed",
       transitionOf({
         before: [server("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
@@ -33,7 +33,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "n1 was the leader and has since seen a later term",
       transitionOf({
         before: [server("n1", { currentTerm: 8 }), candidate("n2", { currentTerm: 7 })],
@@ -42,7 +42,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "n2 leads, and n1 is elected in the same term",
       transitionOf({
         before: [server("n1", { currentTerm: 6 }), leader("n2", { currentTerm: 7 })],
@@ -51,7 +51,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "the leader of an older term adopts the newer term and keeps leading",
       transitionOf({
         before: [leader("n1", { currentTerm: 5 }), leader("n2", { currentTerm: 7 })],
@@ -60,7 +60,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "n1 was the leader in an older term",
       transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 8 })],
@@ -71,39 +71,39 @@ group("8a", "Properties", () => {
   })
 
   test("8a.8", "Leader Append-Only: broken when a leader's entry is removed or changed", { rules: [4] }, () => {
-    const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
+    const { assertBroken, assertHolds } = verdictsOf("Leader Append-Only")
     const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
-    expectBroken("its last entry was removed", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
-    expectBroken("all its entries were removed", transitionOf({ before, after: { id: "n1", log: logOf() } }))
-    expectBroken("its last entry is different", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 8) } }))
-    expectBroken("its first entry is different", transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7) } }))
+    assertBroken("its last entry was removed", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
+    assertBroken("all its entries were removed", transitionOf({ before, after: { id: "n1", log: logOf() } }))
+    assertBroken("its last entry is different", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 8) } }))
+    assertBroken("its first entry is different", transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7) } }))
 
-    expectBroken(
+    assertBroken(
       "its first entry is different, and an entry was appended",
       transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7, 7) } }),
     )
 
-    expectBroken(
+    assertBroken(
       "its last entry has a different command",
       transitionOf({ before, after: { id: "n1", log: otherCommandAt(3, logOf(2, 7, 7)) } }),
     )
 
-    expectBroken(
+    assertBroken(
       "its first entry has a different command, and an entry was appended",
       transitionOf({ before, after: { id: "n1", log: otherCommandAt(1, logOf(2, 7, 7, 7)) } }),
     )
 
-    expectBroken(
+    assertBroken(
       "its first entry was compacted, and the last one was removed",
       transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) } }),
     )
 
-    expectBroken(
+    assertBroken(
       "its first entry was compacted, and the second one is different",
       transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [6, 7]) } }),
     )
 
-    expectBroken(
+    assertBroken(
       "its log is compacted, and the last entry was removed",
       transitionOf({
         before: [leader("n1", { currentTerm: 7, log: logAfter({ index: 1, term: 2 }, [7, 7]) })],
@@ -111,14 +111,14 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds("it appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
+    assertHolds("it appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
   })
 
   test("8a.17", "Election Safety holds with leaders in different terms", { rules: [3, 9] }, () => {
-    const { expectBroken, expectHolds } = verdictsOf("Election Safety")
+    const { assertBroken, assertHolds } = verdictsOf("Election Safety")
     const before = [leader("n1", { currentTerm: 7 })]
 
-    expectHolds(
+    assertHolds(
       "n1 was the leader in an older term",
       transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 8 })],
@@ -127,7 +127,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "n2 is only a candidate",
       transitionOf({
         before,
@@ -136,17 +136,17 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "n2 is a follower",
       transitionOf({ before, after: { id: "n2", currentTerm: 7 }, history: { leaders: { 7: "n1" } } }),
     )
 
-    expectHolds(
+    assertHolds(
       "the leader accepts a command",
       transitionOf({ before, after: { id: "n1", log: logOf(7) }, history: { leaders: { 7: "n1" } } }),
     )
 
-    expectHolds(
+    assertHolds(
       "n1 is elected again",
       transitionOf({
         before: [candidate("n1", { currentTerm: 8 })],
@@ -155,12 +155,12 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "there was no leader before",
       transitionOf({ before: [candidate("n1", { currentTerm: 7 })], after: { id: "n1", role: "leader" } }),
     )
 
-    expectBroken(
+    assertBroken(
       "n1 leads, and n2 is elected in the same term",
       transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
@@ -175,25 +175,25 @@ group("8a", "Properties", () => {
     "Leader Append-Only holds when a leader appends or compacts, and for servers that are not leaders",
     { rules: [4, 9] },
     () => {
-      const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
+      const { assertBroken, assertHolds } = verdictsOf("Leader Append-Only")
       const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
-      expectHolds("a leader appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
+      assertHolds("a leader appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
 
-      expectHolds(
+      assertHolds(
         "the entries are equal but are new objects",
         transitionOf({ before, after: { id: "n1", log: reread(logOf(2, 7, 7)) } }),
       )
 
-      expectHolds(
+      assertHolds(
         "a leader compacts its log",
         transitionOf({ before, after: { id: "n1", log: logAfter({ index: 2, term: 7 }, [7]) } }),
       )
-      expectHolds(
+      assertHolds(
         "a leader compacts its whole log",
         transitionOf({ before, after: { id: "n1", log: logAfter({ index: 3, term: 7 }, []) } }),
       )
 
-      expectHolds(
+      assertHolds(
         "a follower loses entries",
         transitionOf({
           before: [server("n1", { currentTerm: 7, log: logOf(2, 7, 7) })],
@@ -201,7 +201,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "it loses entries as it is elected (strange, but it was not the leader before)",
         transitionOf({
           before: [candidate("n1", { currentTerm: 7, log: logOf(2, 7, 7) })],
@@ -209,17 +209,17 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectHolds(
+      assertHolds(
         "a leader is deposed and loses entries in the same step",
         transitionOf({ before, after: { id: "n1", role: "follower", currentTerm: 8, log: logOf(2) } }),
       )
 
-      expectHolds(
+      assertHolds(
         "the leader of term 7 becomes the leader of term 8 (the rule applies only within one term)",
         transitionOf({ before, after: { id: "n1", role: "leader", currentTerm: 8, log: logOf(2) } }),
       )
 
-      expectHolds(
+      assertHolds(
         "equal commands with their properties in a different order",
         transitionOf({
           before: [leader("n1", { currentTerm: 7, log: logOfObjects(2, 7) })],
@@ -227,7 +227,7 @@ group("8a", "Properties", () => {
         }),
       )
 
-      expectBroken("a leader loses an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
+      assertBroken("a leader loses an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
     },
   )
 
@@ -253,7 +253,7 @@ group("8a", "Properties", () => {
 
     const quiet = transitionOf({ after: { id: "n2", currentTerm: 1 } })
     for (const { name, kind } of project.properties) {
-      if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
+      if (kind === "always") verdictsOf(name).assertHolds("a new cluster", quiet)
     }
     assertEqual(
       sometimesProperty("a leader is elected").happens(quiet),

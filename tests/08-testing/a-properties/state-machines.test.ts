@@ -7,10 +7,10 @@ import { verdictsOf } from "../support/verdicts.ts"
 
 group("8a", "Properties", () => {
   test("8a.15", "State Machine Safety: broken when a different entry is applied at an index", { rules: [7] }, () => {
-    const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
-    const history = { applied: entries(1, [1, 2, 7]) }
+    const { assertBroken, assertHolds } = verdictsOf("State Machine Safety")
+    const history = { applied: entries({ firstIndex: 1, terms: [1, 2, 7] }) }
 
-    expectBroken(
+    assertBroken(
       "an entry from a different term at index 3",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 3, lastApplied: 2 })],
@@ -19,7 +19,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "a different command at index 3",
       transitionOf({
         before: [
@@ -30,7 +30,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "a different entry at index 2, applied together with the first entry",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 3, 3), commitIndex: 2 })],
@@ -39,7 +39,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "the first entry differs, the others are the same",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: otherCommandAt(1, logOf(1, 2, 7)), commitIndex: 3 })],
@@ -48,7 +48,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "all entries differ, and there are more than were ever applied",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(4, 4, 4, 4, 4), commitIndex: 5 })],
@@ -57,16 +57,18 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "a different entry at index 3 of a compacted log",
       transitionOf({
-        before: [server("n2", { currentTerm: 9, log: compacted(1, 1, 2, 8), commitIndex: 3, lastApplied: 2 })],
+        before: [
+          server("n2", { currentTerm: 9, log: compacted({ index: 1, term: 1 }, 2, 8), commitIndex: 3, lastApplied: 2 }),
+        ],
         after: { id: "n2", lastApplied: 3 },
         history,
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "an entry that was applied is replaced in the log",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })],
@@ -75,7 +77,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "the same entry",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 2 })],
@@ -86,11 +88,11 @@ group("8a", "Properties", () => {
   })
 
   test("8a.21", "State Machine Safety ignores entries that have not been applied", { rules: [7, 9] }, () => {
-    const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
+    const { assertBroken, assertHolds } = verdictsOf("State Machine Safety")
     const before = [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })]
-    const history = { applied: entries(1, [1, 2, 7]) }
+    const history = { applied: entries({ firstIndex: 1, terms: [1, 2, 7] }) }
 
-    expectHolds(
+    assertHolds(
       "the same entry",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 2 })],
@@ -99,7 +101,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "the entries are equal but are different objects",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: reread(logOf(1, 2, 7)), commitIndex: 3, lastApplied: 2 })],
@@ -108,7 +110,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "a new entry at index 4",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7, 7), commitIndex: 4, lastApplied: 3 })],
@@ -117,7 +119,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "a different entry at index 3, not applied",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2), commitIndex: 2, lastApplied: 2 })],
@@ -126,7 +128,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "a different entry at index 3, committed but not applied",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 2, lastApplied: 2 })],
@@ -135,9 +137,9 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds("a restart", transitionOf({ before, after: { id: "n2", commitIndex: 0, lastApplied: 0 }, history }))
+    assertHolds("a restart", transitionOf({ before, after: { id: "n2", commitIndex: 0, lastApplied: 0 }, history }))
 
-    expectHolds(
+    assertHolds(
       "only the first entry is applied, and it is the same",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 3, 3) })],
@@ -146,18 +148,23 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectHolds("its log is compacted", transitionOf({ before, after: { id: "n2", log: compacted(2, 2, 7) }, history }))
+    assertHolds(
+      "its log is compacted",
+      transitionOf({ before, after: { id: "n2", log: compacted({ index: 2, term: 2 }, 7) }, history }),
+    )
 
-    expectHolds(
+    assertHolds(
       "its log is compacted, and the entry is new",
       transitionOf({
-        before: [server("n2", { currentTerm: 9, log: compacted(3, 7, 7), commitIndex: 4, lastApplied: 3 })],
+        before: [
+          server("n2", { currentTerm: 9, log: compacted({ index: 3, term: 7 }, 7), commitIndex: 4, lastApplied: 3 }),
+        ],
         after: { id: "n2", lastApplied: 4 },
         history,
       }),
     )
 
-    expectHolds(
+    assertHolds(
       "equal commands with their properties in a different order",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: reread(logOfObjects(1, 2)), commitIndex: 2 })],
@@ -169,7 +176,7 @@ group("8a", "Properties", () => {
       }),
     )
 
-    expectBroken(
+    assertBroken(
       "an entry from a different term",
       transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 3, lastApplied: 2 })],

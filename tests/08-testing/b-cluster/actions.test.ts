@@ -1,12 +1,12 @@
 /**
  * Tests of the student's simulated cluster: `begin`, `restart`, `act` and `replay`. A `World` is a state of the whole
- * cluster. `expect-act.ts` explains `expectAct`.
+ * cluster. `assert-act.ts` explains `assertAct`.
  */
 import { test, deepFreeze, forSeeds, group, assertTrue, assertMatches, assertThrows, assertEqual, show } from "#suite"
 import type { Action, Raft, World } from "../../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../../support/raft/build.ts"
 import { formatNode } from "../../support/raft/format.ts"
-import { actOrFail, expectAct, formatWorld, worldOf } from "../support/expect-act.ts"
+import { actOrFail, assertAct, formatWorld, worldOf } from "../support/assert-act.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "../support/actions.ts"
 import { act, begin, replay } from "../../support/reference.ts"
 import { noServer } from "../../support/protocols/toy-properties.ts"
@@ -21,9 +21,9 @@ const voteTwice = await raftWithBug("vote-twice")
 const ownStructure = await raftWithVariant("own-structure")
 
 // Three different messages. Only their receivers matter: m1 goes to n2, m2 to n3, and m3 to n1.
-const m1 = requestVote("n1", "n2", 1)
-const m2 = requestVote("n1", "n3", 1)
-const m3 = vote("n2", "n1", 1)
+const m1 = requestVote({ from: "n1", to: "n2", term: 1 })
+const m2 = requestVote({ from: "n1", to: "n3", term: 1 })
+const m3 = vote({ from: "n2", to: "n1", term: 1 })
 
 /** The parts of a cluster state to compare. The order of the messages in flight does not matter. */
 function partsOf({ nodes, inFlight, history }: World) {
@@ -47,7 +47,7 @@ function compareWithReference(seed: number): void {
 
   const actions: Action[] = []
   let end = begin(raft, servers)
-  for (const { before, action, ...expected } of randomSteps(raft, servers, seed, 120)) {
+  for (const { before, action, ...expected } of randomSteps(raft, { servers, seed, length: 120 })) {
     actions.push(action)
     end = expected.world
 
@@ -148,10 +148,10 @@ group("8b", "The cluster", () => {
   })
 
   test("8b.5", "`timeout`, `heartbeat` and `propose` pass an event to the server", { rules: [14] }, () => {
-    expectAct({ inFlight: [], action: timeout("n2"), receives: ["n2", { type: "electionTimeout" }], after: [] })
-    expectAct({ inFlight: [], action: heartbeat("n3"), receives: ["n3", { type: "heartbeatTimeout" }], after: [] })
+    assertAct({ inFlight: [], action: timeout("n2"), receives: ["n2", { type: "electionTimeout" }], after: [] })
+    assertAct({ inFlight: [], action: heartbeat("n3"), receives: ["n3", { type: "heartbeatTimeout" }], after: [] })
 
-    expectAct({
+    assertAct({
       inFlight: [],
       action: propose("n1", "x"),
       receives: ["n1", { type: "propose", command: "x" }],
@@ -161,7 +161,7 @@ group("8b", "The cluster", () => {
 
   test("8b.6", "messages that a server sends are appended to those in flight, in order", { rules: [14] }, () => {
     const sends = [m2, m1, m2]
-    expectAct({
+    assertAct({
       inFlight: [],
       action: timeout("n1"),
       sends,
@@ -169,7 +169,7 @@ group("8b", "The cluster", () => {
       after: [m2, m1, m2],
     })
 
-    expectAct({
+    assertAct({
       inFlight: [m3],
       action: heartbeat("n2"),
       sends,
@@ -177,7 +177,7 @@ group("8b", "The cluster", () => {
       after: [m3, m2, m1, m2],
     })
 
-    expectAct({
+    assertAct({
       inFlight: [m1, m3],
       action: propose("n3", "x"),
       sends,
@@ -185,17 +185,17 @@ group("8b", "The cluster", () => {
       after: [m1, m3, m2, m1, m2],
     })
 
-    expectAct({ inFlight: [m3, m1], action: deliver(m1), sends, receives: ["n2", m1], after: [m3, m2, m1, m2] })
+    assertAct({ inFlight: [m3, m1], action: deliver(m1), sends, receives: ["n2", m1], after: [m3, m2, m1, m2] })
   })
 
   test("8b.7", "`deliver` removes the message and passes it to its recipient", { rules: [15] }, () => {
-    expectAct({ inFlight: [m1, m2, m3], action: deliver(m1), receives: ["n2", m1], after: [m2, m3] })
-    expectAct({ inFlight: [m1, m2, m3], action: deliver(m2), receives: ["n3", m2], after: [m1, m3] })
-    expectAct({ inFlight: [m1, m2, m3], action: deliver(m3), receives: ["n1", m3], after: [m1, m2] })
+    assertAct({ inFlight: [m1, m2, m3], action: deliver(m1), receives: ["n2", m1], after: [m2, m3] })
+    assertAct({ inFlight: [m1, m2, m3], action: deliver(m2), receives: ["n3", m2], after: [m1, m3] })
+    assertAct({ inFlight: [m1, m2, m3], action: deliver(m3), receives: ["n1", m3], after: [m1, m2] })
   })
 
   test("8b.8", "`duplicate` passes the message to its recipient and keeps it in flight", { rules: [15] }, () => {
-    expectAct({
+    assertAct({
       inFlight: [m1, m2, m3],
       action: duplicate(m1),
       receives: ["n2", m1],
@@ -203,7 +203,7 @@ group("8b", "The cluster", () => {
       inAnyOrder: true,
     })
 
-    expectAct({
+    assertAct({
       inFlight: [m1, m2, m3],
       action: duplicate(m2),
       receives: ["n3", m2],
@@ -211,7 +211,7 @@ group("8b", "The cluster", () => {
       inAnyOrder: true,
     })
 
-    expectAct({
+    assertAct({
       inFlight: [m1, m2, m3],
       action: duplicate(m3),
       receives: ["n1", m3],
@@ -221,15 +221,15 @@ group("8b", "The cluster", () => {
   })
 
   test("8b.9", "`drop` removes the message, and no server receives it", { rules: [15] }, () => {
-    expectAct({ inFlight: [m1, m2, m3], action: drop(m1), receives: null, after: [m2, m3] })
-    expectAct({ inFlight: [m1, m2, m3], action: drop(m2), receives: null, after: [m1, m3] })
-    expectAct({ inFlight: [m1, m2, m3], action: drop(m3), receives: null, after: [m1, m2] })
+    assertAct({ inFlight: [m1, m2, m3], action: drop(m1), receives: null, after: [m2, m3] })
+    assertAct({ inFlight: [m1, m2, m3], action: drop(m2), receives: null, after: [m1, m3] })
+    assertAct({ inFlight: [m1, m2, m3], action: drop(m3), receives: null, after: [m1, m2] })
   })
 
   test("8b.10", "if several messages are equal, only one is affected", { rules: [15] }, () => {
-    expectAct({ inFlight: [m1, m1], action: deliver(m1), receives: ["n2", m1], after: [m1] })
+    assertAct({ inFlight: [m1, m1], action: deliver(m1), receives: ["n2", m1], after: [m1] })
 
-    expectAct({
+    assertAct({
       inFlight: [m1, m3, m1, m1],
       action: deliver(m1),
       receives: ["n2", m1],
@@ -237,11 +237,11 @@ group("8b", "The cluster", () => {
       inAnyOrder: true,
     })
 
-    expectAct({ inFlight: [m1, m1], action: drop(m1), receives: null, after: [m1] })
-    expectAct({ inFlight: [m1, m3, m1, m1], action: drop(m1), receives: null, after: [m1, m1, m3], inAnyOrder: true })
-    expectAct({ inFlight: [m1, m1], action: duplicate(m1), receives: ["n2", m1], after: [m1, m1] })
+    assertAct({ inFlight: [m1, m1], action: drop(m1), receives: null, after: [m1] })
+    assertAct({ inFlight: [m1, m3, m1, m1], action: drop(m1), receives: null, after: [m1, m1, m3], inAnyOrder: true })
+    assertAct({ inFlight: [m1, m1], action: duplicate(m1), receives: ["n2", m1], after: [m1, m1] })
 
-    expectAct({
+    assertAct({
       inFlight: [m1, m3, m1, m1],
       action: duplicate(m1),
       receives: ["n2", m1],
@@ -294,7 +294,7 @@ group("8b", "The cluster", () => {
     { rules: [16] },
     () => {
       const campaigning = candidate("n1", { currentTerm: 7, log: logOf(2) })
-      const last = vote("n2", "n1", 7)
+      const last = vote({ from: "n2", to: "n1", term: 7 })
       const world: World = {
         nodes: [campaigning, server("n2", { currentTerm: 6 }), server("n3")],
         inFlight: [m3, last],
@@ -326,7 +326,7 @@ group("8b", "The cluster", () => {
   )
 
   test("8b.14", "`act` returns null for an impossible action", { rules: [17] }, () => {
-    const misaddressed = requestVote("n1", "n9", 1) // n9 is not in the cluster
+    const misaddressed = requestVote({ from: "n1", to: "n9", term: 1 }) // n9 is not in the cluster
     const world = worldOf([m1, misaddressed])
     const impossible = [
       timeout("n4"),
@@ -336,7 +336,7 @@ group("8b", "The cluster", () => {
       deliver(m2),
       duplicate(m2),
       drop(m2),
-      deliver(requestVote("n1", "n2", 2)),
+      deliver(requestVote({ from: "n1", to: "n2", term: 2 })),
       deliver(misaddressed),
       duplicate(misaddressed),
     ]
@@ -347,7 +347,7 @@ group("8b", "The cluster", () => {
         `${formatWorld(world)}\n${formatAction(action)}`,
       )
     }
-    expectAct({ inFlight: [m1, misaddressed], action: drop(misaddressed), receives: null, after: [m1] })
+    assertAct({ inFlight: [m1, misaddressed], action: drop(misaddressed), receives: null, after: [m1] })
   })
 
   test(
@@ -393,7 +393,7 @@ group("8b", "The cluster", () => {
       propose("n1", "a"),
       propose("n7", "b"),
       propose("n2", "c"),
-      deliver(requestVote("n1", "n2", 1)),
+      deliver(requestVote({ from: "n1", to: "n2", term: 1 })),
       propose("n1", "d"),
       crash("n2"),
     ])
@@ -463,11 +463,11 @@ group("8b", "The cluster", () => {
     const requests = [
       timeout("n1"),
       timeout("n2"),
-      deliver(requestVote("n1", "n3", 1)),
-      deliver(requestVote("n2", "n3", 1)),
+      deliver(requestVote({ from: "n1", to: "n3", term: 1 })),
+      deliver(requestVote({ from: "n2", to: "n3", term: 1 })),
     ]
-    const first = [...requests, deliver(vote("n3", "n1", 1))]
-    const schedule = scheduleOf(3, [...first, deliver(vote("n3", "n2", 1)), heartbeat("n1")])
+    const first = [...requests, deliver(vote({ from: "n3", to: "n1", term: 1 }))]
+    const schedule = scheduleOf(3, [...first, deliver(vote({ from: "n3", to: "n2", term: 1 })), heartbeat("n1")])
 
     const { violation, schedule: taken } = project.replay(voteTwice, schedule)
     const scenario = `a Raft in which servers vote for every candidate\n${formatSchedule(schedule)}\nreplay`

@@ -1,9 +1,9 @@
 // Tests of what else `exhaust` reports: `never`, `complete`, and its progress.
-// The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `assert-exhaust.ts`.
 import { test, forSeeds, group, assertMatches, assertEqual } from "#suite"
 import type { Exhausted, ExhaustProgress } from "../../../projects/08-testing/contract.ts"
 import { exhaust } from "../../support/reference.ts"
-import { expectNoViolation, expectViolation, formatSearch } from "../support/expect-exhaust.ts"
+import { assertNoViolation, assertViolation, formatSearch } from "../support/assert-exhaust.ts"
 import { toyProperties, sometimesNames } from "../../support/protocols/toy-properties.ts"
 import { project } from "../support/project.ts"
 import { protocols } from "../support/protocols.ts"
@@ -32,7 +32,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     { rules: [39] },
     () => {
       for (const servers of [1, 2, 3]) {
-        expectNoViolation(
+        assertNoViolation(
           protocols.heartbeatCounters(3),
           {
             servers,
@@ -44,7 +44,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
       }
 
       for (const servers of [1, 2, 3]) {
-        expectNoViolation(
+        assertNoViolation(
           protocols.heartbeatCounters(3),
           {
             servers,
@@ -57,7 +57,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
       for (const servers of [1, 2, 3]) {
         for (const mode of ["messages", "rounds"] as const) {
-          expectNoViolation(
+          assertNoViolation(
             protocols.heartbeatCounters(3),
             { servers, mode, properties: [toyProperties.reaches(2), toyProperties.reaches(5)] },
             { never: ["reaches-5"] },
@@ -66,7 +66,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
       }
 
       for (const mode of ["messages", "rounds"] as const) {
-        expectNoViolation(
+        assertNoViolation(
           protocols.idlers,
           { servers: 2, mode, properties: [toyProperties.standsStill] },
           { never: [] },
@@ -86,27 +86,27 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test("8g.26", "the search stops at `maxStates` states and is reported as incomplete", { rules: [40] }, () => {
     // Without a limit, this search finds 125 states.
-    const expectWithLimit = (maxStates: number, expected: Partial<Exhausted>) =>
-      expectNoViolation(protocols.timeoutCounters, { servers: 3, terms: 4, symmetry: false, maxStates }, expected)
+    const assertWithLimit = (maxStates: number, expected: Partial<Exhausted>) =>
+      assertNoViolation(protocols.timeoutCounters, { servers: 3, terms: 4, symmetry: false, maxStates }, expected)
 
-    expectWithLimit(1, { states: 1, depth: 0, complete: false })
-    expectWithLimit(2, { depth: 1, complete: false })
-    expectWithLimit(4, { depth: 1, complete: false })
-    expectWithLimit(4, { states: 4, complete: false })
-    expectWithLimit(5, { depth: 2, complete: false })
-    expectWithLimit(10, { depth: 2, complete: false })
-    expectWithLimit(11, { depth: 3, complete: false })
-    expectWithLimit(60, { states: 60, complete: false })
-    expectWithLimit(124, { states: 124, complete: false })
-    expectWithLimit(125, { states: 125, complete: true })
-    expectWithLimit(126, { states: 125, complete: true })
+    assertWithLimit(1, { states: 1, depth: 0, complete: false })
+    assertWithLimit(2, { depth: 1, complete: false })
+    assertWithLimit(4, { depth: 1, complete: false })
+    assertWithLimit(4, { states: 4, complete: false })
+    assertWithLimit(5, { depth: 2, complete: false })
+    assertWithLimit(10, { depth: 2, complete: false })
+    assertWithLimit(11, { depth: 3, complete: false })
+    assertWithLimit(60, { states: 60, complete: false })
+    assertWithLimit(124, { states: 124, complete: false })
+    assertWithLimit(125, { states: 125, complete: true })
+    assertWithLimit(126, { states: 125, complete: true })
 
-    expectViolation(
+    assertViolation(
       protocols.heartbeatCounters(100),
       { servers: 1, maxStates: 10, properties: [toyProperties.never(9)] },
       { actions: 9 },
     )
-    expectNoViolation(
+    assertNoViolation(
       protocols.heartbeatCounters(1000000000),
       { servers: 2, maxStates: 500 },
       { states: 500, complete: false },

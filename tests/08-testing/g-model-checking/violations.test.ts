@@ -1,9 +1,9 @@
 // Tests that `exhaust` finds violations by a shortest schedule, and tests of its rounds mode.
-// The shorthand for tests of the model checker is explained in `expect-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `assert-exhaust.ts`.
 import { test, group, assertThrows } from "#suite"
 import type { Always } from "../../../projects/08-testing/contract.ts"
 import { figure3 } from "../../support/reference.ts"
-import { expectNoViolation, expectViolation } from "../support/expect-exhaust.ts"
+import { assertNoViolation, assertViolation } from "../support/assert-exhaust.ts"
 import { toyProperties } from "../../support/protocols/toy-properties.ts"
 import { project } from "../support/project.ts"
 import { protocolWithBug, protocols } from "../support/protocols.ts"
@@ -12,29 +12,29 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
   test("8g.13", "the search finds a shortest schedule with a violation", { rules: [36] }, () => {
     for (const servers of [1, 2, 3]) {
       for (const symmetry of [true, false]) {
-        expectViolation(
+        assertViolation(
           protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(6)] },
           { actions: 6 },
         )
-        expectViolation(
+        assertViolation(
           protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(8)] },
           { actions: 4 },
         )
-        expectViolation(
+        assertViolation(
           protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(9)] },
           { actions: 5 },
         )
-        expectViolation(
+        assertViolation(
           protocols.jumpingCounters,
           { servers, terms: 1, symmetry, properties: [toyProperties.never(1)] },
           { actions: 1 },
         )
       }
     }
-    expectViolation(
+    assertViolation(
       protocols.jumpingCounters,
       { servers: 2, terms: 1, properties: [toyProperties.never(9), toyProperties.never(8)] },
       { actions: 4 },
@@ -47,22 +47,22 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     { rules: [33, 35, 36] },
     () => {
       for (const symmetry of [true, false]) {
-        expectViolation(
+        assertViolation(
           protocolWithBug("vote-twice"),
           { servers: 3, terms: 1, messages: 3, symmetry, properties: figure3 },
           { actions: 9 },
         )
       }
-      expectViolation(protocolWithBug("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
+      assertViolation(protocolWithBug("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
 
       for (const symmetry of [true, false]) {
-        expectViolation(
+        assertViolation(
           protocolWithBug("count-refusals"),
           { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
           { actions: 10 },
         )
 
-        expectViolation(
+        assertViolation(
           protocolWithBug("commit-self-only"),
           { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
           { actions: 13 },
@@ -73,7 +73,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test("8g.15", "the violation's description uses the same server names as its schedule", { rules: [36] }, () => {
     for (const symmetry of [true, false]) {
-      expectViolation(
+      assertViolation(
         protocols.voteRequesters,
         { servers: 3, terms: 1, messages: 4, symmetry, properties: [toyProperties.votesBelow(2)] },
         { actions: 4 },
@@ -88,14 +88,14 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     () => {
       for (const servers of [1, 2]) {
         for (const symmetry of [true, false]) {
-          expectViolation(
+          assertViolation(
             protocols.wrappingCounters(4),
             { servers, symmetry, properties: [toyProperties.stateMachineNeverGoesBack] },
             { actions: 4 },
           )
         }
       }
-      expectViolation(
+      assertViolation(
         protocols.timerResetters,
         { servers: 2, terms: 1, properties: [toyProperties.noResetAt2] },
         { actions: 3 },
@@ -105,7 +105,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
 
   test("8g.17", "a step that throws is reported", { rules: [36, 37] }, () => {
     for (const symmetry of [true, false]) {
-      expectViolation(protocols.throwingVoters, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
+      assertViolation(protocols.throwingVoters, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
     }
   })
 
@@ -134,19 +134,19 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     "in rounds mode, a whole election involving any subset of the other servers is a single move",
     { rules: [38] },
     () => {
-      expectNoViolation(
+      assertNoViolation(
         protocols.voteRequesters,
         { servers: 2, terms: 1, messages: 4, mode: "rounds", symmetry: false },
         { states: 9, depth: 2 },
       )
 
-      expectNoViolation(
+      assertNoViolation(
         protocols.voteRequesters,
         { servers: 3, terms: 1, messages: 6, mode: "rounds", symmetry: false },
         { states: 125, depth: 3 },
       )
 
-      expectViolation(protocols.voteAnnouncers, {
+      assertViolation(protocols.voteAnnouncers, {
         servers: 3,
         terms: 1,
         messages: 8,
@@ -154,7 +154,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
         properties: [toyProperties.votesBelow(1)],
       })
 
-      expectViolation(protocols.voteAnnouncers, {
+      assertViolation(protocols.voteAnnouncers, {
         servers: 3,
         terms: 1,
         messages: 8,
@@ -162,7 +162,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
         properties: [toyProperties.votesBelow(2)],
       })
 
-      expectNoViolation(
+      assertNoViolation(
         protocols.voteAnnouncers,
         {
           servers: 3,
@@ -181,25 +181,25 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     "in rounds mode, an exchange with any subset of the others ends when nothing is in flight",
     { rules: [38] },
     () => {
-      expectNoViolation(
+      assertNoViolation(
         protocols.heartbeatRecorders,
         { servers: 2, messages: 4, mode: "rounds", symmetry: false },
         { states: 4, depth: 2 },
       )
 
-      expectNoViolation(
+      assertNoViolation(
         protocols.heartbeatRecorders,
         { servers: 3, messages: 6, mode: "rounds", symmetry: false },
         { states: 64, depth: 3 },
       )
 
-      expectNoViolation(
+      assertNoViolation(
         protocols.pingPong(5),
         { servers: 2, messages: 4, mode: "rounds", symmetry: false },
         { states: 3, depth: 1 },
       )
 
-      expectViolation(
+      assertViolation(
         protocols.pingPong(5),
         { servers: 2, messages: 4, mode: "rounds", symmetry: false, properties: [toyProperties.never(5)] },
         { actions: 6 },
@@ -212,25 +212,25 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     "in rounds mode, proposals, crashes and events that send nothing are also moves",
     { rules: [38] },
     () => {
-      expectNoViolation(
+      assertNoViolation(
         protocols.timeoutCounters,
         { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
         { states: 16, depth: 6 },
       )
 
-      expectNoViolation(
+      assertNoViolation(
         protocols.commandLoggers,
         { servers: 2, entries: 3, messages: 2, mode: "rounds", symmetry: false },
         { states: 16, depth: 6 },
       )
 
-      expectNoViolation(
+      assertNoViolation(
         protocols.heartbeatCounters(4),
         { servers: 2, messages: 2, mode: "rounds", symmetry: false },
         { states: 25, depth: 8 },
       )
 
-      expectViolation(
+      assertViolation(
         protocols.heartbeatCounters(3),
         {
           servers: 2,
@@ -243,7 +243,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
         { actions: 2 },
       )
 
-      expectNoViolation(protocols.heartbeatCounters(3), {
+      assertNoViolation(protocols.heartbeatCounters(3), {
         servers: 2,
         messages: 2,
         mode: "rounds",
@@ -258,7 +258,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
     "rounds mode finds the Figure 8 bug with 3 servers, 4 terms and 1 entry",
     { rules: [38], expensive: true, points: 3 },
     () => {
-      expectViolation(protocolWithBug("commit-old-term"), {
+      assertViolation(protocolWithBug("commit-old-term"), {
         servers: 3,
         terms: 4,
         entries: 1,
@@ -271,7 +271,7 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
   )
 
   test("8g.23", "a correct Raft has no violations, and the search is complete", { rules: [9, 33, 38] }, () => {
-    expectNoViolation(protocols.correct, {
+    assertNoViolation(protocols.correct, {
       servers: 3,
       terms: 2,
       entries: 1,
@@ -280,9 +280,9 @@ group("8g", "Model checking", { timeFactor: 8 }, () => {
       properties: "default",
     })
 
-    expectNoViolation(protocols.correct, { servers: 3, terms: 1, entries: 1, messages: 2, properties: "default" })
+    assertNoViolation(protocols.correct, { servers: 3, terms: 1, entries: 1, messages: 2, properties: "default" })
 
-    expectViolation(protocolWithBug("vote-any-log"), {
+    assertViolation(protocolWithBug("vote-any-log"), {
       servers: 3,
       terms: 3,
       entries: 1,

@@ -9,7 +9,10 @@ interface ScheduleStep extends Acted {
 }
 
 /** The actions of a random schedule, up to its first violation of Figure 3. */
-export function* randomSteps(raft: Raft, servers: number, seed: number, length: number): Generator<ScheduleStep> {
+export function* randomSteps(
+  raft: Raft,
+  { servers, seed, length }: { servers: number; seed: number; length: number },
+): Generator<ScheduleStep> {
   const { schedule } = runRandomSchedule(raft, servers, seed, length, figure3, new Set())
   let before = begin(raft, servers)
   for (const action of schedule.actions) {

@@ -57,7 +57,7 @@ interface Finding {
  * possible, and the last one causes the violation. It uses the suite's properties, since the student's could report
  * anything as a violation.
  */
-export function expectFinds(
+export function assertFinds(
   description: string,
   options: SearchOptions & Pick<Required<SearchOptions>, "properties">,
 ): Finding {
@@ -79,7 +79,7 @@ export function expectFinds(
   return { found, searched, scenario }
 }
 
-export function requireReplayable(raft: Raft, { schedule, violation }: Found, description: string): void {
+export function assertReplayable(raft: Raft, { schedule, violation }: Found, description: string): void {
   const again = project.replay(raft, schedule, figure3)
   const got = { schedule: again.schedule, violation: again.violation }
   assertMatches(got, { schedule, violation }, `${description}\n${formatSchedule(schedule)}\nreplayed`)

@@ -82,7 +82,7 @@ export const timeoutLoggers = toyProtocol((node, { type }) => {
 
 function askForVotes(node: RaftNode): Reaction {
   const term = node.currentTerm + 1
-  return { set: { currentTerm: term }, send: peers(node).map((to) => requestVote(node.id, to, term)) }
+  return { set: { currentTerm: term }, send: peers(node).map((to) => requestVote({ from: node.id, to, term })) }
 }
 
 export const voteRequesters = toyProtocol((node, event) => {
@@ -104,9 +104,9 @@ export const throwingVoters = toyProtocol((node, event) => {
 export function relays(n: number): Raft {
   const next = ({ id, voters }: RaftNode) => voters[(voters.indexOf(id) + 1) % voters.length] ?? id
   return toyProtocol((node, event) => {
-    if (event.type === "heartbeatTimeout") return { send: [requestVote(node.id, next(node), 1)] }
+    if (event.type === "heartbeatTimeout") return { send: [requestVote({ from: node.id, to: next(node), term: 1 })] }
     if (event.type !== "RequestVote" || event.term >= n) return undefined
-    return { send: [requestVote(node.id, next(node), event.term + 1)] }
+    return { send: [requestVote({ from: node.id, to: next(node), term: event.term + 1 })] }
   })
 }
 
@@ -121,11 +121,12 @@ export const heartbeatRecorders = toyProtocol((node, event) => {
   if (event.type !== "AppendEntries") return undefined
 
   const known = votesGranted.includes(event.from) ? votesGranted : [...votesGranted, event.from]
-  return { set: { votesGranted: known }, send: [successReply(id, event.from, 0, 0)] }
+  return { set: { votesGranted: known }, send: [successReply({ from: id, to: event.from, term: 0, matchIndex: 0 })] }
 })
 
 export function pingPong(n: number): Raft {
-  const message = (from: ServerId, to: ServerId, count: number) => successReply(from, to, 0, count)
+  const message = (from: ServerId, to: ServerId, count: number) =>
+    successReply({ from, to, term: 0, matchIndex: count })
   return toyProtocol((node, event) => {
     const { id, commitIndex } = node
     if (event.type === "heartbeatTimeout") {
@@ -144,7 +145,7 @@ export const voteAnnouncers = toyProtocol((node, event) => {
     case "electionTimeout":
       return askForVotes(node)
     case "RequestVote":
-      return { send: [vote(id, event.from, event.term)] }
+      return { send: [vote({ from: id, to: event.from, term: event.term })] }
     case "RequestVoteResponse":
       if (votesGranted.includes(event.from)) return undefined
       return {
@@ -219,7 +220,7 @@ function react(node: RaftNode, event: RaftEvent, reaction: ToyReaction): Reactio
       votesGranted: addsSender ? [...node.votesGranted, from] : node.votesGranted,
       log: event.type === "propose" && records ? withCommand(node, event.command) : node.log,
     },
-    send: receivers.map((peer) => vote(node.id, peer, 0, voteGranted)),
+    send: receivers.map((peer) => vote({ from: node.id, to: peer, term: 0, voteGranted })),
   }
 }
 

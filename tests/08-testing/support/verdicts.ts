@@ -12,12 +12,12 @@ export function verdictsOf(property: string) {
     `${label}\n${formatTransition(transition)}\n"${property}"`
 
   return {
-    expectHolds: (label: string, transition: Transition): void => {
+    assertHolds: (label: string, transition: Transition): void => {
       const sentence = violationOf(property, transition)
       assertTrue(sentence === null, { scenario: scenario(label, transition), expected: "holds", got: sentence ?? "" })
     },
 
-    expectBroken: (label: string, transition: Transition): void => {
+    assertBroken: (label: string, transition: Transition): void => {
       assertTrue(violationOf(property, transition) !== null, {
         scenario: scenario(label, transition),
         expected: "broken",
@@ -26,7 +26,7 @@ export function verdictsOf(property: string) {
     },
 
     /** The property must be broken, and its sentence must contain these words. */
-    expectMentions: (words: readonly (string | number)[], transition: Transition): void => {
+    assertMentions: (words: readonly (string | number)[], transition: Transition): void => {
       const sentence = violationOf(property, transition)
       const isRight = sentence !== null && words.every((word) => occursAsWord(String(word), sentence))
       assertTrue(isRight, {
@@ -36,7 +36,7 @@ export function verdictsOf(property: string) {
       })
     },
 
-    expectHappens: (expected: boolean, transition: Transition, label = ""): void => {
+    assertHappens: (expected: boolean, transition: Transition, label = ""): void => {
       assertEqual(sometimesProperty(property).happens(transition), expected, scenario(label, transition))
     },
   }

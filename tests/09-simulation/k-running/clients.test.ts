@@ -1,11 +1,11 @@
 // Tests of when the faults of a run happen, and of its clients. A client *thinks* (waits) between its requests.
-// The shorthand for simulations is explained in `expect-run.ts`.
+// The shorthand for simulations is explained in `assert-run.ts`.
 // By default, a run lasts 1,000 ms, a message takes 5 ms, and a client thinks for 50 ms and gives up after 500 ms.
 import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Effect } from "../../../projects/03-planning/contract.ts"
 import type { FaultPlan } from "../../../projects/09-simulation/contract.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { expectRun, oneClient } from "../support/expect-run.ts"
+import { assertRun, oneClient } from "../support/assert-run.ts"
 import { protocols } from "../support/protocols.ts"
 import { constant, between, every, run, stepTimes, crash, linesOf, pause, type Run } from "../support/runs.ts"
 import {
@@ -25,7 +25,7 @@ const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 const shareTolerance = 0.06
 
 /** Checks that just the given names occur in `values`, each with about its share of the total. */
-function requireShares(values: readonly string[], shares: Readonly<Record<string, number>>, scenario: string): void {
+function assertShares(values: readonly string[], shares: Readonly<Record<string, number>>, scenario: string): void {
   assertEqual([...new Set(values)].sort(), Object.keys(shares).sort(), scenario)
 
   for (const [name, share] of Object.entries(shares)) {
@@ -134,9 +134,9 @@ group("9k", "Running a simulation", () => {
     })
 
     const column = (field: "client" | "key" | "type") => history.map((operation) => operation[field])
-    requireShares(column("client"), { c1: 0.25, c2: 0.25, c3: 0.25, c4: 0.25 }, `${scenario}: client`)
-    requireShares(column("key"), { k1: 1 / 3, k2: 1 / 3, k3: 1 / 3 }, `${scenario}: key`)
-    requireShares(column("type"), { read: 0.5, write: 0.3, cas: 0.2 }, `${scenario}: type`)
+    assertShares(column("client"), { c1: 0.25, c2: 0.25, c3: 0.25, c4: 0.25 }, `${scenario}: client`)
+    assertShares(column("key"), { k1: 1 / 3, k2: 1 / 3, k3: 1 / 3 }, `${scenario}: key`)
+    assertShares(column("type"), { read: 0.5, write: 0.3, cas: 0.2 }, `${scenario}: type`)
 
     const values = history.filter((operation) => operation.type !== "read").map(({ value }) => value)
     assertEqual(new Set(values).size, values.length, `${scenario}: the number of distinct values written`)
@@ -148,7 +148,7 @@ group("9k", "Running a simulation", () => {
     { rules: [51, 52] },
     () => {
       // A cycle takes 60 ms: 50 to think, 5 for the request, and 5 for the reply.
-      expectRun(
+      assertRun(
         protocols.applyingAtOnce,
         { servers: 1, workload: { until: 800 } },
         {
@@ -203,7 +203,7 @@ group("9k", "Running a simulation", () => {
   test("9k.6", "a request gets its reply when its entry is applied, and not before", { rules: [52] }, () => {
     // Entries are applied at each heartbeat. The reply arrives 5 ms later, and the next request leaves 50 ms after
     // that.
-    expectRun(
+    assertRun(
       protocols.applyingAtHeartbeat,
       { servers: 1, heartbeat: 200, workload: { clients: 1 } },
       { invoked: [50, 255, 455, 655, 855], returned: [205, 405, 605, 805, null] },
@@ -283,11 +283,11 @@ group("9k", "Running a simulation", () => {
     })
 
     // Two servers redirect to each other with no latency. The run must still reach its end.
-    expectRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })
+    assertRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })
   })
 
   test("9k.10", "a client also thinks after giving up, and sends nothing after `until`", { rules: [51, 54] }, () => {
-    expectRun(
+    assertRun(
       protocols.neverApplying,
       { servers: 1, workload: { timeoutMs: 90, until: 700 } },
       { invoked: every(140, { from: 50, to: 610 }), answered: 0, gaveUp: 5 },
@@ -295,7 +295,7 @@ group("9k", "Running a simulation", () => {
   })
 
   test("9k.11", "a client that has given up ignores a late reply and does not retry", { rules: [54, 55] }, () => {
-    expectRun(
+    assertRun(
       protocols.applyingAtOnce,
       { servers: 1, latency: 40, workload: { timeoutMs: 30 } },
       {
@@ -307,7 +307,7 @@ group("9k", "Running a simulation", () => {
     )
 
     // The first request arrives at 150 + 40 ms. A cycle takes 210 ms: 60 to give up, and 150 to think.
-    expectRun(
+    assertRun(
       protocols.refusing,
       { servers: 1, latency: 40, workload: { think: constant(150), timeoutMs: 60 } },
       { propose: { n1: every(210, { from: 190, to: 820 }) } },
@@ -354,7 +354,7 @@ group("9k", "Running a simulation", () => {
     assertTrue(abandoned > 3 && answers.length > 20, { scenario, expected, got: `${abandoned} and ${answers.length}` })
 
     // The client gives up at 550 ms. Its second request is still open when the run ends.
-    expectRun(
+    assertRun(
       protocols.neverApplying,
       { servers: 1, duration: 620, workload: { clients: 1 } },
       { invoked: [50, 600], returned: [null, null], answered: 0, gaveUp: 1 },

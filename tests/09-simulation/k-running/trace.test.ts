@@ -1,5 +1,5 @@
 // Tests of the trace that `simulate` writes, and of its statistics.
-// The shorthand for simulations is explained in `expect-run.ts`.
+// The shorthand for simulations is explained in `assert-run.ts`.
 import { createHash } from "node:crypto"
 import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Fault, SimulateOptions } from "../../../projects/09-simulation/contract.ts"
@@ -7,7 +7,7 @@ import { stateProperty } from "../../support/protocols/toy-properties.ts"
 import { referenceRaft as raft } from "../../support/protocols/rafts.ts"
 import { logOf } from "../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../support/reference.ts"
-import { expectRun } from "../support/expect-run.ts"
+import { assertRun } from "../support/assert-run.ts"
 import { protocols } from "../support/protocols.ts"
 import { project } from "../support/project.ts"
 import { constant, between, crash, linesOf, pause, run } from "../support/runs.ts"
@@ -244,19 +244,19 @@ group("9k", "Running a simulation", () => {
   })
 
   test("9k.30", "`elections` and `unavailable` match the periods without a leader", { rules: [66] }, () => {
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050 },
       { elections: [100, 400], unavailable: 500 },
     )
 
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [{ kind: "partition", inside: ["n1"], at: 210, for: 50 }] },
       { elections: [100, 50, 400], unavailable: 550 },
     )
 
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       {
         servers: 4,
@@ -267,7 +267,7 @@ group("9k", "Running a simulation", () => {
       { elections: [100, 50, 400], unavailable: 550 },
     )
 
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       {
         heartbeat: 100,
@@ -277,7 +277,7 @@ group("9k", "Running a simulation", () => {
       { elections: [100, 50, 400], unavailable: 550 },
     )
 
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       {
         heartbeat: 100,
@@ -287,13 +287,13 @@ group("9k", "Running a simulation", () => {
       { elections: [100, 30, 400], unavailable: 530 },
     )
 
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [crash("n2", { at: 210, for: 60 })] },
       { elections: [100, 400], unavailable: 500 },
     )
 
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [crash("n1", { at: 210, for: 60 })] },
       { elections: [100, 160], unavailable: 540 },
@@ -319,13 +319,13 @@ group("9k", "Running a simulation", () => {
   })
 
   test("9k.32", "a paused server neither counts as a leader nor towards its majority", { rules: [48, 66] }, () => {
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       { heartbeat: 100, duration: 1050, faults: [pause("n1", { at: 210, for: 20 })] },
       { elections: [100, 20, 400], unavailable: 520 },
     )
 
-    expectRun(
+    assertRun(
       protocols.leadingFor4Heartbeats,
       {
         heartbeat: 100,

@@ -1,11 +1,11 @@
 // Tests of how `simulate` detects violations of safety and liveness, and rejects invalid options.
-// The shorthand for simulations is explained in `expect-run.ts`.
+// The shorthand for simulations is explained in `assert-run.ts`.
 import { test, group, assertMatches, assertEqual, show, assertThrows } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Property, Transition } from "../../../projects/08-testing/contract.ts"
 import type { SimulateOptions } from "../../../projects/09-simulation/contract.ts"
 import { observer, stateProperty } from "../../support/protocols/toy-properties.ts"
-import { expectRun } from "../support/expect-run.ts"
+import { assertRun } from "../support/assert-run.ts"
 import { project } from "../support/project.ts"
 import { protocols } from "../support/protocols.ts"
 import { constant, between, neverMs, run, crash, pause } from "../support/runs.ts"
@@ -106,13 +106,13 @@ group("9k", "Running a simulation", () => {
   })
 
   test("9k.17", "if no leader emerges in time after the last fault, the run ends (Recovery)", { rules: [57] }, () => {
-    expectRun(
+    assertRun(
       protocols.counter,
       { heartbeat: 100, recovery: 500, duration: 3000 },
       { violation: { at: 500, property: "Recovery" } },
     )
 
-    expectRun(
+    assertRun(
       protocols.counter,
       {
         heartbeat: 100,
@@ -123,7 +123,7 @@ group("9k", "Running a simulation", () => {
       { violation: { at: 2100, property: "Recovery" } },
     )
 
-    expectRun(
+    assertRun(
       protocols.counter,
       {
         heartbeat: 100,
@@ -144,7 +144,7 @@ group("9k", "Running a simulation", () => {
     "the cluster has recovered if it has a leader at any point after the last fault ends",
     { rules: [57] },
     () => {
-      expectRun(
+      assertRun(
         protocols.leadingAt13,
         {
           servers: 1,
@@ -156,21 +156,21 @@ group("9k", "Running a simulation", () => {
         { violation: null },
       )
 
-      expectRun(
+      assertRun(
         protocols.leadingFrom16,
         { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
         { violation: { at: 1460, property: "Recovery" } },
       )
 
-      expectRun(protocols.leading, { servers: 1, heartbeat: 100, recovery: 500, duration: 3000 }, { violation: null })
+      assertRun(protocols.leading, { servers: 1, heartbeat: 100, recovery: 500, duration: 3000 }, { violation: null })
 
-      expectRun(
+      assertRun(
         protocols.leading,
         { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
         { violation: null },
       )
 
-      expectRun(
+      assertRun(
         protocols.leadingOnce,
         { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", { at: 950, for: 10 })] },
         { violation: { at: 1460, property: "Recovery" } },
@@ -183,7 +183,7 @@ group("9k", "Running a simulation", () => {
     "a client that gives up too many times in a row ends the run (Every client is answered)",
     { rules: [58] },
     () => {
-      expectRun(
+      assertRun(
         protocols.neverApplying,
         {
           servers: 1,
@@ -195,7 +195,7 @@ group("9k", "Running a simulation", () => {
         { violation: { at: 11000, property: "Every client is answered" } },
       )
 
-      expectRun(
+      assertRun(
         protocols.neverApplying,
         {
           servers: 1,
@@ -208,7 +208,7 @@ group("9k", "Running a simulation", () => {
         { violation: { at: 12100, property: "Every client is answered" } },
       )
 
-      expectRun(
+      assertRun(
         protocols.neverApplying,
         {
           servers: 1,
@@ -220,7 +220,7 @@ group("9k", "Running a simulation", () => {
         { violation: { at: 10800, property: "Every client is answered" } },
       )
 
-      expectRun(
+      assertRun(
         protocols.neverApplying,
         {
           servers: 1,
@@ -239,7 +239,7 @@ group("9k", "Running a simulation", () => {
     "a reply resets the count of abandoned requests, and each client has its own count",
     { rules: [58] },
     () => {
-      expectRun(
+      assertRun(
         protocols.applyingEvery5th,
         {
           servers: 1,
@@ -251,7 +251,7 @@ group("9k", "Running a simulation", () => {
         { violation: null, answered: 13 },
       )
 
-      expectRun(
+      assertRun(
         protocols.neverApplying,
         {
           servers: 1,
@@ -263,7 +263,7 @@ group("9k", "Running a simulation", () => {
         { violation: null },
       )
 
-      expectRun(
+      assertRun(
         protocols.ignoringC1,
         {
           servers: 1,
@@ -275,7 +275,7 @@ group("9k", "Running a simulation", () => {
         { violation: { at: 11000, property: "Every client is answered" } },
       )
 
-      expectRun(
+      assertRun(
         protocols.ignoringC3,
         {
           servers: 1,
@@ -290,7 +290,7 @@ group("9k", "Running a simulation", () => {
   )
 
   test("9k.21", "a message storm ends the run (Messages die down)", { rules: [24, 59] }, () => {
-    expectRun(
+    assertRun(
       protocols.doublingMessages,
       { servers: 2, heartbeat: 100, duration: 195 },
       { violation: { at: 170, property: "Messages die down" } },
@@ -302,27 +302,27 @@ group("9k", "Running a simulation", () => {
     "an endless exchange with zero latency also ends the run; traffic below the limit does not",
     { rules: [24, 59] },
     () => {
-      expectRun(
+      assertRun(
         protocols.endlessExchange,
         { servers: 2, heartbeat: 100, latency: 0, duration: 195 },
         { violation: { at: 100, property: "Messages die down" } },
       )
 
-      expectRun(protocols.sending3000, { servers: 2, heartbeat: 100, latency: 250, duration: 390 }, { violation: null })
+      assertRun(protocols.sending3000, { servers: 2, heartbeat: 100, latency: 250, duration: 390 }, { violation: null })
 
-      expectRun(
+      assertRun(
         protocols.sending3000,
         { servers: 2, heartbeat: 100, latency: 350, duration: 490 },
         { violation: { at: 400, property: "Messages die down" } },
       )
 
-      expectRun(
+      assertRun(
         protocols.sending3000,
         { servers: 2, heartbeat: 100, latency: 250, duplicate: 1, duration: 390 },
         { violation: { at: 200, property: "Messages die down" } },
       )
 
-      expectRun(
+      assertRun(
         protocols.sending3000,
         { servers: 2, heartbeat: 100, latency: 350, loss: 1, duration: 690 },
         { violation: null },

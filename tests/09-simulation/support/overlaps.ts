@@ -6,7 +6,7 @@
 import { assertEqual } from "#suite"
 import type { Property } from "../../../projects/08-testing/contract.ts"
 import type { Fault, Millis } from "../../../projects/09-simulation/contract.ts"
-import { expectRun } from "./expect-run.ts"
+import { assertRun } from "./assert-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, run, stepTimes, crash, linesOf, pause } from "./runs.ts"
 import { ServerModel, messageExchange, timing } from "./server-model.ts"
@@ -127,7 +127,7 @@ export function compareOverlapping(first: MakeFault, second: MakeFault): void {
  * Checks when a client gets its reply despite a fault; `null` means never. Without a fault, the request reaches n1 at
  * 55, its entry is applied with the heartbeat at 100, and the reply arrives at 105.
  */
-export function expectReply(fault: Fault, returned: Millis | null): void {
+export function assertReply(fault: Fault, returned: Millis | null): void {
   const setup = { servers: 1, heartbeat: 100, duration: 140, workload: { clients: 1 } }
-  expectRun(protocols.applyingAtHeartbeat, { ...setup, faults: [fault] }, { returned: [returned] })
+  assertRun(protocols.applyingAtHeartbeat, { ...setup, faults: [fault] }, { returned: [returned] })
 }

@@ -10,7 +10,7 @@ type Call = readonly [name: string, at: Millis]
  * A clock with named callbacks, which records what is done to it for failure messages. For example,
  *
  *     clock.schedule({ a: 5, b: 1, c: 12 })
- *     clock.expectRun(10, { b: 1, a: 5 })
+ *     clock.assertRun(10, { b: 1, a: 5 })
  *
  * schedules three callbacks, and runs the clock until time 10. It must call b at time 1, then a at 5, and nothing else.
  */
@@ -60,7 +60,7 @@ export class RecordingClock {
   }
 
   /** Runs the clock. `expected` lists each callback that must be called and its time, in order. */
-  expectRun(until: Millis, expected: Readonly<Record<string, Millis>>): void {
+  assertRun(until: Millis, expected: Readonly<Record<string, Millis>>): void {
     assertEqual(this.#calls, [], `${this.#trace.join(", ")}\nthe calls before the clock runs`)
 
     const calls = this.run(until)
@@ -70,7 +70,7 @@ export class RecordingClock {
     assertEqual(this.#clock.now, until, `${trace}\nthe current time`)
   }
 
-  expectRefusal(method: "at" | "run", time: Millis): void {
+  assertRefusal(method: "at" | "run", time: Millis): void {
     const before = this.#clock.now
     const call = (): unknown => (method === "at" ? this.at(time, "a refused callback") : this.#clock.run(time))
     assertThrows(call, { name: "RangeError" }, `at ${before} ms: ${method}(${time})`)

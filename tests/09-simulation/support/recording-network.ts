@@ -13,7 +13,7 @@ export function network(options: Partial<NetworkOptions> = {}, seed = 1): Networ
 }
 
 /**
- * A network that records its partitions, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a
+ * A network that records its partitions, for failure messages. For example, `assertSend("n1", "n2", [5, 5])` sends a
  * message at time 0, which must arrive twice at time 5.
  */
 export class RecordingNetwork {
@@ -44,7 +44,7 @@ export class RecordingNetwork {
    * Sends a message at time 0.
    * @param arrivals  empty if it must be lost, and `partitioned` if that direction must be partitioned
    */
-  expectSend(from: string, to: string, arrivals: readonly Millis[] | "partitioned"): void {
+  assertSend(from: string, to: string, arrivals: readonly Millis[] | "partitioned"): void {
     const scenario = `${this.#trace.join("\n")}\nfrom ${from} to ${to}`
     assertEqual(this.#network.isPartitioned(from, to), arrivals === "partitioned", `${scenario}: isPartitioned`)
     assertEqual(

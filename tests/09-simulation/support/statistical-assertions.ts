@@ -11,30 +11,38 @@ const maxDeviation = 7
 const buckets = 8
 
 /** Fails unless `got` out of `n` is close to what `probability` predicts. */
-export function requireProportion(got: number, n: number, probability: number, scenario: string): void {
+export function assertProportion(
+  got: number,
+  { trials: n, probability }: { trials: number; probability: number },
+  scenario: string,
+): void {
   const expected = n * probability
   const tolerance = maxDeviation * Math.sqrt(expected * (1 - probability)) + 1e-9
-  requireNear(got, expected, tolerance, `${scenario}: how many of ${n}`)
+  assertNear(got, expected, tolerance, `${scenario}: how many of ${n}`)
 }
 
 /**
  * Fails unless `numbers` are spread evenly between `from` and `to`, with about the same count in each eighth of the
  * range.
  */
-export function requireUniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
+export function assertUniform(
+  numbers: readonly number[],
+  { from, to }: { from: number; to: number },
+  scenario: string,
+): void {
   const outlier = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
   assertTrue(outlier === undefined, { scenario, expected: `${from} to ${to}`, got: String(outlier) })
 
   const eighths = numbers.map((number) => Math.floor((buckets * (number - from)) / (to - from)))
   const clamped = eighths.map((eighth) => Math.max(0, Math.min(buckets - 1, eighth)))
-  requireEvenCounts(clamped, buckets, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
+  assertEvenCounts(clamped, { outcomes: buckets }, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
 /**
  * Fails unless each value occurs about as often as expected. `probabilities` maps every allowed value to its
  * probability.
  */
-export function requireFrequencies(
+export function assertFrequencies(
   values: readonly number[],
   probabilities: Readonly<Record<number, number>>,
   scenario: string,
@@ -48,16 +56,16 @@ export function requireFrequencies(
 
   for (const [value, probability] of Object.entries(probabilities)) {
     const got = count(values, (drawn) => drawn === Number(value))
-    requireProportion(got, values.length, probability, `${scenario}: ${value}`)
+    assertProportion(got, { trials: values.length, probability }, `${scenario}: ${value}`)
   }
 }
 
 /** Fails unless the number of events is close to `expected`. The events must be independent. */
-export function requireCountNear(got: number, expected: number, scenario: string): void {
-  requireNear(got, expected, maxDeviation * Math.sqrt(expected) + 1, scenario)
+export function assertCountNear(got: number, expected: number, scenario: string): void {
+  assertNear(got, expected, maxDeviation * Math.sqrt(expected) + 1, scenario)
 }
 
-function requireNear(got: number, expected: number, tolerance: number, scenario: string): void {
+function assertNear(got: number, expected: number, tolerance: number, scenario: string): void {
   const least = Math.max(0, Math.ceil(expected - tolerance))
   const most = Math.floor(expected + tolerance)
   const range = least >= most ? String(least) : `${least} to ${most}`
@@ -70,9 +78,9 @@ function requireNear(got: number, expected: number, tolerance: number, scenario:
 }
 
 /** Fails unless `numbers` are all below `n` and evenly distributed. `describe` says what a number means. */
-export function requireEvenCounts(
+export function assertEvenCounts(
   numbers: readonly number[],
-  n: number,
+  { outcomes: n }: { outcomes: number },
   scenario: string,
   describe: (i: number) => string = String,
 ): void {
@@ -87,12 +95,16 @@ export function requireEvenCounts(
   }
 
   for (const [i, count] of counts.entries()) {
-    requireProportion(count, numbers.length, 1 / n, `${scenario}: ${describe(i)}`)
+    assertProportion(count, { trials: numbers.length, probability: 1 / n }, `${scenario}: ${describe(i)}`)
   }
 }
 
 /** Fails unless `times` (in milliseconds) has many values, all between `from` and `to` and nearly all different. */
-export function requireVaried(times: readonly number[], from: number, to: number, scenario: string): void {
+export function assertVaried(
+  times: readonly number[],
+  { from, to }: { from: number; to: number },
+  scenario: string,
+): void {
   const outlier = times.find((time) => !(time > from - 0.001 && time < to + 0.001))
   assertTrue(outlier === undefined, { scenario, expected: `${from} to ${to} ms`, got: String(outlier) })
 
@@ -111,7 +123,7 @@ export function count<T>(items: readonly T[], predicate: (item: T) => boolean): 
 }
 
 /** Fails unless `call` throws a RangeError whose message contains one of `words` as a whole word. */
-export function refusesNaming(call: () => unknown, words: readonly string[], scenario: string): void {
+export function assertRefusesNaming(call: () => unknown, words: readonly string[], scenario: string): void {
   const { message } = assertThrows(call, { name: "RangeError" }, scenario)
   const asWholeWord = (word: string) => new RegExp(`(?<![a-z])${word}(?![a-z])`, "i")
   const named = words.some((word) => asWholeWord(word).test(message))

@@ -1,20 +1,20 @@
 /**
  * The scenarios that two tests each run. It is optional for students to write the simulator's timers and disk. So a
  * required test runs each scenario with the reference solution's `timers.ts` and `disk.ts`, and a test in group 9j runs
- * it with the student's own. `expect-run.ts` explains the shorthand for simulations.
+ * it with the student's own. `assert-run.ts` explains the shorthand for simulations.
  */
 import { assertTrue, show, assertEqual } from "#suite"
-import { expectRun } from "./expect-run.ts"
+import { assertRun } from "./assert-run.ts"
 import { protocols } from "./protocols.ts"
 import { between, every, neverMs, run, stepTimes, crash, constant } from "./runs.ts"
-import { requireVaried } from "./statistical-assertions.ts"
+import { assertVaried } from "./statistical-assertions.ts"
 import { counter, numberedMessage, raftThatSavesOn, stepsOf, toyProtocol } from "./toy-protocols.ts"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { observer } from "../../support/protocols/toy-properties.ts"
 import { logOf } from "../../support/raft/build.ts"
 
 export function assertSteadyHeartbeats(): void {
-  expectRun(
+  assertRun(
     protocols.changingRoles,
     { heartbeat: 50, duration: 1040 },
     {
@@ -28,13 +28,13 @@ export function assertSteadyHeartbeats(): void {
 }
 
 export function assertElectionTimerKeepsFiring(): void {
-  expectRun(
+  assertRun(
     protocols.changingState,
     { heartbeat: 70, election: 150 },
     { electionTimeout: { n1: every(150, { from: 150, to: 900 }) } },
   )
 
-  expectRun(
+  assertRun(
     protocols.gossip,
     { heartbeat: 70, election: 150 },
     { electionTimeout: { n2: every(150, { from: 150, to: 900 }) } },
@@ -42,7 +42,7 @@ export function assertElectionTimerKeepsFiring(): void {
 }
 
 export function assertResetRestartsOnlyElectionTimer(): void {
-  expectRun(
+  assertRun(
     protocols.resettingEveryOtherHeartbeat,
     { heartbeat: 70, election: 100 },
     {
@@ -51,13 +51,13 @@ export function assertResetRestartsOnlyElectionTimer(): void {
     },
   )
 
-  expectRun(
+  assertRun(
     protocols.resettingOnTimeout,
     { heartbeat: 70, election: 100 },
     { heartbeatTimeout: { n1: every(70, { from: 70, to: 980 }) } },
   )
 
-  expectRun(protocols.resetting, { heartbeat: 70, election: 100 }, { electionTimeout: { n1: [] } })
+  assertRun(protocols.resetting, { heartbeat: 70, election: 100 }, { electionTimeout: { n1: [] } })
 }
 
 export function assertNewSampleAtEachStart(): void {
@@ -67,7 +67,7 @@ export function assertNewSampleAtEachStart(): void {
   const scenario = "election timer uniform from 100 to 200 ms, for a minute"
 
   for (const ofServer of gaps) {
-    requireVaried(ofServer, 100, 200, `${scenario}: time between timeouts`)
+    assertVaried(ofServer, { from: 100, to: 200 }, `${scenario}: time between timeouts`)
     const mean = ofServer.reduce((sum, gap) => sum + gap, 0) / ofServer.length
     assertTrue(mean > 140 && mean < 160, { scenario, expected: "150 ms on average", got: String(mean) })
   }
@@ -90,16 +90,15 @@ export function assertNewSampleAtEachReset(): void {
     const first = timeouts.find((time) => time > resetAt && time < resetAt + 1_000)
     if (first !== undefined) delays.push(first - resetAt)
   }
-  requireVaried(
+  assertVaried(
     delays,
-    400,
-    1_000,
+    { from: 400, to: 1_000 },
     "election timer uniform from 400 to 1,200 ms, reset every 1,000 ms: time from reset to timeout",
   )
 }
 
 export function assertTimersStopWhileDown(): void {
-  expectRun(
+  assertRun(
     protocols.counter,
     { heartbeat: 100, election: 130, duration: 890, faults: [crash("n1", { at: 250, for: 300 })] },
     {
@@ -170,7 +169,11 @@ export function assertOldStateUntilSaved(): void {
     duration: 20_050,
   })
   const took = stepTimes(saves, "n1").map((time, i) => time - 100 * (i + 1))
-  requireVaried(took, 10, 30, "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes")
+  assertVaried(
+    took,
+    { from: 10, to: 30 },
+    "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes",
+  )
 }
 
 function differences(times: readonly number[]): readonly number[] {

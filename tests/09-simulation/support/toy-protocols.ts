@@ -37,7 +37,7 @@ export function raftThatSavesOn(on: RaftEvent["type"]): Raft {
 
 /** A message that carries nothing but the number `n`. It is a RequestVoteResponse, with `n` as its term. */
 export function numberedMessage(from: string, to: string, n: number): Message {
-  return vote(from, to, n)
+  return vote({ from, to, term: n })
 }
 
 /** On every heartbeat, n1 sends a message to the given servers. The others only receive. */

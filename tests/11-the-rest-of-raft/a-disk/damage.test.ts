@@ -20,7 +20,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
         for (let at = 0; at < length; at += stride(length)) {
           const mask = [0x01, 0x80, 0xff][at % 3] ?? 1
-          const damaged = withFlippedBits(bytes, at, mask)
+          const damaged = withFlippedBits(bytes, { offset: at, mask })
           const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
           checkDamaged(withFile(files, name, damaged), [after], name, scenario)
         }
@@ -55,7 +55,12 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         for (const [name, bytes] of now) {
           for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
             const scenario = `${formatSaves(saveNumber)}; byte ${at} of ${bytes.length} in ${name} has changed`
-            checkDamaged(withFile(now, name, withFlippedBits(bytes, at, 0x81)), [before, after], name, scenario)
+            checkDamaged(
+              withFile(now, name, withFlippedBits(bytes, { offset: at, mask: 0x81 })),
+              [before, after],
+              name,
+              scenario,
+            )
           }
         }
       }
@@ -96,7 +101,12 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           if (!fsynced || fsynced.length <= 20 || !startsWith(bytes, fsynced)) continue
 
           const scenario = `save ${saveNumber} of the sequence; ${description}; byte 20 of ${name} has changed`
-          checkDamaged(withFile(files, name, withFlippedBits(bytes, 20, 1)), [before, after], name, scenario)
+          checkDamaged(
+            withFile(files, name, withFlippedBits(bytes, { offset: 20, mask: 1 })),
+            [before, after],
+            name,
+            scenario,
+          )
         }
       }
     }
@@ -131,7 +141,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           const refuses = (damaged: Uint8Array, description: string) =>
             checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${description}`)
 
-          refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
+          refuses(withFlippedBits(bytes, { offset: at, mask: 0x40 }), "a bit has changed")
           if (at + 32 < lastSaveStart) {
             refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
           }

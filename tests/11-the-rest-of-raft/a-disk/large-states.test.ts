@@ -14,7 +14,7 @@ function saveSnapshot(data: string) {
   const disk = new Disk()
   const storage = openOn(disk)
   const before = storage.saved
-  const after = withSnapshot(storage.saved, base, data, 1)
+  const after = withSnapshot(storage.saved, base, data, { entryCount: 1 })
   storage.save(before, after)
   return { disk, storage, before, after, scenario: `a snapshot of ${data.length} characters is saved` }
 }
@@ -119,7 +119,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     for (const [name, bytes] of disk.durable) {
       const offsets = [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1]
       for (const at of offsets.filter((offset) => offset >= 0)) {
-        const files = withFile(disk.durable, name, withFlippedBits(bytes, at, 1))
+        const files = withFile(disk.durable, name, withFlippedBits(bytes, { offset: at, mask: 1 }))
         checkDamaged(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
       }
     }

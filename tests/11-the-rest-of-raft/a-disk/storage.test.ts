@@ -96,7 +96,7 @@ group("11a", "The disk", () => {
     for (const how of ["by the same process", "after reopening"]) {
       const disk = new Disk()
       let storage = openOn(disk)
-      let saved = withSnapshot(storage.saved, base, "x".repeat(10_000), 1_000)
+      let saved = withSnapshot(storage.saved, base, "x".repeat(10_000), { entryCount: 1_000 })
       storage.save(storage.saved, saved)
       if (how === "after reopening") {
         storage = openOn(disk)
@@ -139,7 +139,7 @@ group("11a", "The disk", () => {
         const compacted = withSnapshot(saved, base, data)
         storage.save(saved, compacted)
 
-        saved = { ...compacted, log: withSnapshot(compacted, base, data, 20).log }
+        saved = { ...compacted, log: withSnapshot(compacted, base, data, { entryCount: 20 }).log }
         storage.save(compacted, saved)
 
         const files = [...disk.files.values()]

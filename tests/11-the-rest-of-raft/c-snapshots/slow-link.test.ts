@@ -29,7 +29,7 @@ function checkTransfer(
   cluster.speed = speed
   cluster.deliveryDelays = deliveryDelays
   const scenario = `the first chunk of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${variation}`
-  cluster.requireCatchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
+  cluster.assertCatchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
 }
 
 group("11c", "A slow link", { timeFactor: 3 }, () => {

@@ -37,19 +37,19 @@ group("11d", "Every kind of change", () => {
        * Sends n1 the log of the leader of `term`, which consists of the first `kept` entries and a no-op entry. Checks
        * that n1 then uses `voters`.
        */
-      const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
+      const overwrite = ({ term, kept, voters }: { term: number; kept: number; voters: readonly string[] }): void => {
         const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
         const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
         cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", prevLogIndex))
         assertEqual(cluster.node("n1").voters, voters, `${cluster.trace()}\nthe voters`)
       }
 
-      overwrite(5, entries.length, ["n2", "n5"])
-      overwrite(6, entries.length - 1, ["n2", "n5"])
-      overwrite(7, entries.length - 2, ["n2", "n4"])
-      overwrite(8, entries.length - 3, ["n2", "n3"])
-      overwrite(9, 1, ["n1", "n2"])
-      overwrite(10, 0, servers(3))
+      overwrite({ term: 5, kept: entries.length, voters: ["n2", "n5"] })
+      overwrite({ term: 6, kept: entries.length - 1, voters: ["n2", "n5"] })
+      overwrite({ term: 7, kept: entries.length - 2, voters: ["n2", "n4"] })
+      overwrite({ term: 8, kept: entries.length - 3, voters: ["n2", "n3"] })
+      overwrite({ term: 9, kept: 1, voters: ["n1", "n2"] })
+      overwrite({ term: 10, kept: 0, voters: servers(3) })
 
       const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
       const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }

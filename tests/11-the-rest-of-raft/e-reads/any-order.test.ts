@@ -42,7 +42,11 @@ function clusterWithWaitingReads(count: number): FullCluster {
   return cluster
 }
 
-function requireResults(cluster: FullCluster, count: number, result: string, cause: string): void {
+function assertResults(
+  cluster: FullCluster,
+  { count, result }: { count: number; result: string },
+  cause: string,
+): void {
   const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
   assertEqual(results.length, count, `n1 leads and receives ${count} reads; then ${cause}: how many are ${result}`)
 }
@@ -51,11 +55,11 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   test("11e.30", "more than a thousand reads can wait, and each gets its result", { rules: [36, 37] }, () => {
     const healthy = clusterWithWaitingReads(1_100)
     healthy.heartbeatRounds("n1", 3)
-    requireResults(healthy, 1_100, "readable", "all messages arrive, for three heartbeats")
+    assertResults(healthy, { count: 1_100, result: "readable" }, "all messages arrive, for three heartbeats")
 
     const deposed = clusterWithWaitingReads(300)
     deposed.handle("n1", { type: "Confirm", from: "n2", to: "n1", term: 2, round: 1 })
-    requireResults(deposed, 300, "notReadable", "n1 steps down")
+    assertResults(deposed, { count: 300, result: "notReadable" }, "n1 steps down")
   })
 
   test("11e.31", "a round may take many heartbeats, and a leader may need many rounds", { rules: [32, 34] }, () => {
@@ -96,7 +100,7 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
       // phase, it also requires that a round has started if a read needs one.
       checkInterleavings("round", (walk) => {
         const model = new ReadsModel(walk, null)
-        return () => model.requireRound()
+        return () => model.assertRound()
       })
     },
   )

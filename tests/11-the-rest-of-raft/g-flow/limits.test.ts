@@ -40,7 +40,7 @@ group("11g", "Backpressure and message sizes", () => {
             for (const message of sentOfType(effects, "AppendEntries", id)) {
               if (message.prevLogIndex <= matchIndex) matchIndex = Math.max(matchIndex, lastIndexIn(message))
             }
-            effects.push(...cluster.handle("n1", successReply(id, "n1", leadersTerm, matchIndex)))
+            effects.push(...cluster.handle("n1", successReply({ from: id, to: "n1", term: leadersTerm, matchIndex })))
           }
           assertEqual(
             matchIndex,
@@ -67,7 +67,10 @@ group("11g", "Backpressure and message sizes", () => {
       const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
       handleText(cluster, "n1", "success all, from n2")
       const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
-      const later = cluster.handle("n1", successReply("n2", "n1", leadersTerm, initialEnd))
+      const later = cluster.handle(
+        "n1",
+        successReply({ from: "n2", to: "n1", term: leadersTerm, matchIndex: initialEnd }),
+      )
 
       const toN3 = sentOfType([...effects, ...later], "AppendEntries", "n3")
       const indexes = toN3.flatMap(({ prevLogIndex, entries }) => entries.map((_, i) => prevLogIndex + 1 + i))

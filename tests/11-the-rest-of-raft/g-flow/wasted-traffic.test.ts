@@ -9,7 +9,8 @@ import { servers } from "../../support/raft/build.ts"
 import { termAt } from "../../support/reference.ts"
 import { unreliableReplies, estimateSize, SlowLinks } from "../support/clusters/slow-links.ts"
 
-const commands = (count: number, length = 20_000): readonly string[] => Array<string>(count).fill("x".repeat(length))
+const commands = ({ count, length = 20_000 }: { count: number; length?: number }): readonly string[] =>
+  Array<string>(count).fill("x".repeat(length))
 
 /**
  * Checks the time and cost of catching up, with and without fast backtracking, on a slow link and on a fast one.
@@ -29,7 +30,7 @@ function checkCatchUp(
       const lacking = () =>
         cluster.node(leader).log.entries.filter(({ term }, i) => termAt(cluster.node(id).log, i + 1) !== term)
       const scenario = `with the chapters ${chapters.join(" and ")}: ${variation}`
-      cluster.requireCatchUp(id, estimateSize(lacking()), scenario, () => lacking().length === 0)
+      cluster.assertCatchUp(id, estimateSize(lacking()), scenario, () => lacking().length === 0)
     }
   }
 }
@@ -44,12 +45,12 @@ interface CatchUpOptions {
 /** A cluster whose three servers share 2 MB of entries, so that a leader that goes back too far sends much more. */
 function withSharedLog(chapters: readonly Chapter[]): SlowLinks {
   const cluster = new SlowLinks(chapters)
-  cluster.write("n1", commands(20, 100_000))
+  cluster.write("n1", commands({ count: 20, length: 100_000 }))
   return cluster
 }
 
 /** A cluster in which n3 has missed some commands, and messages for it have queued up. */
-function withAbsentN3(chapters: readonly Chapter[], missed = commands(60)): SlowLinks {
+function withAbsentN3(chapters: readonly Chapter[], missed = commands({ count: 60 })): SlowLinks {
   const cluster = withSharedLog(chapters)
   cluster.write("n1", missed, ["n3"]) // n3 is cut off meanwhile
   cluster.hold("n3")
@@ -80,9 +81,9 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
   test("11g.50", "a long conflict is repaired with little more than the new entries", { rules }, () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = withSharedLog(chapters)
-      cluster.write("n1", commands(200, 10), ["n1"])
+      cluster.write("n1", commands({ count: 200, length: 10 }), ["n1"])
       cluster.elect("n2")
-      cluster.write("n2", commands(100, 10_000), ["n1"])
+      cluster.write("n2", commands({ count: 100, length: 10_000 }), ["n1"])
       cluster.hold("n1")
       cluster.elect("n3")
       cluster.run(2_000)
@@ -97,7 +98,7 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
   test("11g.51", "a new member is sent the log about once", { rules }, () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = new SlowLinks([...chapters, "membership"], 4, servers(3))
-      cluster.write("n1", commands(60))
+      cluster.write("n1", commands({ count: 60 }))
       cluster.hold("n4")
       cluster.handle("n1", { type: "changeMembership", voters: servers(4) })
       cluster.run(2_000)
@@ -108,9 +109,13 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
 
   test("11g.52", "replies that are duplicated or late waste little", { rules }, () => {
     for (const [description, deliveryDelays] of Object.entries(unreliableReplies())) {
-      checkCatchUp(`${absence}; ${description}`, (chapters) => withAbsentN3(chapters, commands(12, 100_000)), {
-        deliveryDelays,
-      })
+      checkCatchUp(
+        `${absence}; ${description}`,
+        (chapters) => withAbsentN3(chapters, commands({ count: 12, length: 100_000 })),
+        {
+          deliveryDelays,
+        },
+      )
     }
   })
 })

@@ -131,7 +131,7 @@ class Leader {
     snapshotSource.handle(request("a", "SET long x"))
     const padding = "x".repeat(snapshotLength - JSON.stringify(snapshotSource.machine).length)
     snapshotSource.handle(request("a", `SET long x${padding}`))
-    const saved = savedStateWith({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[roleOfN3] })
+    const saved = savedStateWith({ currentTerm: 1, log: compacted({ index: 10, term: 1 }), ...rolesOfN3[roleOfN3] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(snapshotSource.machine) }
 
     // Switch the membership chapter on only where it is needed, since it would end a joint configuration.

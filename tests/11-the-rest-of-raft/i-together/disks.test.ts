@@ -24,7 +24,7 @@ const checkEveryCrash = (...batch: readonly FullMessage[]) => Array.from(everyCr
 
 group("11i", "Everything at once", () => {
   test("11i.1", "after any crash, a server remembers every vote it has sent", { rules: [70] }, () => {
-    checkEveryCrash(requestVote("n2", "n1", 1))
+    checkEveryCrash(requestVote({ from: "n2", to: "n1", term: 1 }))
   })
 
   test(
@@ -32,7 +32,11 @@ group("11i", "Everything at once", () => {
     "after any crash, a server remembers the newest term and the last vote it sent",
     { rules: [70] },
     () => {
-      checkEveryCrash(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
+      checkEveryCrash(
+        requestVote({ from: "n2", to: "n1", term: 1 }),
+        requestVote({ from: "n3", to: "n1", term: 2 }),
+        requestVote({ from: "n2", to: "n1", term: 3 }),
+      )
     },
   )
 
@@ -73,7 +77,11 @@ group("11i", "Everything at once", () => {
     const batch = [snapshotOf(snapshotSource, { lastIncludedTerm })]
     const options: DiskClusterOptions = { chapters: ["snapshots"], voters: servers(3) }
 
-    for (const { sent, node, cluster, description } of everyCrash(options, [[requestVote("n3", "n1", 1)]], batch)) {
+    for (const { sent, node, cluster, description } of everyCrash(
+      options,
+      [[requestVote({ from: "n3", to: "n1", term: 1 })]],
+      batch,
+    )) {
       const isInstalled = sent.some((message) => message.type === "InstallSnapshotResponse" && message.installed)
       const restoredIndex = node.snapshot.lastIncludedIndex
       const isAllowed = restoredIndex === lastIncludedIndex || (!isInstalled && restoredIndex === 0)

@@ -1,4 +1,4 @@
-/** States, logs and messages for the suites of projects 5 to 7, built without any code from the project under test. */
+/** States, logs and messages for the suites, built without any code from the project under test. */
 import type {
   AppendEntries,
   AppendEntriesResponse,
@@ -48,19 +48,21 @@ export function withCommand<T extends { readonly entries: readonly Entry[] }>(ho
   return { ...holder, entries: holder.entries.map(({ term }) => ({ term, command })) }
 }
 
-/** Entries with the given terms, starting at index `first`. */
-export function entries(first: Index, terms: readonly Term[]): readonly Entry[] {
-  return terms.map((term, i) => entryOf(first + i, term))
+/** Entries with the given terms. */
+export function entries({ firstIndex, terms }: { firstIndex: Index; terms: readonly Term[] }): readonly Entry[] {
+  if (firstIndex === undefined) throw new Error("expected entries({ firstIndex, terms })")
+  return terms.map((term, i) => entryOf(firstIndex + i, term))
 }
 
 /** A log whose entries have the given terms, starting at index 1. */
 export function logOf(...terms: readonly Term[]): Log {
-  return { base: { index: 0, term: 0 }, entries: entries(1, terms) }
+  return { base: { index: 0, term: 0 }, entries: entries({ firstIndex: 1, terms }) }
 }
 
 /** A log compacted up to the base (`index`, `term`), followed by entries with the given terms. */
-export function compacted(index: Index, term: Term, ...terms: readonly Term[]): Log {
-  return { base: { index, term }, entries: entries(index + 1, terms) }
+export function compacted({ index, term }: Log["base"], ...terms: readonly Term[]): Log {
+  if (index === undefined || term === undefined) throw new Error("expected compacted({ index, term }, …terms)")
+  return { base: { index, term }, entries: entries({ firstIndex: index + 1, terms }) }
 }
 
 /** A new follower, in a cluster of three unless `fields` says otherwise. */
@@ -139,23 +141,35 @@ export function appendEntries(
   }
 }
 
+type Header = Omit<Envelope, "type">
+
+/** Refuses a misspelt field, since a private test has no compiler, and the field's default would silently be used. */
+function checked(header: Header): Header {
+  const { from, to, term } = header
+  const isRight = "from" in header && "to" in header && "term" in header && Object.keys(header).length === 3
+  if (!isRight) throw new Error(`expected a message's { from, to, term, … }, but got ${JSON.stringify(header)}`)
+  return { from, to, term }
+}
+
 /** A follower's reply to an AppendEntries that matched its log. */
-export function successReply(from: ServerId, to: ServerId, term: Term, matchIndex: Index): AppendEntriesResponse {
-  return { type: "AppendEntriesResponse", from, to, term, success: true, matchIndex }
+export function successReply({ matchIndex, ...header }: Header & { matchIndex: Index }): AppendEntriesResponse {
+  return { type: "AppendEntriesResponse", ...checked(header), success: true, matchIndex }
 }
 
 /** A follower's reply to an AppendEntries that it refuses. */
-export function refusalReply(from: ServerId, to: ServerId, term: Term): AppendEntriesResponse {
-  return { type: "AppendEntriesResponse", from, to, term, success: false, matchIndex: 0 }
+export function refusalReply(header: Header): AppendEntriesResponse {
+  return { type: "AppendEntriesResponse", ...checked(header), success: false, matchIndex: 0 }
 }
 
-export function requestVote(from: ServerId, to: ServerId, term: Term, lastLogIndex = 0, lastLogTerm = 0): RequestVote {
-  return { type: "RequestVote", from, to, term, lastLogIndex, lastLogTerm }
+/** A RequestVote. By default, the candidate's log is empty. */
+export function requestVote(fields: Header & { lastLogIndex?: Index; lastLogTerm?: Term }): RequestVote {
+  const { lastLogIndex = 0, lastLogTerm = 0, ...header } = fields
+  return { type: "RequestVote", ...checked(header), lastLogIndex, lastLogTerm }
 }
 
-/** The reply to a RequestVote. */
-export function vote(from: ServerId, to: ServerId, term: Term, voteGranted = true): RequestVoteResponse {
-  return { type: "RequestVoteResponse", from, to, term, voteGranted }
+/** The reply to a RequestVote. By default, the vote is granted. */
+export function vote({ voteGranted = true, ...header }: Header & { voteGranted?: boolean }): RequestVoteResponse {
+  return { type: "RequestVoteResponse", ...checked(header), voteGranted }
 }
 
 /** Effects from projects 5 to 7, or outputs from later ones, with messages of type `M`. */

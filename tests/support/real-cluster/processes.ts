@@ -46,7 +46,7 @@ export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<st
 /**
  * Fails with "not written" if a server's output shows that it called a function that the student has not written yet.
  */
-export function requireWritten(lines: readonly string[]): void {
+export function assertWritten(lines: readonly string[]): void {
   const unwritten = lines.find((line) => line.includes(NotImplemented.phrase))
   if (unwritten !== undefined) fail("not-written", unwritten.trim())
 }
@@ -59,7 +59,7 @@ export async function awaitOrFail<T>(awaited: string, promise: Promise<T>, scena
     if (!(error instanceof ClusterViolation)) throw error
 
     const [summary = "", ...details] = error.message.split("\n")
-    requireWritten(details)
+    assertWritten(details)
     const lines = scenario === undefined ? details : [scenario, ...details]
     return fail("wrong-result", summary, { scenario: lines.join("\n") })
   }

@@ -279,7 +279,8 @@ class RestOfCluster {
     const isDeposed = term === this.server.node.currentTerm && term < this.#leaders.latestTerm
     if (isDeposed || term === 0) return () => undefined
 
-    return (from) => build.successReply(from, this.server.id, term, indexesDiffer ? chooseIndex() : index)
+    return (from) =>
+      build.successReply({ from, to: this.server.id, term, matchIndex: indexesDiffer ? chooseIndex() : index })
   }
 
   /**
@@ -290,11 +291,11 @@ class RestOfCluster {
     const { id, log } = this.server.node
     const index = Math.max(1, lastIndex(log) - this.#choose.upTo(log.entries.length))
     const conflict = { index, term: this.#choose.pick([null, termAt(log, index) ?? null]) }
-    const refusal = build.refusalReply(from, id, term)
+    const refusal = build.refusalReply({ from, to: id, term })
     return this.#choose.pick([
       refusal,
       { ...refusal, conflict },
-      hasElections() ? build.vote(from, id, term, false) : refusal,
+      hasElections() ? build.vote({ from, to: id, term, voteGranted: false }) : refusal,
     ])
   }
 
@@ -325,10 +326,10 @@ class RestOfCluster {
     ])
 
     const lastLogTerm = Math.min(last.term, term - 1)
-    if (lastLogTerm < 1) return build.requestVote(from, id, term)
+    if (lastLogTerm < 1) return build.requestVote({ from, to: id, term })
 
-    const isPossible = canCoexist(log, build.compacted(last.index, lastLogTerm))
-    return isPossible ? build.requestVote(from, id, term, last.index, lastLogTerm) : undefined
+    const isPossible = canCoexist(log, build.compacted({ index: last.index, term: lastLogTerm }))
+    return isPossible ? build.requestVote({ from, to: id, term, lastLogIndex: last.index, lastLogTerm }) : undefined
   }
 
   #sentBy(from: ServerId, term: Term): readonly Message[] {
@@ -351,7 +352,7 @@ class RestOfCluster {
       const isRival = this.#sentBy(from, term).some(({ type }) => !type.endsWith("Response"))
       const mayGrant =
         !isRival && (this.#termsAsLeader.has(term) || this.#canWin(term) || this.#canRivalWin(term, from))
-      return term === 0 ? undefined : build.vote(from, id, term, mayGrant && !isRefused)
+      return term === 0 ? undefined : build.vote({ from, to: id, term, voteGranted: mayGrant && !isRefused })
     }
   }
 

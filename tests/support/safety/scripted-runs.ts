@@ -78,20 +78,21 @@ function* leaderScript(scale: Scale, trace: Trace): Generator<WatchedStep> {
   history.record(term, log)
   history.commit(log, commitIndex)
   const server = new WatchedServer(node, history, trace)
-  const confirm = (from: ServerId, index: Index) => server.receive(build.successReply(from, id, term, index))
+  const confirm = (from: ServerId, index: Index) =>
+    server.receive(build.successReply({ from, to: id, term, matchIndex: index }))
 
   yield* repeat(scale, server, { type: "heartbeatTimeout" })
   yield* server.receive({ type: "propose", command: scale.largeCommand?.value ?? "x" })
   if (laggard === undefined) return
 
   yield* confirm(laggard, log.base.index + 1)
-  yield* repeat(scale, server, build.refusalReply(laggard, id, term))
+  yield* repeat(scale, server, build.refusalReply({ from: laggard, to: id, term }))
 
   for (const peer of peers) {
     if (peer !== laggard) yield* confirm(peer, lastIndex(shared))
   }
   yield* confirm(laggard, lastIndex(shared))
-  yield* server.receive(build.refusalReply(laggard, id, term))
+  yield* server.receive(build.refusalReply({ from: laggard, to: id, term }))
 
   for (const peer of peers) {
     if (server.node.commitIndex === commitIndex) yield* confirm(peer, lastIndex(shared) + 1)
@@ -122,7 +123,7 @@ function* askForVotes(scale: Scale, server: WatchedServer, oldLog: Log): Generat
 
   const { log } = server.node
   const request = (from: ServerId, term: Term, lastLogIndex: Index, lastLogTerm: Term) =>
-    build.requestVote(from, id, term, lastLogIndex, lastLogTerm)
+    build.requestVote({ from, to: id, term, lastLogIndex, lastLogTerm })
   const nextTerm = () => server.node.currentTerm + scale.termGap
 
   yield* server.receive(request(rival, nextTerm(), lastIndex(oldLog) + scale.entries, lastTermOf(oldLog)))
@@ -142,7 +143,7 @@ function* askForVotes(scale: Scale, server: WatchedServer, oldLog: Log): Generat
 function* holdElection(scale: Scale, server: WatchedServer): Generator<WatchedStep> {
   yield* repeat(scale, server, { type: "electionTimeout" })
 
-  const votes = peersOf(scale).map((peer) => build.vote(peer, id, server.node.currentTerm))
+  const votes = peersOf(scale).map((peer) => build.vote({ from: peer, to: id, term: server.node.currentTerm }))
   for (const vote of votes) {
     if (server.node.role !== "candidate") return
 

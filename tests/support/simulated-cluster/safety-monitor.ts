@@ -46,7 +46,7 @@ export class SafetyMonitor {
     this.#history = remember(this.#history, after)
 
     const cluster = { before, after, effects: [], nodes: [...this.#nodes.values()], history: this.#history }
-    requireNone(inspect(figure3, cluster))
+    assertNone(inspect(figure3, cluster))
 
     for (const effect of step.effects) {
       if (effect.type === "send" && effect.message.type === "AppendEntriesResponse") {
@@ -70,10 +70,10 @@ export class SafetyMonitor {
 
 /** Checks one step of a server, independently of the other servers. */
 export function checkInvariants(step: Stepped): void {
-  requireNone(brokenInvariant(step))
+  assertNone(brokenInvariant(step))
 }
 
-function requireNone(violation: Violation | null): void {
+function assertNone(violation: Violation | null): void {
   if (violation) failProperty(figure3Descriptions.get(violation.property) ?? violation.property, violation.what)
 }
 

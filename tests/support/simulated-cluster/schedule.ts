@@ -68,7 +68,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
 
   for (let stepIndex = 0; stepIndex < schedule.steps; stepIndex++) {
     runEvent(stepIndex)
-    if (schedule.checkTriggers && stepIndex % stepsBetweenTriggerChecks === 0) cluster.requireTriggersSettled()
+    if (schedule.checkTriggers && stepIndex % stepsBetweenTriggerChecks === 0) cluster.assertTriggersSettled()
   }
 
   const hasRecovered = ({ id, currentTerm }: RaftNode): boolean => {

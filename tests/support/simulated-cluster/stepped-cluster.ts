@@ -138,12 +138,12 @@ export class Cluster extends Network<RaftNode, Message> {
    * Fails if a server's last step ended while one of its triggers could still fire. To find out, this gives each server
    * a message that it must ignore. Triggers run after every event, so any change or effect comes from them.
    */
-  requireTriggersSettled(): void {
+  assertTriggersSettled(): void {
     for (const node of this.nodes) aside(() => this.#requireNoWorkLeft(node))
   }
 
   #requireNoWorkLeft(node: RaftNode): void {
-    const ignorable = successReply("elsewhere", node.id, node.currentTerm, 0)
+    const ignorable = successReply({ from: "elsewhere", to: node.id, term: node.currentTerm, matchIndex: 0 })
     const { state, effects } = this.#project.step(node, ignorable)
     const { got } = differing(state, node)
     if (effects.length === 0 && Object.keys(got).length === 0) return

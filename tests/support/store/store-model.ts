@@ -7,7 +7,7 @@ import { array, bulk, integer, nothing, simple } from "./values.ts"
 export const error = (start: string): RespValue => ({ type: "error", value: start })
 
 /** Fails unless the reply is the expected one. An error reply only has to start with the expected text. */
-export function requireReply(got: RespValue, expected: RespValue, scenario: string): void {
+export function assertReply(got: RespValue, expected: RespValue, scenario: string): void {
   if (expected.type !== "error") return assertMatches(got, expected, scenario)
   if (got.type === "error" && got.value.startsWith(expected.value)) return
   assertTrue(false, { scenario, expected: `an error reply starting with ${show(expected.value)}`, got: show(got) })

@@ -26,6 +26,9 @@ export function serverOf(text: string): RaftNode {
   let given: Partial<RaftNode> = { currentTerm: 5 }
   for (const part of parts) given = { ...given, ...part }
 
+  const fixedForLeader = ["leader", "votedFor", "votesGranted"].find((field) => field in given)
+  if (given.role === "leader" && fixedForLeader) unreadable(fixedForLeader, "a field that a row can set for a leader")
+
   // Only committed entries are ever discarded.
   const { id = "n1", role = "follower", commitIndex = given.log?.base.index ?? 0 } = given
   const make = { follower: build.server, candidate: build.candidate, leader: build.leader }[role]
@@ -65,7 +68,7 @@ function logOf(words: Words): Log {
   const hasBase = /^\(.*\)$/.test(words.next ?? "")
   const [index, term] = hasBase ? words.take((word) => indexAndTermOf(word.slice(1, -1))) : [0, 0]
   const terms = hasBase && words.next === undefined ? [] : words.takeList(natural)
-  return build.compacted(index, term, ...terms)
+  return build.compacted({ index, term }, ...terms)
 }
 
 /** Parses an index for each server, such as `n2=4 n3=1`. */
@@ -105,7 +108,10 @@ export const events = {
 
   AppendEntries: (text) => {
     const [prevLogIndex, prevLogTerm] = text.detail("prevLog", (words) => words.take(indexAndTermOf)) ?? [0, 0]
-    const entries = build.entries(prevLogIndex + 1, text.detail("entries", (words) => words.takeList(natural)) ?? [])
+    const entries = build.entries({
+      firstIndex: prevLogIndex + 1,
+      terms: text.detail("entries", (words) => words.takeList(natural)) ?? [],
+    })
     const leaderCommit = text.detail("leaderCommit", (words) => words.take(natural)) ?? 0
     return { type: "AppendEntries", ...envelopeOf(text), prevLogIndex, prevLogTerm, entries, leaderCommit }
   },

@@ -18,7 +18,7 @@ export function countRefusals(leaderTerms: readonly Term[], followerTerms: reado
   const cluster = new FullCluster(["n1", "n2"], { step: stepWith(["backtracking"]), saved })
   cluster.timeout("n1")
   cluster.loseAll()
-  cluster.handle("n1", vote("n3", "n1", cluster.node("n1").currentTerm))
+  cluster.handle("n1", vote({ from: "n3", to: "n1", term: cluster.node("n1").currentTerm }))
 
   for (let refused = 0; refused < 200; refused++) {
     const [attempt] = attemptsIn(cluster)

@@ -96,7 +96,7 @@ export class SlowLinks {
     this.run(10 * heartbeatMs)
   }
 
-  /** Stops a server's link, so that its messages queue up until `requireCatchUp` is called. */
+  /** Stops a server's link, so that its messages queue up until `assertCatchUp` is called. */
   hold(id: ServerId): void {
     this.#linkTo(id).isHeld = true
   }
@@ -106,7 +106,7 @@ export class SlowLinks {
    * lacks, plus one batch.
    * @param missingLength  how many characters the server lacks
    */
-  requireCatchUp(id: ServerId, missingLength: number, scenario: string, isDone: () => boolean): void {
+  assertCatchUp(id: ServerId, missingLength: number, scenario: string, isDone: () => boolean): void {
     const link = this.#linkTo(id)
     const budget = 2 * missingLength + batchLength
     const seconds = Math.ceil((2 * missingLength) / this.speed + 2)

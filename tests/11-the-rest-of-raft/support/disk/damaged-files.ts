@@ -5,7 +5,7 @@ import { Disk, type Files } from "../../../support/disk/disk.ts"
 import { crashes, openOn, folderName } from "./saved-states.ts"
 
 /** Returns a copy of `bytes` in which the bits in `mask` are flipped in one byte. */
-export function withFlippedBits(bytes: Uint8Array, offset: number, mask: number): Uint8Array {
+export function withFlippedBits(bytes: Uint8Array, { offset, mask }: { offset: number; mask: number }): Uint8Array {
   const flipped = (bytes[offset] ?? 0) ^ mask
   return new Uint8Array(bytes).fill(flipped, offset, offset + 1)
 }

@@ -91,7 +91,7 @@ export const savedStates: readonly Saved[] = [
 ]
 
 /** `saved` with a new snapshot, which ends at `base`, and `count` entries after it. */
-export function withSnapshot(saved: Saved, base: Log["base"], data: string, count = 0): Saved {
+export function withSnapshot(saved: Saved, base: Log["base"], data: string, { entryCount: count = 0 } = {}): Saved {
   const snapshot = { ...saved.snapshot, lastIncludedIndex: base.index, lastIncludedTerm: base.term, data }
   const entries = Array.from({ length: count }, () => ({ term: base.term, command: "an old command" }))
   return { ...saved, currentTerm: base.term, log: { base, entries }, snapshot }

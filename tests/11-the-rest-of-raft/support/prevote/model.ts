@@ -14,7 +14,7 @@ export const lastTermOf = ({ log }: FullNode): number => termAt(log, lastIndex(l
 const resetsTimer = ({ effects }: ObservedStep): boolean => effects.some(({ type }) => type === "resetElectionTimer")
 
 /** Requires that n1 has started an election in the term after `term`. */
-function requireElection(walk: RandomWalk, step: ObservedStep, term: number, cause: "pre-vote" | "transfer"): void {
+function assertElection(walk: RandomWalk, step: ObservedStep, term: number, cause: "pre-vote" | "transfer"): void {
   const isTransfer = cause === "transfer"
   const rule = isTransfer ? 48 : 41
 
@@ -106,13 +106,13 @@ export class PreVoteModel {
     if (hears && !("leadershipTransfer" in event)) {
       walk.require(isIgnored, "no reaction: n1 leads, or hears from a leader (rules 39 and 40)")
     } else if (event.type === "PreVote") {
-      this.#requireReply(step, event)
+      this.#assertReply(step, event)
     } else if (event.type === "RequestVote" && event.term >= before.currentTerm) {
       walk.require(sentOfType(effects, "RequestVoteResponse").length > 0, "a reply (rules 39 and 40)")
     }
   }
 
-  #requireReply(step: ObservedStep, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
+  #assertReply(step: ObservedStep, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
     const { before, after, effects } = step
     const replyTerm = Math.max(term, before.currentTerm)
     const lastTerm = lastTermOf(before)
@@ -174,7 +174,7 @@ export class PreVoteModel {
       )
     }
     if (startedElection || isMajority(before, certain)) {
-      requireElection(this.#walk, step, before.currentTerm, "pre-vote")
+      assertElection(this.#walk, step, before.currentTerm, "pre-vote")
     }
   }
 
@@ -245,7 +245,7 @@ export class TransferModel {
     if (event.type === "proposeAll") this.#checkProposals(step, event.commands.length)
 
     if (event.type === "TimeoutNow" && event.term >= before.currentTerm && mayStartElection(before)) {
-      requireElection(walk, step, event.term, "transfer")
+      assertElection(walk, step, event.term, "transfer")
     } else if (event.type === "TimeoutNow") {
       walk.require(effects.length === 0, "no reaction (rule 48)")
     } else {

@@ -163,8 +163,8 @@ class Environment {
     if (message.type === "AppendEntries") {
       const isRefused = random.chance(from === this.#walk.name("n3") ? 0.6 : 0.1)
       const end = message.prevLogIndex + message.entries.length
-      const refusal = { ...refusalReply(from, "n1", term), refusedIndex: message.prevLogIndex }
-      this.#walk.handle(isRefused ? refusal : successReply(from, "n1", term, end))
+      const refusal = { ...refusalReply({ from, to: "n1", term }), refusedIndex: message.prevLogIndex }
+      this.#walk.handle(isRefused ? refusal : successReply({ from, to: "n1", term, matchIndex: end }))
     }
 
     if (message.type !== "InstallSnapshot") return

@@ -239,7 +239,7 @@ function randomStart(random: Random, chapters: readonly Chapter[], values: Names
 
   const isShort = random.chance(0.5)
   const currentTerm = isShort ? 8 : values.term
-  const { base, entries } = isShort ? logOf(2) : compacted(values.base, 99_000)
+  const { base, entries } = isShort ? logOf(2) : compacted({ index: values.base, term: 99_000 })
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const log = { base, entries: [...entries, { term: currentTerm, command }] }
 

@@ -91,14 +91,14 @@ export class ReadsModel {
       { weight: 1, move: deliver(confirm(term - 1)) },
       { weight: walk.hasLed ? 0 : 3, move: deliver(confirm(term)) },
     ])
-    this.requireRound()
+    this.assertRound()
   }
 
   /**
    * If a read needs a round and none is running, delivers a heartbeatTimeout, and fails unless a round has started by
    * then.
    */
-  requireRound(): void {
+  assertRound(): void {
     const walk = this.#walk
     if (!this.#needsRound()) return
 
@@ -141,7 +141,7 @@ export class ReadsModel {
 
   observe(step: ObservedStep): void {
     const { before, event, after, effects } = step
-    if (event.type === "Confirm") this.#requireReply(step, event)
+    if (event.type === "Confirm") this.#assertReply(step, event)
     if (event.type === "read") {
       const isServed = effects.some((effect) => effect.type === "readable" && effect.read === event.read)
       // If the rules leave open whether n1 still has its lease, assume that it does exactly if it served the read.
@@ -164,7 +164,7 @@ export class ReadsModel {
     if (event.type === "transferLeadership" && this.#transfer === "none") this.#transfer = "requested"
     if (sentOfType(effects, "TimeoutNow").length > 0) this.#transfer = "TimeoutNow sent"
 
-    this.#requireResults(step)
+    this.#assertResults(step)
     if (after.role !== "leader") this.#forgetLeadership()
   }
 
@@ -224,7 +224,7 @@ export class ReadsModel {
   }
 
   /** Checks that this step serves or refuses exactly the reads that are due. */
-  #requireResults({ event, after, effects }: ObservedStep): void {
+  #assertResults({ event, after, effects }: ObservedStep): void {
     const walk = this.#walk
     const reasonToWait = ({ needs }: WaitingRead): string | null => {
       if (needs !== "no round") return `it has no lease, and needs a majority for ${needs} ${this.#citing(32)}`
@@ -261,7 +261,7 @@ export class ReadsModel {
     return `(${formatNumbered("rule", all.map(String))})`
   }
 
-  #requireReply({ before, after, effects }: ObservedStep, { from, term, round }: Confirm): void {
+  #assertReply({ before, after, effects }: ObservedStep, { from, term, round }: Confirm): void {
     const walk = this.#walk
     const isReset = effects.some(({ type }) => type === "resetElectionTimer")
     if (term < before.currentTerm) {

@@ -129,12 +129,15 @@ const actions: Readonly<Record<string, Action>> = {
 
     const effects = cluster.heartbeat(id)
     const empty = sentOfType(effects, "AppendEntries").filter(({ entries }) => entries.length === 0)
-    const replies = empty.map(({ to, term, prevLogIndex }) => successReply(to, id, term, prevLogIndex))
+    const replies = empty.map(({ to, term, prevLogIndex }) =>
+      successReply({ from: to, to: id, term, matchIndex: prevLogIndex }),
+    )
     return [...effects, ...replies.flatMap((reply) => cluster.handle(id, reply))]
   },
 
   /** The server learns that another server is in a newer term. */
-  deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
+  deposed: (cluster, id) =>
+    cluster.handle(id, vote({ from: "n3", to: id, term: cluster.node(id).currentTerm + 1, voteGranted: false })),
   /** `compact 3`: the server compacts its log up to that index (default: lastApplied). */
   compact: (cluster, id, words) => cluster.compact(id, words.takeOptional(natural)),
 
@@ -213,11 +216,11 @@ function replyOnBehalfOf(cluster: FullCluster, id: ServerId, end: number): reado
 
     const { prevLogIndex, entries } = message
     if (prevLogIndex <= end) {
-      const success = successReply(id, "n1", currentTerm, prevLogIndex + entries.length)
+      const success = successReply({ from: id, to: "n1", term: currentTerm, matchIndex: prevLogIndex + entries.length })
       return [...effects, ...cluster.handle("n1", success)]
     }
 
-    const refusal = { ...refusalReply(id, "n1", currentTerm), refusedIndex: prevLogIndex }
+    const refusal = { ...refusalReply({ from: id, to: "n1", term: currentTerm }), refusedIndex: prevLogIndex }
     effects.push(...cluster.handle("n1", refusal))
   }
 

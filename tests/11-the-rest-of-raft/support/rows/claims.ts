@@ -333,8 +333,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     } as const
     // Requests from the current term and from newer ones. A candidate has no entry from the term of its election.
     const voteRequests = [
-      requestVote("n3", id, term, term > 1 ? 9 : 0, term - 1),
-      ...[1, 7].map((newer) => requestVote("n3", id, term + newer, 9, term)),
+      requestVote({ from: "n3", to: id, term, lastLogIndex: term > 1 ? 9 : 0, lastLogTerm: term - 1 }),
+      ...[1, 7].map((newer) =>
+        requestVote({ from: "n3", to: id, term: term + newer, lastLogIndex: 9, lastLogTerm: term }),
+      ),
     ]
     const preVotes = [0, 3].map((newer) => ({ ...preVote, term: term + newer, proposedTerm: term + newer + 1 }))
     const effects = [...voteRequests, ...preVotes].flatMap((event) => cluster.handle(id, event))
@@ -352,7 +354,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
 
   /** The server votes for an up-to-date candidate in the next term. */
   "grants votes": ({ cluster, id, state: { currentTerm } }) => {
-    const effects = cluster.handle(id, requestVote("n3", id, currentTerm + 1, 9, currentTerm))
+    const effects = cluster.handle(
+      id,
+      requestVote({ from: "n3", to: id, term: currentTerm + 1, lastLogIndex: 9, lastLogTerm: currentTerm }),
+    )
     return {
       label: "its vote",
       got: sentOfType(effects, "RequestVoteResponse"),

@@ -157,7 +157,7 @@ function commitUpTo(cluster: FullCluster, index: number): void {
 function grantAllVotes(cluster: FullCluster): void {
   const { voters, oldVoters, currentTerm } = cluster.node("n1")
   for (const id of new Set([...voters, ...oldVoters].toSorted())) {
-    if (id !== "n1") cluster.handle("n1", vote(id, "n1", currentTerm))
+    if (id !== "n1") cluster.handle("n1", vote({ from: id, to: "n1", term: currentTerm }))
   }
 }
 

@@ -68,10 +68,10 @@ class Followers {
     if (message?.type === "AppendEntries") {
       const { term, prevLogIndex, entries } = message
       if (prevLogIndex > logLength) {
-        return this.#walk.handle({ ...refusalReply(from, "n1", term), refusedIndex: prevLogIndex })
+        return this.#walk.handle({ ...refusalReply({ from, to: "n1", term }), refusedIndex: prevLogIndex })
       }
       this.#logLengths.set(from, Math.max(logLength, prevLogIndex + entries.length))
-      this.#walk.handle(successReply(from, "n1", term, prevLogIndex + entries.length))
+      this.#walk.handle(successReply({ from, to: "n1", term, matchIndex: prevLogIndex + entries.length }))
     }
 
     if (message?.type !== "InstallSnapshot") return
@@ -172,7 +172,7 @@ const activities = {
   newTerm: {
     chapters: [],
     phases: {
-      "n1 is deposed": (walk) => walk.handle(refusalReply("n4", "n1", walk.node.currentTerm + 1)),
+      "n1 is deposed": (walk) => walk.handle(refusalReply({ from: "n4", to: "n1", term: walk.node.currentTerm + 1 })),
       "n1 is elected again": (walk) => walk.elect(),
     },
   },

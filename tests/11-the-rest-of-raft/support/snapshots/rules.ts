@@ -258,7 +258,7 @@ function checkTransfer(
   const isReply = event.type === "InstallSnapshotResponse" && event.from === peer && event.term === after.currentTerm
   const reply = isReply && event.lastIncludedIndex === index ? event : undefined
 
-  const expectChunks = (expected: readonly number[], why: string): void => {
+  const assertChunks = (expected: readonly number[], why: string): void => {
     if (isEqual(offsets, expected)) return
     failProperty(
       `${peer} is sent ${formatChunks(expected)}: ${why}`,
@@ -270,21 +270,21 @@ function checkTransfer(
     if ((after.matchIndex[peer] ?? 0) < index || needsSnapshot(after, peer)) {
       failProperty(`matchIndex for ${peer} is at least ${index}, and nextIndex is above that (rule 15)`, "they are not")
     }
-    expectChunks([], "it has installed the snapshot (rule 15)")
+    assertChunks([], "it has installed the snapshot (rule 15)")
     return undefined
   }
 
   const uncertainOffset = sendOffset === undefined ? undefined : "unknown"
   if (!needsSnapshot(after, peer)) {
     const wasSending = sendOffset !== undefined && peer in before.nextIndex
-    if (!wasSending && !needsSnapshot(before, peer)) expectChunks([], "it does not need the snapshot (rule 15)")
+    if (!wasSending && !needsSnapshot(before, peer)) assertChunks([], "it does not need the snapshot (rule 15)")
     return uncertainOffset
   }
 
   const isDue = event.type === "heartbeatTimeout" && needsSnapshot(before, peer)
   const isStarting = sendOffset === undefined && !reply && (isDue || offsets.length > 0)
   const lacksProperStart = offsets.length === 0 || offsets.some((offset) => offset > 0)
-  if (isStarting && lacksProperStart) expectChunks([0], "the transfer starts (rules 15 and 18)")
+  if (isStarting && lacksProperStart) assertChunks([0], "the transfer starts (rules 15 and 18)")
 
   // This `installed` reply is late. The leader may act on it, and may then restart the transfer, so any chunk is
   // allowed.
@@ -292,9 +292,9 @@ function checkTransfer(
   // The reply to a probe falls under rule 19, which is not checked here.
   if (typeof sendOffset !== "number" || reply?.probe !== undefined) return offsets.at(-1) ?? sendOffset
 
-  if (reply && reply.received !== sendOffset) expectChunks([reply.received], "its reply changes the position (rule 18)")
-  else if (isDue) expectChunks([sendOffset], "every heartbeat resends the chunk in progress (rule 18)")
-  else expectChunks([], "this is neither a heartbeat nor a reply that changes its position (rule 18)")
+  if (reply && reply.received !== sendOffset) assertChunks([reply.received], "its reply changes the position (rule 18)")
+  else if (isDue) assertChunks([sendOffset], "every heartbeat resends the chunk in progress (rule 18)")
+  else assertChunks([], "this is neither a heartbeat nor a reply that changes its position (rule 18)")
   return offsets.at(-1) ?? sendOffset
 }
 

@@ -8,7 +8,7 @@ import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 /** Measures what it costs to send a long snapshot over a network that delivers every message twice. */
 export function measureSending(): { scenario: string; offsets: readonly number[]; heartbeats: number } {
-  const compactedState = savedStateWith({ log: compacted(5, 3) })
+  const compactedState = savedStateWith({ log: compacted({ index: 5, term: 3 }) })
   // Each of these emojis is two characters long, so some chunks end in the middle of one.
   const data = Array.from({ length: 12 }, (_, i) => `${i % 10}${"😀".repeat(maxChunk / 2)}`).join("")
   const saved = { n1: { ...compactedState, snapshot: { ...compactedState.snapshot, data } }, n2: savedStateWith() }
@@ -16,7 +16,7 @@ export function measureSending(): { scenario: string; offsets: readonly number[]
   const cluster = new FullCluster(["n1", "n2"], { step: checkedStepWith(["snapshots"]), saved })
   cluster.timeout("n1")
   cluster.loseAll()
-  cluster.handle("n1", vote("n3", "n1", cluster.node("n1").currentTerm))
+  cluster.handle("n1", vote({ from: "n3", to: "n1", term: cluster.node("n1").currentTerm }))
 
   const offsets: number[] = []
   let heartbeats = 0

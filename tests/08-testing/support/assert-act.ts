@@ -50,7 +50,7 @@ interface ActCase {
 }
 
 /** Performs the action of a test case. Checks which server received which event, and what is in flight afterwards. */
-export function expectAct({ inFlight, action, sends = [], receives, after, inAnyOrder = false }: ActCase): void {
+export function assertAct({ inFlight, action, sends = [], receives, after, inAnyOrder = false }: ActCase): void {
   const got: unknown[] = []
   const effects: readonly Effect[] = [{ type: "resetElectionTimer" }, { type: "refused", leader: null }]
   const raft = toyProtocol((node, event) => {

@@ -1,7 +1,7 @@
 /**
  * The shorthand for tests of the model checker, `exhaust`. For example,
  *
- *     expectNoViolation(protocols.clocks, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
+ *     assertNoViolation(protocols.clocks, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
  *
  * explores a protocol from `protocols.ts` on two servers, up to term 1, with all other bounds at 0. The search must
  * visit 4 states, of which the farthest is 2 moves from the start.
@@ -34,7 +34,7 @@ function optionsOf(search: SearchSetup): Options {
  * The spec leaves open whether a crash that changes nothing counts as a move. So a test with crashes must expect only
  * numbers that are the same either way.
  */
-export function expectNoViolation(
+export function assertNoViolation(
   { description, raft }: Protocol,
   search: SearchSetup,
   expected: Partial<Exhausted> = {},
@@ -51,7 +51,7 @@ export function expectNoViolation(
  * Runs `exhaust`, which must find a violation. The suite replays the reported schedule to confirm it.
  * @param actions  if given, the number of actions that the schedule must have
  */
-export function expectViolation(
+export function assertViolation(
   { description, raft }: Protocol,
   search: SearchSetup,
   { actions }: { actions?: number } = {},

@@ -1,7 +1,7 @@
 /**
  * The shorthand for tests of a simulation in which nothing is random. All times are in milliseconds. For example,
  *
- *     expectRun(
+ *     assertRun(
  *       protocols.counter,
  *       { heartbeat: 100, duration: 890, faults: [crash("n1", { at: 250, for: 300 })] },
  *       { heartbeatTimeout: { n1: [100, 200, 650, 750, 850], n2: every(100, { from: 100, to: 800 }) } },
@@ -103,7 +103,7 @@ function runSetup(node: Protocol["node"], setup: Setup): Run {
   return run(disk === undefined ? options : { ...options, disk: constant(disk) })
 }
 
-export function expectRun({ description, node }: Protocol, setup: Setup, expected: RunExpectations): void {
+export function assertRun({ description, node }: Protocol, setup: Setup, expected: RunExpectations): void {
   const result = runSetup(node, setup)
   const scenario = `${description}\n${show(setup)}`
 
