@@ -4,12 +4,12 @@
 import type { Action, Exhausted, ExhaustOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import { properties as figure3 } from "../properties.ts"
 import { replay } from "../world.ts"
-import { RowSet } from "../exhaust/row-set.ts"
-import { PropertyChecker } from "../exhaust/property-checker.ts"
-import { SingleActions, type Moves, type Visitor } from "../exhaust/moves.ts"
-import { Rounds } from "../exhaust/rounds.ts"
-import { none, StateSpace } from "../exhaust/space.ts"
-import { withoutSymmetry, withSymmetry, type Canonical } from "../exhaust/symmetry.ts"
+import { RowSet } from "./exhaust/row-set.ts"
+import { PropertyChecker } from "./exhaust/property-checker.ts"
+import { SingleActions, type Moves, type Visitor } from "./exhaust/moves.ts"
+import { Rounds } from "./exhaust/rounds.ts"
+import { none, StateSpace } from "./exhaust/space.ts"
+import { withoutSymmetry, withSymmetry, type Canonical } from "./exhaust/symmetry.ts"
 
 export function exhaust({
   raft,

@@ -2,10 +2,10 @@
 // cases.
 
 import type { Test } from "../../../projects/08-testing/contract.ts"
-import { clusterTests } from "../tests/clusters.ts"
-import { logTests } from "../tests/log.ts"
-import { serviceTests } from "../tests/service.ts"
-import { stepTests } from "../tests/steps.ts"
+import { clusterTests } from "./tests/clusters.ts"
+import { logTests } from "./tests/log.ts"
+import { serviceTests } from "./tests/service.ts"
+import { stepTests } from "./tests/steps.ts"
 
 export const tests: readonly Test[] = [
   ...stepTests, // Figure 2, on one server; these catch the most bugs in the least time

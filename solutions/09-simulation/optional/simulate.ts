@@ -3,7 +3,7 @@
 
 import type { Fault, Random, SimulateOptions, Simulated } from "../../../projects/09-simulation/contract.ts"
 import { Broken } from "../../../projects/09-simulation/given/broken.ts"
-import { Clients } from "../clients.ts"
+import { Clients } from "./clients.ts"
 import { createClock } from "../clock.ts"
 import { Cluster } from "./simulated-cluster.ts"
 import { scheduleFaults } from "./faults.ts"

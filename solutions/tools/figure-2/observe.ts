@@ -12,8 +12,8 @@ import type {
   ServerId,
 } from "../../../projects/03-planning/contract.ts"
 import { isMessage } from "../../../projects/03-planning/given/kernel.ts"
-import { lastIndex } from "../log.ts"
-import { merge } from "./log.ts"
+import { lastIndex } from "../../08-testing/log.ts"
+import { merge } from "../../08-testing/optional/tests/log.ts"
 
 /** One step of one server, with everything the rules need to inspect. */
 export interface Observed {

@@ -3,12 +3,12 @@
 // depend on those projects.
 
 import type { Effect, RaftEvent, RaftNode, Step } from "../../../projects/03-planning/contract.ts"
-import { brokenInvariant } from "../invariants.ts"
-import { commitmentRules } from "./figure-2/commitment.ts"
-import { electionRules } from "./figure-2/election.ts"
-import { replicationRules } from "./figure-2/replication.ts"
-import type { Breach, Rule } from "./figure-2/rule.ts"
-import { freeze } from "./for-all.ts"
+import { brokenInvariant } from "../invariants/invariants.ts"
+import { commitmentRules } from "./commitment.ts"
+import { electionRules } from "./election.ts"
+import { replicationRules } from "./replication.ts"
+import type { Breach, Rule } from "./rule.ts"
+import { freeze } from "../../08-testing/optional/tests/for-all.ts"
 import { observe } from "./observe.ts"
 
 export { commitmentRules, electionRules, replicationRules, type Breach }

@@ -1,8 +1,8 @@
 // Decides which logs can exist together in a cluster of correct servers. Raft's invariants rule out most pairs of logs,
 // and correct code may rely on that. For example, a follower that has the last entry of a message has all the others.
 
-import type { Entry, Index, Log, Term } from "../../../projects/03-planning/contract.ts"
-import { lastIndex, termAt } from "../log.ts"
+import type { Entry, Index, Log, Term } from "../../../../projects/03-planning/contract.ts"
+import { lastIndex, termAt } from "../../log.ts"
 
 export const lastTerm = (log: Log): Term => termAt(log, lastIndex(log)) ?? 0
 

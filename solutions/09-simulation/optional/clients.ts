@@ -1,7 +1,7 @@
-import type { Operation, Workload } from "../../projects/09-simulation/contract.ts"
-import { Client } from "../../projects/09-simulation/given/client.ts"
-import type { LivenessJudge } from "./optional/judge.ts"
-import type { Cluster, Parts } from "./optional/simulated-cluster.ts"
+import type { Operation, Workload } from "../../../projects/09-simulation/contract.ts"
+import { Client } from "../../../projects/09-simulation/given/client.ts"
+import type { LivenessJudge } from "./judge.ts"
+import type { Cluster, Parts } from "./simulated-cluster.ts"
 
 /** The callbacks that report whether each request was answered or given up. */
 type Listener = Pick<LivenessJudge, "answered" | "gaveUp">

@@ -1,7 +1,7 @@
 // A *move* takes the model checker from one cluster state to the next. A *row* is such a state as an array of numbers,
 // and a *server step* is the result of one event on one server: see `space.ts`.
 
-import type { Action } from "../../../projects/08-testing/contract.ts"
+import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { at, copy } from "./row-set.ts"
 import { command, none, type StateSpace } from "./space.ts"
 import { insert } from "./symmetry.ts"

@@ -3,9 +3,9 @@
 // step.
 
 import { isDeepStrictEqual as same } from "node:util"
-import type { RaftNode, RequestVote, ServerId } from "../../../../projects/03-planning/contract.ts"
-import { lastIndex, termAt } from "../../log.ts"
-import { others, type Observed } from "../observe.ts"
+import type { RaftNode, RequestVote, ServerId } from "../../../projects/03-planning/contract.ts"
+import { lastIndex, termAt } from "../../08-testing/log.ts"
+import { others, type Observed } from "./observe.ts"
 import { breachIn, formatSent, receivers, sent, type Breach, type Rule } from "./rule.ts"
 
 const breach = breachIn(7)

@@ -1,7 +1,7 @@
 import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Fault, Millis } from "../../../projects/09-simulation/contract.ts"
 import { attackTime, type Attack, type ServerAttack } from "../../../projects/09-simulation/given/attack.ts"
-import type { Cluster, Parts } from "../optional/simulated-cluster.ts"
+import type { Cluster, Parts } from "../../09-simulation/optional/simulated-cluster.ts"
 
 /**
  * The maximum number of messages that a run duplicates. Every copy of a refusal causes another request, so without a

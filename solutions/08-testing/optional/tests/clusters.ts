@@ -3,12 +3,12 @@
 
 import { isDeepStrictEqual } from "node:util"
 import { lastIndex } from "#04-the-log"
-import type { ServerId, Term } from "../../../projects/03-planning/contract.ts"
-import type { Action, Test, Raft, World } from "../../../projects/08-testing/contract.ts"
-import { properties } from "../properties.ts"
-import { runRandomSchedule } from "../search.ts"
-import { attempt, begin } from "../world.ts"
-import { withRuleChecks } from "./figure-2.ts"
+import type { ServerId, Term } from "../../../../projects/03-planning/contract.ts"
+import type { Action, Test, Raft, World } from "../../../../projects/08-testing/contract.ts"
+import { properties } from "../../properties.ts"
+import { runRandomSchedule } from "../../search.ts"
+import { attempt, begin } from "../../world.ts"
+import { withRuleChecks } from "../../../tools/figure-2/index.ts"
 import { logOf } from "./log.ts"
 
 /** Correct servers fall silent long before they have exchanged this many messages. */

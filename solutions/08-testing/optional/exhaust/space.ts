@@ -1,12 +1,19 @@
 // The model checker's compact form of states. Every distinct server state, message and history gets a number, its id.
 // The state of a whole cluster is then a *row*, a short array of such ids, whose layout `StateSpace.begin` describes.
 
-import type { Effect, Message, RaftEvent, RaftNode, ServerId, Stepped } from "../../../projects/03-planning/contract.ts"
-import type { Bounds, HistoryVariables, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
-import { lastIndex } from "../log.ts"
-import { emptyHistory, remember } from "../history.ts"
-import { inspect } from "../properties.ts"
-import { begin, messageOf, restart } from "../world.ts"
+import type {
+  Effect,
+  Message,
+  RaftEvent,
+  RaftNode,
+  ServerId,
+  Stepped,
+} from "../../../../projects/03-planning/contract.ts"
+import type { Bounds, HistoryVariables, Property, Raft, Violation } from "../../../../projects/08-testing/contract.ts"
+import { lastIndex } from "../../log.ts"
+import { emptyHistory, remember } from "../../history.ts"
+import { inspect } from "../../properties.ts"
+import { begin, messageOf, restart } from "../../world.ts"
 import { at } from "./row-set.ts"
 import { Interned, memo } from "./intern.ts"
 import { normalize } from "./normalize.ts"

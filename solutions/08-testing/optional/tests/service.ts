@@ -2,9 +2,9 @@
 // applied.
 
 import assert from "node:assert/strict"
-import type { Json } from "../../../projects/03-planning/contract.ts"
-import type { Answer, Service, StateMachine, Waiting } from "../../../projects/06-consensus/contract.ts"
-import type { Test } from "../../../projects/08-testing/contract.ts"
+import type { Json } from "../../../../projects/03-planning/contract.ts"
+import type { Answer, Service, StateMachine, Waiting } from "../../../../projects/06-consensus/contract.ts"
+import type { Test } from "../../../../projects/08-testing/contract.ts"
 import { forAll } from "./for-all.ts"
 import { entriesOf, termLists } from "./log.ts"
 

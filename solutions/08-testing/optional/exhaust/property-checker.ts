@@ -1,8 +1,8 @@
 // A *row* is a cluster's state as an array of numbers, and a *server step* is the result of one event on one server:
 // see `space.ts`. In this file, a parameter called `number` identifies a server step.
 
-import type { Transition, Property, Violation } from "../../../projects/08-testing/contract.ts"
-import { inspect } from "../properties.ts"
+import type { Transition, Property, Violation } from "../../../../projects/08-testing/contract.ts"
+import { inspect } from "../../properties.ts"
 import { at } from "./row-set.ts"
 import type { StateSpace } from "./space.ts"
 

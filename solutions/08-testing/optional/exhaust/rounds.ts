@@ -1,8 +1,8 @@
 // A *row* is a cluster's state as an array of numbers, and a *server step* is the result of one event on one server:
 // see `space.ts`. The boolean that a method returns says whether the visitor wants to stop.
 
-import type { Message } from "../../../projects/03-planning/contract.ts"
-import type { Action } from "../../../projects/08-testing/contract.ts"
+import type { Message } from "../../../../projects/03-planning/contract.ts"
+import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { at } from "./row-set.ts"
 import type { Moves, Visitor } from "./moves.ts"
 import { command, none, type StateSpace } from "./space.ts"

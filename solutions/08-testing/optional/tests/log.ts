@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict"
 import { isDeepStrictEqual } from "node:util"
-import type { Entry, Index, Log, Term } from "../../../projects/04-the-log/contract.ts"
-import type { Test } from "../../../projects/08-testing/contract.ts"
+import type { Entry, Index, Log, Term } from "../../../../projects/04-the-log/contract.ts"
+import type { Test } from "../../../../projects/08-testing/contract.ts"
 import { forAll, freeze } from "./for-all.ts"
 import { mustBeHandled } from "./possible-logs.ts"
 

@@ -10,10 +10,10 @@ import type {
   Index,
   RaftNode,
   ServerId,
-} from "../../../../projects/03-planning/contract.ts"
-import { lastIndex, sameEntry } from "../../log.ts"
-import { formatLog, formatMessage } from "../../format.ts"
-import { lastNew, others, type Observed } from "../observe.ts"
+} from "../../../projects/03-planning/contract.ts"
+import { lastIndex, sameEntry } from "../../08-testing/log.ts"
+import { formatLog, formatMessage } from "../../08-testing/format.ts"
+import { lastNew, others, type Observed } from "./observe.ts"
 import { breachIn, formatSent, receivers, sent, type Breach, type Rule } from "./rule.ts"
 
 const breach = breachIn(5)

@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict"
 import { compose } from "#03-planning"
-import type { Effect, Envelope, Feature, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { ElectionEvent } from "../../../projects/07-leader-election/contract.ts"
-import type { Test } from "../../../projects/08-testing/contract.ts"
-import { electionRules, withRuleChecks, replicationRules } from "./figure-2.ts"
-import { others } from "./observe.ts"
-import { situations, term } from "./situations.ts"
+import type { Effect, Envelope, Feature, RaftNode } from "../../../../projects/03-planning/contract.ts"
+import type { ElectionEvent } from "../../../../projects/07-leader-election/contract.ts"
+import type { Test } from "../../../../projects/08-testing/contract.ts"
+import { electionRules, withRuleChecks, replicationRules } from "../../../tools/figure-2/index.ts"
+import { others } from "../../../tools/figure-2/observe.ts"
+import { situations, term } from "../../../tools/situations/generate.ts"
 
 const anyStep: Test = {
   name: "every step obeys Figure 2",

@@ -5,8 +5,8 @@
 
 import type { Millis, Workload } from "../../../projects/09-simulation/contract.ts"
 import { Broken } from "../../../projects/09-simulation/given/broken.ts"
-import type { Clients } from "../clients.ts"
-import type { Cluster, Parts } from "../optional/simulated-cluster.ts"
+import type { Clients } from "../../09-simulation/optional/clients.ts"
+import type { Cluster, Parts } from "../../09-simulation/optional/simulated-cluster.ts"
 
 /**
  * How long replication may take. The slowest correct leader needs two heartbeats for each entry: one to move nextIndex

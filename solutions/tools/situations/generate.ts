@@ -2,8 +2,8 @@
 
 import type { RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
-import { freeze } from "./for-all.ts"
-import { commands, entriesOf, logOf } from "./log.ts"
+import { freeze } from "../../08-testing/optional/tests/for-all.ts"
+import { commands, entriesOf, logOf } from "../../08-testing/optional/tests/log.ts"
 import { hasWorkLeft, whyImpossible } from "./possible.ts"
 
 /** The current term of every generated server. Some messages are from a different term. */

@@ -2,9 +2,9 @@
 // `breach` and its helpers are those of the rules in project 6's spec. `observe.ts` explains `during` and the other
 // fields of a step.
 
-import type { Index, RaftNode } from "../../../../projects/03-planning/contract.ts"
-import { lastIndex, termAt } from "../../log.ts"
-import { isQuorum, lastNew, type Observed } from "../observe.ts"
+import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
+import { lastIndex, termAt } from "../../08-testing/log.ts"
+import { isQuorum, lastNew, type Observed } from "./observe.ts"
 import { breachIn, type Breach, type Rule } from "./rule.ts"
 
 const breach = breachIn(6)

@@ -2,9 +2,9 @@
 // correct Raft may do anything in an impossible situation.
 
 import type { AppendEntries, Index, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
-import { lastIndex } from "../log.ts"
-import { commitmentRules, electionRules, findBreach } from "./figure-2.ts"
-import { canAgreeUpTo, canCoexist, hasRisingTerms, lastTerm } from "./possible-logs.ts"
+import { lastIndex } from "../../08-testing/log.ts"
+import { commitmentRules, electionRules, findBreach } from "../figure-2/index.ts"
+import { canAgreeUpTo, canCoexist, hasRisingTerms, lastTerm } from "../../08-testing/optional/tests/possible-logs.ts"
 
 /** No correct cluster has these two situations, but some rules of the specs say what a server must do in them. */
 export const twoLeaders = "two servers lead in one term"

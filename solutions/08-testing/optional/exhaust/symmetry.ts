@@ -1,7 +1,7 @@
 // Symmetry reduction: the model checker visits only one of the states that differ just in their servers' names. A *row*
 // is a cluster's state as an array of numbers: see `space.ts`.
 
-import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import { at, copy } from "./row-set.ts"
 import { lookUp } from "./intern.ts"
 import type { StateSpace } from "./space.ts"

@@ -1,8 +1,8 @@
 // Types and helpers for the rules in this folder. A rule is a function that checks one step against Figure 2, and a
 // *breach* is its report of a step that fails.
 
-import type { Message, ServerId } from "../../../../projects/03-planning/contract.ts"
-import type { Observed } from "../observe.ts"
+import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Observed } from "./observe.ts"
 
 /** How a step differs from what Figure 2 requires. */
 export interface Breach {
