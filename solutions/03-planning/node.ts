@@ -38,6 +38,8 @@ export function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[]
   return [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
 }
 
+// ---- Optional: a server in one line (rule 8). ----
+
 export function describe(node: RaftNode): string {
   const { id, role, currentTerm, log, commitIndex, lastApplied } = node
   const led = describeLeader(node)

@@ -62,8 +62,9 @@ export class Server {
     this.#drainQueue()
   }
 
-  // ---- Faults. Each method returns a function that ends the fault. ----
+  // ---- Crashes. ----
 
+  /** Returns a function that ends the crash. */
   crash(): () => void {
     this.#crashes++
     if (this.#crashes === 1) this.#goDown()
@@ -72,23 +73,6 @@ export class Server {
       this.#crashes--
       if (this.#crashes === 0) this.#startTimers()
     }
-  }
-
-  pause(): () => void {
-    this.#pauses++
-    return () => {
-      this.#pauses--
-      if (this.runs && this.#saving?.isOver) this.#saving.finish()
-      this.#drainQueue()
-    }
-  }
-
-  slowDown(extra: Distribution): () => void {
-    return this.#disk.slowDown(extra)
-  }
-
-  drift(rate: number): () => void {
-    return this.#timers.drift(rate)
   }
 
   /**
@@ -171,6 +155,25 @@ export class Server {
     if (effects.some(({ type }) => type === "resetElectionTimer")) this.#startTimer("electionTimeout")
     this.#context.onStep({ incoming, before, stepped })
     for (const answer of answers) answer.proposal.reply(answer)
+  }
+
+  // ---- Optional: more faults. Each method returns a function that ends the fault. ----
+
+  pause(): () => void {
+    this.#pauses++
+    return () => {
+      this.#pauses--
+      if (this.runs && this.#saving?.isOver) this.#saving.finish()
+      this.#drainQueue()
+    }
+  }
+
+  slowDown(extra: Distribution): () => void {
+    return this.#disk.slowDown(extra)
+  }
+
+  drift(rate: number): () => void {
+    return this.#timers.drift(rate)
   }
 }
 
