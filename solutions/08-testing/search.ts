@@ -102,7 +102,7 @@ interface FaultMix {
 }
 
 /** Half of the schedules have frequent elections, and the others diverging logs. One in ten also has a partition. */
-function drawFaultMix(next: Random): FaultMix {
+export function drawFaultMix(next: Random): FaultMix {
   const roll = next()
   return roll < 0.5 ? frequentElectionsMix(next) : { ...divergingLogsMix(next), partitionUntilLag: roll < 0.9 ? 0 : 10 }
 }
@@ -140,17 +140,11 @@ function divergingLogsMix(next: Random): FaultMix {
   }
 }
 
-/** Returns a random action for a cluster that the caller controls. The fault mix changes with the term. */
-export function suggest(world: World, next: Random): Action {
-  const term = Math.max(...world.nodes.map(({ currentTerm }) => currentTerm))
-  return choose(world, drawFaultMix(random(term)), next, Math.floor(next() * 1_000))
-}
-
 /** The maximum number of messages in flight. If there are more, the oldest ones are lost. */
 const maxInFlight = 30
 
 /** Draws the next action according to the fault mix. `count` selects the command, if the action is a proposal. */
-function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: number): Action {
+export function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: number): Action {
   const oldest = inFlight[0]
   if (oldest && inFlight.length > maxInFlight) return { type: "drop", message: oldest }
 

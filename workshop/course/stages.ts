@@ -32,6 +32,8 @@ export interface Stage {
   readonly blackBoxGroups?: readonly string[]
   /** Whether its suite needs all its random seeds to catch bugs, so that none is left out for a slower language. */
   readonly needsAllSeeds?: boolean
+  /** The folders of `solutions/tools/` that build on its solution. A kit seals and releases them with that solution. */
+  readonly toolFolders?: readonly string[]
 }
 
 export const kvServerStage: Stage = {
@@ -104,6 +106,7 @@ export const testingStage: Stage = {
   title: "Testing",
   kind: "tool",
   processes: 4,
+  toolFolders: ["figure-2", "fuzzer", "invariants", "situations"],
 }
 
 export const simulationStage: Stage = {
@@ -112,6 +115,7 @@ export const simulationStage: Stage = {
   title: "Simulation",
   kind: "tool",
   processes: 4,
+  toolFolders: ["hunt"],
 }
 
 export const systemStage: Stage = {
@@ -191,6 +195,12 @@ export function stagesOf(numbers: readonly number[]): readonly Stage[] {
 /** Returns one of a project's three folders, such as `projects/04-the-log`. */
 export function folder(kind: "projects" | "solutions" | "tests", stage: Stage): string {
   return `${kind}/${stage.name}`
+}
+
+/** The folder of a project's reference solution, and those of the tools that build on it. */
+export function referenceFolders(stage: Stage): readonly string[] {
+  const { toolFolders = [] } = stage
+  return [folder("solutions", stage), ...toolFolders.map((name) => `solutions/tools/${name}`)]
 }
 
 export const titleOf = ({ n, title }: Stage): string => `Project ${n} · ${title}`

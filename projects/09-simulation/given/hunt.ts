@@ -38,7 +38,7 @@ export type Happening = {
   | { readonly type: "attacksEnd" }
 )
 
-/** What the reference solution of project 9 exports besides the contract's `Project`. */
+/** The engine of a hunt, which builds on the reference solution to project 9. You do not write it. */
 export interface Hunting {
   /** Runs a cluster in which nothing goes wrong but what the nemesis asks for. Then waits for it to recover. */
   hunt(options: HuntOptions): Hunted

@@ -6,7 +6,7 @@ import type { Property, Raft, Schedule, World } from "../../../projects/08-testi
 import type { ExtendedRaft, Wording } from "../../../projects/08-testing/given/extensions.ts"
 import { entryAt } from "../log.ts"
 import { properties as figure3 } from "../properties.ts"
-import { formatAction, formatReaction } from "../format.ts"
+import { formatAction, formatReaction } from "./format-steps.ts"
 import { attempt, begin, replay } from "../world.ts"
 
 export function explain(raft: Raft, schedule: Schedule, properties: readonly Property[] = figure3): string {

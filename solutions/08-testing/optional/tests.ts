@@ -1,15 +1,18 @@
-// Property-based tests for any Raft implementation. Each rule is stated once and tested on thousands of generated
-// cases.
+// Tests for any Raft implementation. Those of a single step come first, since they find most bugs in the least time.
 
 import type { Test } from "../../../projects/08-testing/contract.ts"
 import { clusterTests } from "./tests/clusters.ts"
+import { commitmentTests } from "./tests/commitment.ts"
+import { electionTests } from "./tests/election.ts"
 import { logTests } from "./tests/log.ts"
+import { replicationTests } from "./tests/replication.ts"
 import { serviceTests } from "./tests/service.ts"
-import { stepTests } from "./tests/steps.ts"
 
 export const tests: readonly Test[] = [
-  ...stepTests, // Figure 2, on one server; these catch the most bugs in the least time
+  ...replicationTests,
+  ...commitmentTests,
+  ...electionTests,
   ...logTests,
   ...serviceTests,
-  ...clusterTests, // Figure 3, on whole clusters
+  ...clusterTests,
 ]

@@ -1,14 +1,12 @@
-// What Figure 2 requires of a server for each event. `invariants.ts` says what no step may do; the rules in `figure-2/`
-// say only what a step must do. The suites for projects 5 to 7 also check every step against them, so they must not
-// depend on those projects.
+// What Figure 2 requires of a server for each event. `../invariants/` says what no step may do; the rules here say only
+// what a step must do. The suites for projects 5 to 7 check every step against them, so they must not depend on those
+// projects.
 
-import type { Effect, RaftEvent, RaftNode, Step } from "../../../projects/03-planning/contract.ts"
-import { brokenInvariant } from "../invariants/invariants.ts"
+import type { Effect, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { commitmentRules } from "./commitment.ts"
 import { electionRules } from "./election.ts"
 import { replicationRules } from "./replication.ts"
 import type { Breach, Rule } from "./rule.ts"
-import { freeze } from "../../08-testing/optional/tests/for-all.ts"
 import { observe } from "./observe.ts"
 
 export { commitmentRules, electionRules, replicationRules, type Breach }
@@ -32,23 +30,4 @@ export function findBreach(
     if (breach) return breach
   }
   return null
-}
-
-/** Wraps `step` so that it throws if a step breaks an invariant or one of the given rules. */
-export function withRuleChecks<E extends RaftEvent>(
-  step: Step<RaftNode, E, Effect>,
-  rules: readonly Rule[] = figure2,
-): Step<RaftNode, E, Effect> {
-  return (before, event) => {
-    const stepped = step(freeze(before), freeze(event))
-    const { state: after, effects } = stepped
-    const breach = findBreach(rules, before, event, after, effects)
-    const broken = breach
-      ? `expected ${breach.expected}, got ${breach.got}`
-      : brokenInvariant({ before, after, effects })?.what
-    if (broken === undefined) return stepped
-
-    const details = [before, event, stepped].map((value) => JSON.stringify(value))
-    throw new Error([`${broken}.`, ...details].join("\n"))
-  }
 }

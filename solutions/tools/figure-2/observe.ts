@@ -1,4 +1,4 @@
-// Works out what an event means for a server, such as "it wins the election", for the rules in `figure-2/`.
+// Works out what an event means for a server, such as "it wins the election", for the rules in this folder.
 
 import type {
   AppendEntries,

@@ -12,7 +12,8 @@ import type {
   ServerId,
 } from "../../../projects/03-planning/contract.ts"
 import { lastIndex, sameEntry } from "../../08-testing/log.ts"
-import { formatLog, formatMessage } from "../../08-testing/format.ts"
+import { formatLog } from "../../08-testing/format.ts"
+import { formatMessage } from "../../08-testing/optional/format-steps.ts"
 import { lastNew, others, type Observed } from "./observe.ts"
 import { breachIn, formatSent, receivers, sent, type Breach, type Rule } from "./rule.ts"
 

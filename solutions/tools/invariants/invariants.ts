@@ -2,7 +2,8 @@ import type { Effect, Index, RaftNode } from "../../../projects/03-planning/cont
 import type { Always, Violation } from "../../../projects/08-testing/contract.ts"
 import { findInconsistency } from "./inconsistency.ts"
 import { entryAt, lastDifference, lastIndex, sameEntry } from "../../08-testing/log.ts"
-import { formatLog, formatMessage } from "../../08-testing/format.ts"
+import { formatLog } from "../../08-testing/format.ts"
+import { formatMessage } from "../../08-testing/optional/format-steps.ts"
 
 /** One server before and after a step. In project 11, a state machine may also be restored from a snapshot. */
 export interface Stepped {

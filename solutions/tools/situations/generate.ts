@@ -1,13 +1,11 @@
 // Generates servers with small, random states, and events of every kind for them to handle.
 
 import type { RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
-import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
-import { freeze } from "../../08-testing/optional/tests/for-all.ts"
+import { pick, type Random } from "../../../projects/08-testing/given/random.ts"
 import { commands, entriesOf, logOf } from "../../08-testing/optional/tests/log.ts"
-import { hasWorkLeft, whyImpossible } from "./possible.ts"
 
 /** The current term of every generated server. Some messages are from a different term. */
-export const term = 3
+const term = 3
 
 function upTo(most: number, next: Random): number {
   return Math.floor(next() * (most + 1))
@@ -123,20 +121,4 @@ export function someSituation(next: Random): Situation {
   const commitIndex = upTo(different === -1 ? mine.length : different, next) // all leaders have every committed entry
   const server = someServer(mine, commitIndex, next)
   return { server, events: someEvents(server, mine, theirs, next) }
-}
-
-const seeded = random(7) // the seed is arbitrary: any seed exposes nearly all known bugs
-
-/** A cache of the situations generated so far, because the tests run on hundreds of Rafts. */
-const generated: Situation[] = []
-
-/** Returns servers in states that a correct one can reach, with events that they could receive. */
-export function situations(count: number): readonly Situation[] {
-  while (generated.length < count) {
-    const { server, events } = someSituation(seeded)
-    if (!hasWorkLeft(server)) {
-      generated.push(freeze({ server, events: events.filter((each) => !whyImpossible(server, each)) }))
-    }
-  }
-  return generated.slice(0, count)
 }

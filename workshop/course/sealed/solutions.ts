@@ -11,7 +11,7 @@ const unsealed = memoize((stage: Stage) => unseal(readBytes(join(root, sealedPat
 /**
  * The text of one of the reference solution's files. In a kit, an unreleased solution is unsealed in memory and never
  * written to disk.
- * @param file  relative to `solutions/NN-name/`, with forward slashes
+ * @param file  relative to `solutions/NN-name/`, with forward slashes. A tool's file begins with `../tools/`
  * @returns `undefined` if there is no such file, or if this kit does not have the solution
  */
 export function solutionFile(stage: Stage, file: string): string | undefined {

@@ -98,7 +98,7 @@ async function sealedReferences(): Promise<Texts> {
 /** The reference Raft, the tools that examine a Raft, and the flawed Rafts of the game's levels. */
 async function sealedRafts(): Promise<Texts> {
   const texts: Record<string, string> = {}
-  for (const entry of ["raft", "forgetful", "testing", "simulation", "rules", "shapes"] as const) {
+  for (const entry of ["raft", "forgetful", "testing", "fuzzer", "simulation", "hunt", "rules", "shapes"] as const) {
     texts[entry] = await bundleMinified(referenceSource, entry)
   }
 

@@ -77,7 +77,7 @@ export async function staticCrossingFiles(): Promise<Files> {
  * and the `checker` of the rules.
  */
 async function raftModules(): Promise<Files> {
-  const testing = toExpression(await bundleEntryText(referenceSource, "testing"))
+  const testing = toExpression(await bundleEntryText(referenceSource, "fuzzer"))
   const checker = toExpression(await bundleEntryText(referenceSource, "rules"))
   const changedIds = changedRafts().map(({ id }) => id)
 

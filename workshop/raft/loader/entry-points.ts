@@ -1,9 +1,9 @@
 /**
  * Lists the modules that `loader.ts` can load. They are bundled and not imported, because each bundle chooses whose
- * projects it runs, and because a kit has those in `tests/` only in sealed form.
+ * projects it runs, and because a kit has those in `tests/` and `solutions/` only in sealed form.
  */
 import type { Project as TrafficLight } from "../../../projects/02-traffic-light/contract.ts"
-import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
+import type { Project as Testing, Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation } from "../../../projects/09-simulation/contract.ts"
 import type { Hunting } from "../../../projects/09-simulation/given/hunt.ts"
 import type { Project as System } from "../../../projects/10-the-system/contract.ts"
@@ -42,7 +42,9 @@ export const allEntries = [
   "full",
   "forgetful",
   "testing",
+  "fuzzer",
   "simulation",
+  "hunt",
   "rules",
   "shapes",
   "tickets",
@@ -60,8 +62,14 @@ export const entries: Readonly<Record<EntryName, EntryPoint>> = {
   full: { file: "projects/11-the-rest-of-raft/given/internal/as-raft.ts", stages: [...stagesOfWholeRaft, fullStage] },
   forgetful: { file: `${entriesFolder}/forgetful.ts`, stages: stagesOfWholeRaft },
   testing: { file: `${entriesFolder}/testing.ts`, stages: [...stagesOfWholeRaft, testingStage] },
+  fuzzer: { file: "solutions/tools/fuzzer/index.ts", stages: [...stagesOfWholeRaft, testingStage] },
   simulation: {
     file: `${entriesFolder}/simulation.ts`,
+    stages: [...stagesOfWholeRaft, simulationStage],
+    external: [simulatedProject],
+  },
+  hunt: {
+    file: "solutions/tools/hunt/index.ts",
     stages: [...stagesOfWholeRaft, simulationStage],
     external: [simulatedProject],
   },
@@ -78,8 +86,10 @@ export interface ExportsByEntry {
   readonly raft: RaftUnderTest
   readonly full: Raft
   readonly forgetful: Raft
-  readonly testing: ReferenceTesting
-  readonly simulation: Simulation & Hunting
+  readonly testing: Testing
+  readonly fuzzer: ReferenceTesting
+  readonly simulation: Simulation
+  readonly hunt: Hunting
   readonly rules: RuleChecker
   readonly shapes: ResultShapes
   readonly tickets: { readonly tickets: Readonly<Record<TicketName, Ticket>> }

@@ -1,9 +1,9 @@
 /** Minifies the reference solutions and the Rafts that are sealed in a kit, or in the editor for the browser. */
 import { transform } from "#host/compilers"
-import { join } from "#host/files"
+import { join, relative, sep } from "#host/files"
 import type { Texts } from "../../course/sealed/seal.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
-import { folder, type Stage } from "../../course/stages.ts"
+import { folder, referenceFolders, type Stage } from "../../course/stages.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { minified } from "../../test-runner/bundle/bundle.ts"
@@ -16,7 +16,8 @@ import type { EntryName } from "./entry-points.ts"
 /** Minifies each file separately, since any of its exports can be the fallback for a student's unwritten one. */
 export async function referenceTexts(stage: Stage): Promise<Texts> {
   const texts: Record<string, string> = {}
-  for (const file of typeScriptFilesIn(".", join(root, folder("solutions", stage)))) {
+  for (const path of referenceFolders(stage).flatMap((name) => typeScriptFilesIn(name))) {
+    const file = relative(join(root, folder("solutions", stage)), join(root, path)).replaceAll(sep, "/")
     texts[file] = await minifyFile(solutionFile(stage, file) ?? "")
   }
   return texts

@@ -5,7 +5,7 @@ import * as z from "zod"
 import { editorGuide } from "../../pages/book/pages.ts"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
-import { folder, stages, type Stage } from "../../course/stages.ts"
+import { referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { routeFile } from "../../course/routes.ts"
@@ -138,10 +138,10 @@ export function commandFiles(): Files {
   return files.set("workshop/bin/main.ts", read(entryPoint))
 }
 
-/** The reference solution to a project, in every language that has one. */
+/** The reference solution to a project, in every language that has one, and the tools that build on it. */
 export function referencePaths(stage: Stage): readonly string[] {
   const inOtherLanguages = languages.flatMap((language) => solutionIn(language, stage) ?? [])
-  return [...filesIn(folder("solutions", stage)), ...inOtherLanguages]
+  return [...referenceFolders(stage).flatMap((path) => filesIn(path)), ...inOtherLanguages]
 }
 
 export const referenceFiles = (stage: Stage): Files => readFiles(referencePaths(stage))

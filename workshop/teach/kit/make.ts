@@ -6,7 +6,7 @@ import { isAbsolute, join, relative, sep } from "node:path"
 import { filesIn, workshopVersion, writeFiles, hashFiles, type Files } from "../../lib/files.ts"
 import { git, tryGit } from "../../lib/git.ts"
 import type { Kit } from "../../course/sealed/kit-info.ts"
-import { folder, kitFile, stages, type Stage } from "../../course/stages.ts"
+import { folder, kitFile, referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { commandFiles, plainFiles, referenceFiles, type SealedParts } from "./contents.ts"
@@ -141,7 +141,7 @@ export function releaseSolutions(out: string, kit: Kit, projects: readonly Stage
   const added = projects.filter((stage) => !alreadyReleased.includes(stage))
   const files: Files = new Map(added.flatMap((stage) => [...referenceFiles(stage)]))
 
-  const inFolders = added.flatMap((stage) => filesIn(folder("solutions", stage), out))
+  const inFolders = added.flatMap(referenceFolders).flatMap((path) => filesIn(path, out))
   const taken = [...inFolders, ...files.keys()].find((path) => existsSync(join(out, path)))
   if (taken !== undefined) {
     throw new UsageError(`${join(out, taken)} already exists, but is not released: move it out of the kit first`)

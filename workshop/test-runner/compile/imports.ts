@@ -13,7 +13,7 @@ import { kit } from "../../course/sealed/kit-info.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { isShipped } from "../../course/skeletons.ts"
-import { folder, stages, type Stage } from "../../course/stages.ts"
+import { folder, referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { isAllReference, type CodeSource } from "./code-source.ts"
 import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
@@ -24,10 +24,10 @@ import { possibleFilesFor } from "./possible-files.ts"
 import { StudentFiles, type StudentExport } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
-/** A file in a project's folder. */
+/** A file in a project's folder, or of a tool that builds on its reference solution. */
 export interface ProjectFile {
   readonly stage: Stage
-  /** Relative to the folder, with forward slashes. */
+  /** Relative to the project's folder, with forward slashes. */
   readonly file: string
 }
 
@@ -36,9 +36,9 @@ export function projectFileAt(
   sourceRoot: string,
   kind: "projects" | "solutions",
 ): ProjectFile | undefined {
-  const folderOf = (stage: Stage): string => join(sourceRoot, folder(kind, stage))
-  const stage = stages.find((each) => path.startsWith(folderOf(each) + sep))
-  return stage && { stage, file: relative(folderOf(stage), path).replaceAll(sep, "/") }
+  const foldersOf = (stage: Stage) => (kind === "solutions" ? referenceFolders(stage) : [folder(kind, stage)])
+  const stage = stages.find((each) => foldersOf(each).some((name) => path.startsWith(join(sourceRoot, name) + sep)))
+  return stage && { stage, file: relative(join(sourceRoot, folder(kind, stage)), path).replaceAll(sep, "/") }
 }
 
 /** One line of a facade. */
@@ -78,6 +78,12 @@ export class Imports {
       // The bundler can resolve the reference solution's imports itself, and `verify` builds that a thousand times.
       if (kit || !isAllReference(this.#source)) {
         builder.onResolve({ filter: /^\./ }, (args) => this.#resolveRelative(args))
+      }
+      // A tool's entry point may be sealed, and the bundler would look for it on disk.
+      if (kit) {
+        builder.onResolve({ filter: /solutions/ }, ({ path, kind }) =>
+          kind === "entry-point" && projectFileAt(path, root, "solutions") ? { path } : undefined,
+        )
       }
 
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {

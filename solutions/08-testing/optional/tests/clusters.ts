@@ -8,7 +8,6 @@ import type { Action, Test, Raft, World } from "../../../../projects/08-testing/
 import { properties } from "../../properties.ts"
 import { runRandomSchedule } from "../../search.ts"
 import { attempt, begin } from "../../world.ts"
-import { withRuleChecks } from "../../../tools/figure-2/index.ts"
 import { logOf } from "./log.ts"
 
 /** Correct servers fall silent long before they have exchanged this many messages. */
@@ -42,9 +41,12 @@ function recover(raft: Raft, broken: World): void {
   const server = leaderOf(world)
   if (server === undefined) throw new Error("no leader after each server has timed out twice")
 
-  settle({ type: "propose", server, command: "x" })
+  // The first messages with the command are lost too, so the leader has to send it again.
+  perform({ type: "propose", server, command: "x" })
+  world = { ...world, inFlight: [] }
+
   const longest = Math.max(...world.nodes.map(({ log }) => lastIndex(log)))
-  for (let count = 0; count < 2 * longest && !haveConverged(world); count++) settle({ type: "heartbeat", server })
+  for (let count = 0; count <= 2 * longest && !haveConverged(world); count++) settle({ type: "heartbeat", server })
   if (!haveConverged(world)) throw new Error(`the servers do not converge: ${JSON.stringify(world.nodes)}`)
 }
 
@@ -60,14 +62,13 @@ function haveConverged({ nodes }: World): boolean {
 const recovery: Test = {
   name: "Figure 3 holds in random schedules, and the cluster recovers",
   run: (raft) => {
-    const checked = { ...raft, step: withRuleChecks(raft.step) }
-    const clusterSizes = [2, 3, 5]
+    const clusterSizes = [1, 2, 3, 5]
     const actions = 100
 
     for (const [seed, servers] of clusterSizes.entries()) {
-      const { world, violation } = runRandomSchedule(checked, servers, seed, actions, properties, new Set())
+      const { world, violation } = runRandomSchedule(raft, servers, seed, actions, properties, new Set())
       if (violation) throw new Error(`${violation.property}: ${violation.what}`)
-      recover(checked, world)
+      recover(raft, world)
     }
   },
 }
@@ -89,11 +90,10 @@ const long: readonly Term[] = Array<Term>(110).fill(1)
 const backtracking: Test = {
   name: "a leader makes all logs match its own, no matter how much they differ",
   run: (raft) => {
-    const checked = { ...raft, step: withRuleChecks(raft.step) }
     for (const logs of [figure7, [long, long, []]]) {
       const world = begin(raft, logs.length)
       const nodes = world.nodes.map((node, i) => ({ ...node, currentTerm: 60, log: logOf(logs[i] ?? []) }))
-      recover(checked, { ...world, nodes })
+      recover(raft, { ...world, nodes })
     }
   },
 }

@@ -13,6 +13,8 @@ const imports: { readonly [E in EntryName]: () => Promise<Checked[E]> } = {
   forgetful: () => import("../../../../workshop/raft/loader/entries/forgetful.ts"),
   testing: () => import("../../../../workshop/raft/loader/entries/testing.ts"),
   simulation: () => import("../../../../workshop/raft/loader/entries/simulation.ts"),
+  fuzzer: () => import("../../../../solutions/tools/fuzzer/index.ts"),
+  hunt: () => import("../../../../solutions/tools/hunt/index.ts"),
   crossing: () => import("../../../../workshop/raft/loader/entries/crossing.ts"),
   client: () => import("../../../../workshop/raft/loader/entries/client.ts"),
   full: () => import("../../../../projects/11-the-rest-of-raft/given/internal/as-raft.ts"),
