@@ -120,7 +120,7 @@ export function stageAfter(done: Stage | undefined): Stage | undefined {
 }
 
 /** The only project that a path, the name of a file, or the id of a test belongs to. */
-function stageMeantBy(text: string): Stage | undefined {
+export function stageMeantBy(text: string): Stage | undefined {
   const withoutLine = text.replace(/(:\d+)+$/, "")
   const segments = withoutLine.split(/[\\/]/)
   const projectOfTest = /^(\d+)[a-z](\.\d+)?$/.exec(text)?.[1] // 4 in `4a` or `4a.1`

@@ -1,14 +1,9 @@
-/**
- * The commands `workshop solution` and `workshop diff`, which reveal a reference solution after asking for
- * confirmation.
- */
-import { spawnSync } from "node:child_process"
+/** The command `workshop solution`, which says where a reference solution is, after asking for confirmation. */
 import { typeScriptFilesIn } from "../../../lib/files.ts"
-import { nonTypeScriptSourceOf, languageOf } from "../../../course/project-files.ts"
+import { languageOf } from "../../../course/project-files.ts"
 import { kit } from "../../../course/sealed/kit-info.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { root } from "../../../lib/root.ts"
 import { confirm, type Consent } from "../../../lib/text/ask.ts"
 import { bold, cyan, dim } from "../../../lib/text/style.ts"
 import { solutionIn } from "../../../test-runner/progress/language.ts"
@@ -34,37 +29,14 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   return true
 }
 
-export async function diff(n: string, { yes }: Consent): Promise<boolean> {
-  const stage = namedStage(n)
-  requireReleased(stage)
-
-  const { mine, reference } = pathsToCompare(stage)
-
-  const isConfirmed = await confirm(`Compare your project ${n} with the reference solution? This reveals it.`, yes)
-  if (!isConfirmed) return false
-
-  const filter = "--diff-filter=d" // omits files that only the student has, such as the spec
-  const { error } = spawnSync("git", ["diff", "--no-index", filter, mine, reference], { cwd: root, stdio: "inherit" })
-  if (error) throw new UsageError(`cannot run git (${error.message}); compare ${mine} with ${reference} yourself`)
-  return true
-}
-
 /** The reference solution in the student's language, if that is not TypeScript. */
 function nonTypeScriptSolution(stage: Stage): string | undefined {
   const language = languageOf(stage)
   return language === undefined ? undefined : solutionIn(language, stage)
 }
 
-/** The paths to the student's code and the reference solution. */
-function pathsToCompare(stage: Stage): { readonly mine: string; readonly reference: string } {
-  return {
-    mine: nonTypeScriptSourceOf(stage) ?? folder("projects", stage),
-    reference: nonTypeScriptSolution(stage) ?? folder("solutions", stage),
-  }
-}
-
 /** Throws if the solution cannot be read. In a kit, solutions are readable only once they are released. */
-function requireReleased(stage: Stage): void {
+export function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
 
   const n = String(stage.n)
