@@ -28,13 +28,13 @@ export const electionTests: readonly Test[] = [
     name: "any message from a newer term makes a leader a follower, and frees its vote",
     run: (raft) =>
       forAll(everyMessage, (message) => {
-        const { state, effects } = raft.step(leader(raft), { ...message, term: term + 2 })
+        const { state, effects } = raft.step(leader(raft), { ...message, from: "n9", term: term + 2 }) // not a voter
         const isFromLeader = message.type === "AppendEntries"
 
         assert.equal(state.currentTerm, term + 2)
         assert.equal(state.role, "follower")
         assert.notEqual(state.votedFor, "n1")
-        assert.equal(state.leader, isFromLeader ? "n2" : null)
+        assert.equal(state.leader, isFromLeader ? "n9" : null)
         assert.equal(resetsTimer(effects), isFromLeader)
       }),
   },
@@ -54,6 +54,7 @@ export const electionTests: readonly Test[] = [
           }
           assert.ok(!resetsTimer(effects))
           assert.ok(messagesIn(effects).every((reply) => reply.term === term))
+          assert.ok(!messagesIn(effects).some((reply) => reply.type === "AppendEntriesResponse" && reply.success))
         })
       }
     },
@@ -85,7 +86,7 @@ export const electionTests: readonly Test[] = [
   {
     name: "a server votes for one candidate per term, whose log must be up to date",
     run: (raft) => {
-      const log = logOf([1, 2, 2])
+      const log = logOf([1, 2, 2], 1)
       const cases = [
         { log, votedFor: null, lastLogIndex: 3, lastLogTerm: 2, isGranted: true },
         { log, votedFor: "n2", lastLogIndex: 3, lastLogTerm: 2, isGranted: true },
@@ -96,7 +97,7 @@ export const electionTests: readonly Test[] = [
       ]
 
       forAll(cases, ({ log, votedFor, lastLogIndex, lastLogTerm, isGranted }) => {
-        const server = follower(raft, { log, votedFor })
+        const server = follower(raft, { log, votedFor, commitIndex: 1, lastApplied: 1 })
         const { state, effects } = raft.step(server, { ...request, lastLogIndex, lastLogTerm })
         const [reply] = messagesIn(effects)
 
@@ -122,6 +123,7 @@ export const electionTests: readonly Test[] = [
       assert.equal(state.role, "leader")
       assert.equal(state.votedFor, "n1")
       assert.equal(state.commitIndex, 0)
+      assert.ok(effects.every(({ type }) => type !== "accepted"))
       assert.ok((state.nextIndex.n2 ?? 0) > 2)
       assert.deepEqual(state.matchIndex, { n2: 0, n3: 0, n4: 0 })
       assert.deepEqual(state.log.entries.slice(0, 2), server.log.entries) // a no-op entry may follow
@@ -148,5 +150,25 @@ export const electionTests: readonly Test[] = [
         assert.equal(state.role, server.role)
         assert.deepEqual(state.matchIndex, server.matchIndex)
       }),
+  },
+  {
+    name: "during a membership change, a candidate asks both lists of voters, and needs new votes from both",
+    run: (raft) => {
+      const server = candidate(raft, { oldVoters: ["n1", "n4", "n5"], votesGranted: ["n1", "n4"] })
+      const { set, effects = [] } = raft.election.campaign(server)
+      assert.deepEqual(receiversIn(effects), new Set(["n2", "n3", "n4", "n5"]))
+      assert.ok(resetsTimer(effects))
+
+      const afterVote = raft.step({ ...server, ...set }, { ...vote, term: term + 1 })
+      assert.equal(afterVote.state.role, "candidate")
+      assert.ok(!resetsTimer(afterVote.effects))
+    },
+  },
+  {
+    name: "a heartbeat from a leader that is already known resets the timer too",
+    run: (raft) => {
+      const { effects } = raft.step(follower(raft, { leader: "n2" }), heartbeat)
+      assert.ok(resetsTimer(effects))
+    },
   },
 ]

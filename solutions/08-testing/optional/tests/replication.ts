@@ -104,4 +104,11 @@ export const replicationTests: readonly Test[] = [
         assert.ok((state.nextIndex.n2 ?? 0) > match)
       }),
   },
+  {
+    name: "a leader ignores a reply from outside the cluster",
+    run: (raft) => {
+      const { state } = raft.step(leader(raft), confirmation("n9", 3))
+      assert.deepEqual(state.matchIndex, { n2: 0, n3: 0 })
+    },
+  },
 ]
