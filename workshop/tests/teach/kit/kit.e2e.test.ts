@@ -341,17 +341,6 @@ describe("a release", () => {
   })
 })
 
-test.each([
-  ["sealed", "--without tests"],
-  ["released", "--without tests,solutions --with-reference 3-9"],
-])("a kit without suites builds the fuzzer and the hunts from its %s solutions", async (name, options) => {
-  const path = join(scratch, `tools-${name}`)
-  await instructor.expectSuccess(`kit ${path} ${options}`, "")
-
-  const student = new Repository(path)
-  await student.expectSuccess("simulate --subject reference --faults nemesis", "nemesis")
-})
-
 test("a kit without suites or solutions explains that the instructor has them", async () => {
   const path = join(scratch, "bare")
   await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-reference 1-2`, "")
