@@ -1,5 +1,5 @@
 // Tests of the key-value store's state machine, `apply`.
-// Some of these tests are tables. Their notation is explained in `machine-rows.ts`.
+// Some of these tests are tables. Their notation is explained in `tests/support/tables/machine-rows.ts`.
 import { test, forSeeds, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"

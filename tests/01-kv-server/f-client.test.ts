@@ -1,4 +1,4 @@
-/** Tests of the key-value client, mostly against a fake server (see `wire.ts`). */
+/** Tests of the key-value client, mostly against a fake server (see `support/wire.ts`). */
 import type { Socket } from "node:net"
 import { awaiting, test, group, assertMatches, assertRejects, assertEqual, turns, until } from "#suite"
 import { mixedTexts } from "../support/mixed-sizes.ts"

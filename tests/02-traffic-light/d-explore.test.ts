@@ -1,4 +1,7 @@
-/** Tests of `explore`, the student's model checker. The small state machines that it explores are in `machines.ts`. */
+/**
+ * Tests of `explore`, the student's model checker. The small state machines that it explores are in
+ * `support/machines.ts`.
+ */
 import fc from "fast-check"
 import { test, cpuTime, fail, forAll, group, assertTrue, assertMatches, assertEqual, settings } from "#suite"
 import type { Exploration, Progress } from "../../projects/02-traffic-light/contract.ts"

@@ -1,4 +1,4 @@
-/** Tests of `RaftNet`, the TCP network between servers. The suite's own peers and codec are in `wire.ts`. */
+/** Tests of `RaftNet`, the TCP network between servers. The suite's own peers and codec are in `support/wire.ts`. */
 import { once } from "node:events"
 import {
   awaiting,

@@ -1,4 +1,7 @@
-/** Tests of log replication in a simulated cluster, which checks every step (see `tests/support/simulated-cluster/stepped-cluster.ts`). */
+/**
+ * Tests of log replication in a simulated cluster, which checks every step (see
+ * `tests/support/simulated-cluster/stepped-cluster.ts`).
+ */
 import fc from "fast-check"
 import { test, aside, fail, forSeeds, group, assertTrue, assertEqual, show } from "#suite"
 import { commands, leader, logOf, server, servers } from "../support/raft/build.ts"

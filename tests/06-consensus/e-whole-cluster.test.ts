@@ -1,4 +1,7 @@
-/** Tests of commitment in a simulated cluster, which checks every step (see `tests/support/simulated-cluster/stepped-cluster.ts`). */
+/**
+ * Tests of commitment in a simulated cluster, which checks every step (see
+ * `tests/support/simulated-cluster/stepped-cluster.ts`).
+ */
 import { test, forSeeds, group, assertEqual } from "#suite"
 import { leader, logOf, server, servers } from "../support/raft/build.ts"
 import { lastIndex } from "../support/reference.ts"

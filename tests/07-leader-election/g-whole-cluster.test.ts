@@ -1,4 +1,7 @@
-/** Tests of elections in a simulated cluster, which checks every step (see `tests/support/simulated-cluster/stepped-cluster.ts`). */
+/**
+ * Tests of elections in a simulated cluster, which checks every step (see
+ * `tests/support/simulated-cluster/stepped-cluster.ts`).
+ */
 import { test, forSeeds, group, assertTrue, assertEqual } from "#suite"
 import { commands, logOf, server, servers } from "../support/raft/build.ts"
 import { lastIndex } from "../support/reference.ts"

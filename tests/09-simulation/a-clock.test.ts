@@ -1,5 +1,5 @@
 // Tests of the simulator's virtual clock.
-// The shorthand for callbacks and their times is explained in `recording-clock.ts`.
+// The shorthand for callbacks and their times is explained in `support/recording-clock.ts`.
 import fc from "fast-check"
 import { test, cpuTime, fail, forAll, group, assertTrue, assertEqual, settings, show } from "#suite"
 import { createClock } from "../support/reference.ts"

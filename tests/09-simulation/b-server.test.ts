@@ -1,5 +1,5 @@
 // Tests of how `simulate` runs servers: their timers and their messages.
-// The shorthand for simulations is explained in `assert-run.ts`.
+// The shorthand for simulations is explained in `support/assert-run.ts`.
 import { test, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"

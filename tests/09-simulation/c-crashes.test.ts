@@ -1,5 +1,5 @@
 // Tests of how `simulate` crashes servers and partitions the network.
-// The shorthand for simulations is explained in `assert-run.ts`.
+// The shorthand for simulations is explained in `support/assert-run.ts`.
 import { test, group, assertMatches, assertEqual } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../support/raft/build.ts"

@@ -1,6 +1,6 @@
 // Tests of how a server waits for its disk. To *save* is to write the term, the vote or the log to the simulated disk,
 // which delays the end of the step.
-// The shorthand for simulations is explained in `assert-run.ts`.
+// The shorthand for simulations is explained in `support/assert-run.ts`.
 import { test, group, assertEqual } from "#suite"
 import { assertRun } from "./support/assert-run.ts"
 import { compareAlone, compareWithModel, kinds } from "./support/overlaps.ts"

@@ -1,5 +1,5 @@
 // Tests of the simulated network: latency, loss, duplication, reordering and partitions.
-// The shorthand for arrival times is explained in `recording-network.ts`.
+// The shorthand for arrival times is explained in `support/recording-network.ts`.
 import fc from "fast-check"
 import { test, forAll, group, assertTrue, assertEqual, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"

@@ -1,5 +1,5 @@
 // Tests of how `simulate` injects clock drift, slow disks and pauses, and faults that overlap.
-// The shorthand for simulations is explained in `assert-run.ts`.
+// The shorthand for simulations is explained in `support/assert-run.ts`.
 import { test, group, assertEqual } from "#suite"
 import { assertRun } from "./support/assert-run.ts"
 import { compareAlone, compareOverlapping, assertReply, kinds } from "./support/overlaps.ts"

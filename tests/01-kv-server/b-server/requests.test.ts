@@ -1,4 +1,6 @@
-/** Tests of the key-value server, over real TCP connections. `Wire` (in `wire.ts`) is the suite's own client. */
+/**
+ * Tests of the key-value server, over real TCP connections. `Wire` (in `../support/wire.ts`) is the suite's own client.
+ */
 import { once } from "node:events"
 import { createConnection } from "node:net"
 import { setFlagsFromString } from "node:v8"

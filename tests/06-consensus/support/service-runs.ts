@@ -1,5 +1,5 @@
 /**
- * Generates the runs of one server's service (project 6's `serve`), for the safety tests in `i-safety.test.ts`. The
+ * Generates the runs of one server's service (project 6's `serve`), for the safety tests in `../i-safety.test.ts`. The
  * suite plays the server's Raft: it leads in some terms and follows in others, and passes the resulting `accepted`,
  * `refused` and `apply` effects to `serve`.
  */

@@ -1,5 +1,5 @@
 // Tests of all properties together: their messages, the `sometimes` properties, `inspect`, and random schedules.
-// The shorthand for transitions and history variables is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
 import { test, forSeeds, group, assertTrue, assertMatches, assertEqual, settings } from "#suite"
 import type { Property } from "../../../projects/08-testing/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"

@@ -1,5 +1,5 @@
 // Tests of the student's property Leader Completeness.
-// The shorthand for transitions and history variables is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
 import { test, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../../support/raft/build.ts"
 import { committed, transitionOf, otherCommandAt, reread, logOfObjects } from "../support/transitions.ts"

@@ -1,5 +1,5 @@
 // Tests of `remember`, which updates the history variables after a server's step.
-// The shorthand for transitions and history variables is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
 import { test, group, assertTrue, assertMatches, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { HistoryVariables } from "../../../projects/08-testing/contract.ts"

@@ -1,5 +1,5 @@
 // Tests of the list `properties`, and of Election Safety and Leader Append-Only.
-// The shorthand for transitions and history variables is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
 import { test, group, assertEqual } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../../support/raft/build.ts"
 import { figure3 } from "../../support/reference.ts"

@@ -1,5 +1,5 @@
 // Tests of the student's property Log Matching.
-// The shorthand for transitions and history variables is explained in `transitions.ts`.
+// The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
 import { test, group } from "#suite"
 import type { Log } from "../../../projects/03-planning/contract.ts"
 import { compacted, logOf, server } from "../../support/raft/build.ts"

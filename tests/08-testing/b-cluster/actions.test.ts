@@ -1,6 +1,6 @@
 /**
  * Tests of the student's simulated cluster: `begin`, `restart`, `act` and `replay`. A `World` is a state of the whole
- * cluster. `assert-act.ts` explains `assertAct`.
+ * cluster. `../support/assert-act.ts` explains `assertAct`.
  */
 import { test, deepFreeze, forSeeds, group, assertTrue, assertMatches, assertThrows, assertEqual, show } from "#suite"
 import type { Action, Raft, World } from "../../../projects/08-testing/contract.ts"

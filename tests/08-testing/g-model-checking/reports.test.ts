@@ -1,5 +1,5 @@
 // Tests of what else `exhaust` reports: `never`, `complete`, and its progress.
-// The shorthand for tests of the model checker is explained in `assert-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `../support/assert-exhaust.ts`.
 import { test, forSeeds, group, assertMatches, assertEqual } from "#suite"
 import type { Exhausted, ExhaustProgress } from "../../../projects/08-testing/contract.ts"
 import { exhaust } from "../../support/reference.ts"

@@ -1,7 +1,7 @@
 // Tests that `exhaust` visits the right number of states. The simplest counts can be derived by hand: three servers
 // with terms from 0 to 4 have 5^3 = 125 states, and the farthest is 3 * 4 = 12 moves away. The others are what the
 // reference solution finds.
-// The shorthand for tests of the model checker is explained in `assert-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `../support/assert-exhaust.ts`.
 import { test, group } from "#suite"
 import { figure3 } from "../../support/reference.ts"
 import { assertNoViolation, assertViolation } from "../support/assert-exhaust.ts"

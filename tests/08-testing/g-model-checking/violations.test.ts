@@ -1,5 +1,5 @@
 // Tests that `exhaust` finds violations by a shortest schedule, and tests of its rounds mode.
-// The shorthand for tests of the model checker is explained in `assert-exhaust.ts`.
+// The shorthand for tests of the model checker is explained in `../support/assert-exhaust.ts`.
 import { test, group, assertThrows } from "#suite"
 import type { Always } from "../../../projects/08-testing/contract.ts"
 import { figure3 } from "../../support/reference.ts"

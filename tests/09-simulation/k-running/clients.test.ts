@@ -1,5 +1,5 @@
 // Tests of when the faults of a run happen, and of its clients. A client *thinks* (waits) between its requests.
-// The shorthand for simulations is explained in `assert-run.ts`.
+// The shorthand for simulations is explained in `../support/assert-run.ts`.
 // By default, a run lasts 1,000 ms, a message takes 5 ms, and a client thinks for 50 ms and gives up after 500 ms.
 import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Effect } from "../../../projects/03-planning/contract.ts"

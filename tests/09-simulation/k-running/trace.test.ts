@@ -1,5 +1,5 @@
 // Tests of the trace that `simulate` writes, and of its statistics.
-// The shorthand for simulations is explained in `assert-run.ts`.
+// The shorthand for simulations is explained in `../support/assert-run.ts`.
 import { createHash } from "node:crypto"
 import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Fault, SimulateOptions } from "../../../projects/09-simulation/contract.ts"

@@ -1,5 +1,5 @@
 // Tests of how `simulate` detects violations of safety and liveness, and rejects invalid options.
-// The shorthand for simulations is explained in `assert-run.ts`.
+// The shorthand for simulations is explained in `../support/assert-run.ts`.
 import { test, group, assertMatches, assertEqual, show, assertThrows } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Property, Transition } from "../../../projects/08-testing/contract.ts"

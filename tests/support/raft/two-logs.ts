@@ -29,8 +29,8 @@ export const logsOfOneCluster = fc
 
 /**
  * The logs of a follower and a leader, and `message`, an AppendEntries with some of the leader's entries in the
- * notation of `rows.ts`. `fits` is true if the follower has the entry before the new ones. `lastNew` is the index of
- * the message's last entry.
+ * notation of `../tables/rows.ts`. `fits` is true if the follower has the entry before the new ones. `lastNew` is the
+ * index of the message's last entry.
  */
 export const logPairs = fc
   .record({ shared: increments, leaderOnly: increments, followerOnly: increments, prev: fc.nat(10), count: fc.nat(5) })

@@ -1,6 +1,6 @@
 /**
- * Turns a table into tests. Each test is a heading, with its id, the spec's rules that it checks and its title, and then
- * its rows. Bars divide a row into cells, whose meaning is up to the notation: see `rows.ts`.
+ * Turns a table into tests. Each test is a heading, with its id, the spec's rules that it checks and its title, and
+ * then its rows. Bars divide a row into cells, whose meaning is up to the notation: see `rows.ts`.
  *
  *     5c.1 [rule 8] a leader appends a command to its log, with its current term
  *       leader, log 1 3 | propose | log 1 3 5, accepted 3/5

@@ -1,6 +1,6 @@
 /**
- * Reads the `pictures` field of a scene's file (`docs/assets/scenes/NAME.json`), which says which steps of the scene are drawn
- * for the book, and how. The servers' states in a picture come from replaying the scene.
+ * Reads the `pictures` field of a scene's file (`docs/assets/scenes/NAME.json`), which says which steps of the scene
+ * are drawn for the book, and how. The servers' states in a picture come from replaying the scene.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -1,6 +1,6 @@
 /**
- * The types of `broken-rules.ts` and `contract-shapes.ts` in `tests/support/raft/`. They are loaded as bundles, because a kit
- * has them only in sealed form.
+ * The types of `broken-rules.ts` and `contract-shapes.ts` in `tests/support/raft/`. They are loaded as bundles, because
+ * a kit has them only in sealed form.
  */
 import type * as z from "zod"
 import type { Effect, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"

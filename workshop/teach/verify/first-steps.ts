@@ -1,6 +1,7 @@
 /**
  * Checks the first step of each spec, which is the passage that `workshop start` prints. It names the tests that pass
- * after the step, and last the test that fails next. `tests/verification/first-steps.diff` has the code that the passage asks for.
+ * after the step, and last the test that fails next. `tests/verification/first-steps.diff` has the code that the
+ * passage asks for.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -5,7 +5,8 @@
  * further down the page.
  *
  * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
- * `tests/verification/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
+ * `tests/verification/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a
+ * heading.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -140,8 +140,8 @@ export async function makeStudentRoot(
 }
 
 /**
- * `tests/verification/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore begins with this
- * line.
+ * `tests/verification/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore
+ * begins with this line.
  */
 export const stubImport = 'import { notImplemented } from "../not-implemented.ts"\n'
 

@@ -31,9 +31,9 @@ export function assertEqual(got: unknown, expected: unknown, scenario: string): 
 }
 
 /**
- * Like `assertEqual`, but an object may have more fields than the pattern, as the contracts' types allow. Arrays, commands,
- * records such as `nextIndex`, and parts marked with `exactly` may have nothing more. A pattern must not contain `{}`
- * anywhere else.
+ * Like `assertEqual`, but an object may have more fields than the pattern, as the contracts' types allow. Arrays,
+ * commands, records such as `nextIndex`, and parts marked with `exactly` may have nothing more. A pattern must not
+ * contain `{}` anywhere else.
  */
 export function assertMatches(got: unknown, pattern: unknown, scenario: string): void {
   requireUsage(typeof scenario === "string", 'assertMatches(got, pattern, "what the test did")')

@@ -1,6 +1,7 @@
 /**
- * What a test gets when it imports `node:assert`. It is Node's own, except that `throws` and `rejects` look at the error
- * that the code under test threw. Node's would see our wrapper's error, and would pass for code that is not written.
+ * What a test gets when it imports `node:assert`. It is Node's own, except that `throws` and `rejects` look at the
+ * error that the code under test threw. Node's would see our wrapper's error, and would pass for code that is not
+ * written.
  */
 import assert from "node:assert"
 import { assertRejects, assertThrows } from "./assert.ts"

@@ -17,7 +17,9 @@ export interface Example {
   readonly code: number
   /** The student has finished projects 3 to 7, with this planted bug. */
   readonly bug: string | undefined
-  /** The student has followed a page up to this entry of `tests/verification/experiments.diff`, such as `7/first-come`. */
+  /**
+   * The student has followed a page up to this entry of `tests/verification/experiments.diff`, such as `7/first-come`.
+   */
   readonly experiment: string | undefined
 }
 

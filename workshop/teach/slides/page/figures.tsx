@@ -1,7 +1,8 @@
 /*
  * Draws the figures written as text in a page's `boxes` and `messages` code blocks. A figure appears step by step: in
  * `boxes`, an empty line starts the next step; in `messages`, each line is a step. A log in running text or in a
- * table is written as inline code, `terms 1 1 3`, and is drawn too. A whole cluster is a picture from `docs/assets/pictures/`.
+ * table is written as inline code, `terms 1 1 3`, and is drawn too. A whole cluster is a picture from
+ * `docs/assets/pictures/`.
  *
  *     Events in A give two new states               the step's caption
  *     to visit | B C | from A                       a label, the words in its boxes, and a remark

@@ -1,6 +1,6 @@
 /**
- * An alternative solution to project 4, which the suite must accept (see `variants.diff`). It validates its arguments,
- * and also handles a message that begins before the log's base.
+ * An alternative solution to project 4, which the suite must accept (see `../../variants.diff`). It validates its
+ * arguments, and also handles a message that begins before the log's base.
  */
 import type { AppendResult, Entry, Index, Json, Log, Term } from "../../../../../projects/04-the-log/contract.ts"
 

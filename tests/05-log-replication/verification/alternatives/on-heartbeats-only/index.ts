@@ -1,5 +1,5 @@
-// An alternative solution to project 5, which the suite must accept (see `variants.diff`). Its leader sends entries
-// only with its heartbeats.
+// An alternative solution to project 5, which the suite must accept (see `../../variants.diff`). Its leader sends
+// entries only with its heartbeats.
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"
 import type { Change, Effect, Feature, RaftNode, Step } from "../../../../../projects/03-planning/contract.ts"

@@ -1,6 +1,6 @@
 /**
- * An alternative solution to project 5, which the suite must accept (see `variants.diff`). All its logic is in one
- * class with mutable fields.
+ * An alternative solution to project 5, which the suite must accept (see `../../variants.diff`). All its logic is in
+ * one class with mutable fields.
  */
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"

@@ -1,6 +1,6 @@
-// An alternative solution to project 5, which the suite must accept (see `variants.diff`). Its handlers only note which
-// followers need a message, and a single trigger sends those messages. The leader waits for a reply or a heartbeat
-// before it sends a follower more entries. Only replies move nextIndex.
+// An alternative solution to project 5, which the suite must accept (see `../../variants.diff`). Its handlers only note
+// which followers need a message, and a single trigger sends those messages. The leader waits for a reply or a
+// heartbeat before it sends a follower more entries. Only replies move nextIndex.
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"
 import type { Change, Effect, Feature, RaftNode, Step } from "../../../../../projects/03-planning/contract.ts"

@@ -1,5 +1,5 @@
-// An alternative solution to project 5, which the suite must accept (see `variants.diff`). Its leader does not repeat
-// entries that are in flight: a trigger sends each batch once, and moves nextIndex past it.
+// An alternative solution to project 5, which the suite must accept (see `../../variants.diff`). Its leader does not
+// repeat entries that are in flight: a trigger sends each batch once, and moves nextIndex past it.
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"
 import type {
