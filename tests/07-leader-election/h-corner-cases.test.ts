@@ -49,7 +49,7 @@ group("7h", "Corner cases", () => {
       candidate                                | voteGranted, term 8  | follower, votesGranted none, votedFor null, currentTerm 8
       votedFor n1, leader n2, votesGranted n1  | voteGranted, from n3 | unchanged, effects none
       follower                                 | voteGranted, from n3 | unchanged, effects none
-      leader, servers 5, votesGranted n1 n2 n3 | voteGranted, from n4 | unchanged, effects none
+      leader, servers 5                        | voteGranted, from n4 | unchanged, effects none
       candidate, servers 5, votesGranted n1 n2 | voteGranted          | votesGranted n1 n2
 
     7h.10 [rules 11, 13] winning an election returns no accepted or refused effects

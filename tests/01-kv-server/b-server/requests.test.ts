@@ -1,5 +1,5 @@
 /**
- * Tests of the key-value server, over real TCP connections. `Wire` (in `../support/wire.ts`) is the suite's own client.
+ * Tests of the key-value server, over real TCP connections. `Wire` is the suite's own client.
  */
 import { once } from "node:events"
 import { createConnection } from "node:net"

@@ -5,7 +5,7 @@ import type { Always, Transition, Property, Sometimes } from "../../../projects/
 /** The names of the three `sometimes` properties that the spec requires. */
 export const sometimesNames = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
 
-/** Properties of the protocols in `protocols.ts`. Those protocols keep their counters in `commitIndex`. */
+/** Properties of the protocols in project 8's `protocols.ts`. Those protocols keep their counters in `commitIndex`. */
 export const toyProperties = {
   never: (n: number) => noServer(`never-${n}`, ({ commitIndex }) => commitIndex === n),
   votesBelow: (n: number) => noServer(`votes-below-${n}`, ({ votesGranted }) => votesGranted.length >= n),
