@@ -43,6 +43,11 @@ export function entryOf(index: Index, term: Term, commandSelector = index): Entr
   return { term, command: empty === undefined ? `x=${index}.${term}` : empty }
 }
 
+/** Proposes the command that `entryOf` has for the server's next entry. */
+export function proposalFor({ log, currentTerm }: RaftNode): RaftEvent {
+  return { type: "propose", command: entryOf(lastIndex(log) + 1, currentTerm).command ?? "x" }
+}
+
 /** The same log or message, with `command` in every entry. */
 export function withCommand<T extends { readonly entries: readonly Entry[] }>(holder: T, command: Json): T {
   return { ...holder, entries: holder.entries.map(({ term }) => ({ term, command })) }

@@ -146,11 +146,14 @@ export function successFrom(
   }
 }
 
-type RefusalFields = InTerm & Pick<AppendEntriesResponse, "conflict">
+interface RefusalFields extends InTerm, Pick<AppendEntriesResponse, "conflict"> {
+  /** In project 11, the prevLogIndex of the refused message. Default: that of the leader's next heartbeat. */
+  readonly refusedIndex?: Index
+}
 
 /** A follower refuses an AppendEntries. */
 export function refusalFrom(from: ServerId, fields: RefusalFields = {}): Incoming<AppendEntriesResponse> {
-  requireOnlyFields(fields, ["term", "conflict"])
+  requireOnlyFields(fields, ["term", "conflict", "refusedIndex"])
   if (fields.conflict) requireOnlyFields(fields.conflict, ["index", "term"])
 
   return {

@@ -1,7 +1,6 @@
 /** Parses servers and events from text, in the notation described in `rows.ts`. */
 import type { Index, Log, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import * as build from "../raft/build.ts"
-import { lastIndex } from "../reference.ts"
 import {
   indexAndTermOf,
   lookUp,
@@ -100,9 +99,7 @@ export interface EventText {
 
 /** A parser for each event, by its first word. */
 export const events = {
-  propose: ({ receiver: { log, currentTerm } }) => {
-    return { type: "propose", command: build.entryOf(lastIndex(log) + 1, currentTerm).command ?? "x" }
-  },
+  propose: ({ receiver }) => build.proposalFor(receiver),
   heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
   electionTimeout: () => ({ type: "electionTimeout" }),
 

@@ -2,6 +2,7 @@
 import { assertTrue, assertMatches, rethrow, assertEqual } from "#suite"
 import type { AppendEntries, Conflict, Term } from "../../../../projects/03-planning/contract.ts"
 import { logOf, vote } from "../../../support/raft/build.ts"
+import type { LogPair } from "../../../support/raft/two-logs.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { stepWith } from "../project.ts"
 import { savedStateWith } from "../rows/initial-states.ts"
@@ -10,7 +11,7 @@ import { savedStateWith } from "../rows/initial-states.ts"
  * Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks
  * each refusal and retry.
  */
-export function countRefusals(leaderTerms: readonly Term[], followerTerms: readonly Term[]): number {
+export function countRefusals({ leaderTerms, followerTerms }: LogPair): number {
   const saved = {
     n1: savedStateWith({ currentTerm: 99, log: logOf(...leaderTerms) }),
     n2: savedStateWith({ currentTerm: 99, log: logOf(...followerTerms) }),

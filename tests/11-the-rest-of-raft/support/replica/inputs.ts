@@ -1,7 +1,7 @@
 /** The inputs that project 11 adds to those in `tests/support/replica/inputs.ts`. */
 import { requireUsage } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
-import type { FullInput, FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import type { FullEvent, FullInput, FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import {
   envelope,
   formatClientInput,
@@ -10,6 +10,7 @@ import {
   type Incoming,
   type InTerm,
 } from "../../../support/replica/inputs.ts"
+import { withRefusedIndex } from "../driver/inputs.ts"
 import { formatFullEvent } from "../rows/format.ts"
 
 interface Receiver {
@@ -21,7 +22,7 @@ export type TestInput = FullInput<string> | Incoming<FullMessage, Receiver>
 
 export const minimumElectionTimeout = { type: "minimumElectionTimeout" } as const
 
-export function changeMembershipTo(voters: readonly ServerId[]): TestInput {
+export function changeMembershipTo(voters: readonly ServerId[]): Extract<FullEvent, { type: "changeMembership" }> {
   requireUsage(Array.isArray(voters), 'changeMembershipTo(["n1", "n2"])')
   return { type: "changeMembership", voters }
 }
@@ -76,13 +77,7 @@ export function preVoteFrom(from: ServerId, fields: InTerm = {}): TestInput {
 
 /** Fills in the fields of a message that depend on its receiver. */
 export function completeInput(input: TestInput, receiver: Receiver): FullInput<string> {
-  if (!("addressedTo" in input)) return input
-
-  const message = input.addressedTo(receiver)
-  if (message.type !== "AppendEntriesResponse" || message.success) return message
-
-  // A refusal answers the heartbeat that the leader would send now.
-  return { ...message, refusedIndex: (receiver.node.nextIndex[message.from] ?? 1) - 1 }
+  return "addressedTo" in input ? withRefusedIndex(input.addressedTo(receiver), receiver.node) : input
 }
 
 export function formatInput(input: TestInput): string {

@@ -4,13 +4,7 @@
  */
 import { fail, resetCallTrace, assertEqual } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
-import type {
-  FullEffect,
-  FullEvent,
-  FullMessage,
-  FullNode,
-  InstallSnapshot,
-} from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import type { FullEffect, FullMessage, InstallSnapshot } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { successReply, refusalReply, sentOfType, vote } from "../../../support/raft/build.ts"
 import {
   natural,
@@ -25,23 +19,9 @@ import {
 } from "../../../support/tables/words.ts"
 import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { parseEvents, handleText, messageTypes } from "./notation.ts"
-
-/** A cluster, and the results of the most recent cell's events. */
-export interface RowState {
-  readonly cluster: FullCluster
-  /** The servers' states before the most recent cell of events was played. */
-  before: readonly FullNode[]
-  /** The length of the cluster's trace before that cell. */
-  stepsBefore: number
-  /** The effects of all events in the most recent cell. */
-  effects: readonly FullEffect[]
-  /** The servers that these effects can come from. It is empty after `settle`, for example. */
-  observed: readonly ServerId[]
-  lastEvent: FullEvent | undefined
-  /** The row's last `changeMembership` or `transferLeadership` event. */
-  lastOperatorRequest: FullEvent | undefined
-}
+import { messageTypes } from "../driver/inputs.ts"
+import type { RecentEvents } from "../driver/recent-events.ts"
+import { parseEvents, handleText } from "./notation.ts"
 
 /** Matches `3x: propose then heartbeat`, a cell that is repeated. */
 const repeatedCell = /^(?<rounds>[1-9]\d*)x: (?<text>.+)$/
@@ -52,11 +32,8 @@ const eventPattern = /^(?:(?<times>[1-9]\d*)x )?(?:(?<target>n\d|all) )?(?<event
 const actionOnNetwork = /^(settle|partition|heal|lose|duplicate|deliverExcept)\b/
 
 /** Plays the events in a cell, and records their results in `row`. */
-export function playCell(row: RowState, cell: string): void {
-  row.before = row.cluster.nodes
-  row.stepsBefore = row.cluster.history.length
-  row.effects = []
-  row.observed = []
+export function playCell(row: RecentEvents, cell: string): void {
+  row.begin()
   if (cell !== "") resetCallTrace()
 
   const { rounds = "1", text = cell } = repeatedCell.exec(cell)?.groups ?? {}
@@ -66,7 +43,7 @@ export function playCell(row: RowState, cell: string): void {
   }
 }
 
-function playEvent(row: RowState, text: string): void {
+function playEvent(row: RecentEvents, text: string): void {
   const { times = "1", target, event = "" } = eventPattern.exec(text)?.groups ?? {}
   const ids = target === "all" ? row.cluster.ids : [target ?? "n1"]
   if (target !== undefined && actionOnNetwork.test(event)) unreadable(text, "no server before an action on the network")
@@ -76,25 +53,16 @@ function playEvent(row: RowState, text: string): void {
   }
 }
 
-function handle(row: RowState, id: ServerId, text: string): void {
+function handle(row: RecentEvents, id: ServerId, text: string): void {
   const [name = "", ...values] = text.trim().split(/\s+/)
   const action = lookUp(actions, name)
-  const effects = action
-    ? readWords({ name, values }, (words) => action(row.cluster, id, words))
-    : deliverEvents(row, id, text)
-  if (!effects) return
+  if (!action) {
+    for (const event of parseEvents(text, row.cluster, id)) row.handle(id, event)
+    return
+  }
 
-  row.effects = [...row.effects, ...effects]
-  row.observed = [...row.observed, name === "has" ? "n1" : id]
-}
-
-function deliverEvents(row: RowState, id: ServerId, text: string): readonly FullEffect[] {
-  const { cluster } = row
-  return parseEvents(text, cluster, id).flatMap((event) => {
-    row.lastEvent = event
-    if (event.type === "changeMembership" || event.type === "transferLeadership") row.lastOperatorRequest = event
-    return cluster.handle(id, event)
-  })
+  const effects = readWords({ name, values }, (words) => action(row.cluster, id, words))
+  if (effects) row.addEffects(name === "has" ? "n1" : id, effects)
 }
 
 type Action = (cluster: FullCluster, id: ServerId, words: Words) => readonly FullEffect[] | undefined

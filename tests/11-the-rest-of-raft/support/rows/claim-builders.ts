@@ -3,32 +3,16 @@
  * row stands for: an actual and an expected value. `rows.ts` explains the notation.
  */
 import { isEqual, failOnSlip } from "#suite"
-import type { AppendEntries, ServerId } from "../../../../projects/03-planning/contract.ts"
+import type { AppendEntries } from "../../../../projects/03-planning/contract.ts"
 import type { FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { sentOfType } from "../../../support/raft/build.ts"
 import type { RowClaim } from "../../../support/tables/claims.ts"
 import { natural, oneOf, serverId, type Words } from "../../../support/tables/words.ts"
-import type { RowState } from "./actions.ts"
-
-/**
- * The state of a row, and the server that a phrase refers to, with its state now and before the most recent cell's
- * events.
- */
-export interface ClaimSubject extends RowState {
-  readonly id: ServerId
-  readonly state: FullNode
-  readonly stateBefore: FullNode
-}
+import { boundClaim, claimInWords, type Bound } from "../driver/claims.ts"
+import type { ClaimSubject } from "../driver/recent-events.ts"
 
 /** Turns the words of a phrase into a comparison. */
 export type ClaimBuilder = (subject: ClaimSubject, words: Words) => RowClaim
-
-/** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */
-export const claimInWords = (label: string, isTrue: boolean, expected: string, got: unknown): RowClaim => ({
-  label,
-  got: isTrue ? expected : got,
-  expected,
-})
 
 /** Claims that the server has started an election, or that it has not. */
 export const campaigns =
@@ -125,17 +109,17 @@ export const compareAppends =
   (label: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
   ({ effects }, words) => {
     const id = words.take(serverId)
-    const sign = words.take(oneOf(["<=", "=", ">="]))
-    const limit = words.take(natural)
-
-    const got = numbersIn(sentOfType(effects, "AppendEntries", id))
-    const isTrue = got.every((value) => {
-      if (sign === "<=") return value <= limit
-      if (sign === ">=") return value >= limit
-      return value === limit
-    })
-    return claimInWords(`${label} ${id}`, isTrue, `${sign} ${limit}`, got.join(", "))
+    return boundClaim(`${label} ${id}`, numbersIn(sentOfType(effects, "AppendEntries", id)), parseBound(words))
   }
+
+/** Parses `>= 5`. */
+export function parseBound(words: Words): Bound {
+  const sign = words.take(oneOf(["<=", "=", ">="]))
+  const limit = words.take(natural)
+
+  if (sign === "=") return { exactly: limit }
+  return sign === "<=" ? { atMost: limit } : { atLeast: limit }
+}
 
 /** The length of a message's entries as JSON, in characters. */
 export const sizeOf = (message: FullMessage): number =>

@@ -2,32 +2,39 @@
  * The phrases that project 11 adds to the results of a row. Each phrase stands for an assertion, here called a claim.
  * `rows.ts` explains the notation.
  */
-import { exactly, assertMatches, failOnSlip } from "#suite"
-import type { AppendEntries, Effect, ServerId } from "../../../../projects/03-planning/contract.ts"
+import { exactly } from "#suite"
+import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { requestVote, sent, sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import {
   natural,
   type Phrase,
-  formatPhrase,
   indexAndTermOf,
   oneOf,
   readWords,
   serverId,
-  unreadable,
   type Words,
 } from "../../../support/tables/words.ts"
 import { claimOf, type RowClaim, claimIn, effectTypes } from "../../../support/tables/claims.ts"
-import type { RowState } from "./actions.ts"
+import {
+  appendCountClaim,
+  basicOutcomeOf,
+  claimInWords,
+  effectsClaim,
+  notSentClaim,
+  peersClaim,
+  prevLogIndexClaim,
+  sentClaim,
+} from "../driver/claims.ts"
+import { messageTypes } from "../driver/inputs.ts"
+import type { ClaimSubject, RecentEvents } from "../driver/recent-events.ts"
 import { configurationsIn } from "./configurations.ts"
-import { parseFields, leadingServers, messageTypes } from "./notation.ts"
-import { isBasicEvent } from "./format.ts"
+import { parseFields, leadingServers } from "./notation.ts"
 import {
   chunkReplyClaim,
   answersPreVote,
   declines,
-  claimInWords,
   figure2Fields,
   isUnchanged,
   leads,
@@ -37,11 +44,11 @@ import {
   campaigns,
   takesProposals,
   type ClaimBuilder,
-  type ClaimSubject,
+  parseBound,
 } from "./claim-builders.ts"
 
 /** Checks one phrase of a result. It is about n1, unless it begins with a server's id or with `all`. */
-export function checkPhrase(row: RowState, phrase: Phrase): void {
+export function checkPhrase(row: RecentEvents, phrase: Phrase): void {
   const [name = "", ...values] = phrase.values
   if (phrase.name === "all") checkOnServers(row, row.cluster.ids, { name, values })
   else if (/^n\d$/.test(phrase.name)) checkOnServers(row, [phrase.name], { name, values })
@@ -49,31 +56,9 @@ export function checkPhrase(row: RowState, phrase: Phrase): void {
 }
 
 /** @param named  the servers that the phrase begins with, if any */
-function checkOnServers(row: RowState, named: readonly ServerId[] | undefined, phrase: Phrase): void {
-  const { cluster, before } = row
+function checkOnServers(row: RecentEvents, named: readonly ServerId[] | undefined, phrase: Phrase): void {
   for (const id of named ?? ["n1"]) {
-    const state = cluster.node(id)
-    const stateBefore = before.find((node) => node.id === id) ?? state
-
-    const subject = {
-      ...row,
-      id,
-      state,
-      stateBefore,
-      // A claim such as `no PreVote` could not fail if there were no effects to look at.
-      get effects() {
-        const isObserved = named ? row.observed.includes(id) : row.observed.length > 0
-        if (!isObserved) failOnSlip(`"${formatPhrase(phrase)}" is about effects, but no event before it shows ${id}'s`)
-        return row.effects
-      },
-    }
-    const { label, got, expected } = claimOn(subject, phrase)
-
-    try {
-      assertMatches(got, expected, `${id}: ${label}`)
-    } catch (failure) {
-      cluster.history.rethrowAboutOutcome(id, row.stepsBefore, failure)
-    }
+    row.check(id, (subject) => claimOn(subject, phrase), named ? [id] : row.cluster.ids)
   }
 }
 
@@ -83,17 +68,10 @@ function claimOn(subject: ClaimSubject, phrase: Phrase): RowClaim {
   if (special) return special
 
   const isMessageType = /^[A-Z]/.test(phrase.name)
-  if (isMessageType) return readWords(phrase, (words) => sentClaim(subject, oneOf(messageTypes)(phrase.name), words))
+  if (isMessageType)
+    return readWords(phrase, (words) => parseSentClaim(subject, oneOf(messageTypes)(phrase.name), words))
 
-  const { stateBefore, state, lastEvent } = subject
-  return claimOf(phrase, {
-    before: stateBefore,
-    state,
-    ...(lastEvent && isBasicEvent(lastEvent) && { event: lastEvent }),
-    get effects() {
-      return subject.effects.filter(isShared)
-    },
-  })
+  return claimOf(phrase, basicOutcomeOf(subject))
 }
 
 const fullEffectTypes: readonly FullEffect["type"][] = [
@@ -104,26 +82,11 @@ const fullEffectTypes: readonly FullEffect["type"][] = [
   "declined",
 ]
 
-/** Whether this effect type also exists in projects 3 to 7. */
-function isShared(effect: FullEffect): effect is FullEffect & Effect {
-  if (effect.type === "send") return isBasicEvent(effect.message)
-  return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
-}
-
 /** `PreVote to n2 n3 term 5`: such messages go to exactly these servers, and the first to each has these fields. */
-function sentClaim({ cluster, effects }: ClaimSubject, type: string, words: Words): RowClaim {
+function parseSentClaim(subject: ClaimSubject, type: string, words: Words): RowClaim {
   words.expect("to")
   const receivers = leadingServers(words)
-  const fields = parseFields(words, cluster)
-
-  const found = sent(effects).filter((message) => message.type === type)
-  const others = found.filter((message) => !receivers.includes(message.to))
-  const first = receivers.map((id) => found.find((message) => message.to === id))
-  return {
-    label: `the first ${type} to each server`,
-    got: [...first, ...others],
-    expected: receivers.map((id) => ({ to: id, ...fields })),
-  }
+  return sentClaim(subject, type, receivers, parseFields(words, subject.cluster))
 }
 
 /**
@@ -133,17 +96,10 @@ function sentClaim({ cluster, effects }: ClaimSubject, type: string, words: Word
 const claims: Readonly<Record<string, ClaimBuilder>> = {
   // ---- Any chapter.
   /** `no PreVote`: no message of that type is sent. */
-  no: ({ effects }, words) => {
-    const type = words.take(oneOf(messageTypes))
-    const found = sent(effects).filter((message) => message.type === type)
-    return { label: `the ${type}s sent`, got: found, expected: [] }
-  },
+  no: (subject, words) => notSentClaim(subject, words.take(oneOf(messageTypes))),
 
   /** `effects send apply`: the types of all effects, in order. `effects none` means that there are none. */
-  effects: ({ effects }, words) => {
-    const types = words.takeList(oneOf(fullEffectTypes))
-    return { label: "the effects", got: effects, expected: types.map((type) => ({ type })) }
-  },
+  effects: (subject, words) => effectsClaim(subject, words.takeList(oneOf(fullEffectTypes))),
 
   /** The server sends no message with an older term than its own. */
   "no stale messages": ({ effects, state }) => {
@@ -168,50 +124,10 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   },
 
   /** `peers n2 n3`: the servers in its `nextIndex`. */
-  peers: ({ state }, words) => ({
-    label: "the servers in nextIndex",
-    got: Object.keys(state.nextIndex).toSorted(),
-    expected: words.takeList(serverId),
-  }),
+  peers: (subject, words) => peersClaim(subject, words.takeList(serverId)),
 
   /** `prevLogIndex n2 >= 5` must hold for every AppendEntries to n2. After a heartbeatTimeout, there must be one. */
-  prevLogIndex: (subject, words) => {
-    const id = words.next
-    const prevLogIndexes = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
-    const claim = compareAppends("prevLogIndex in the messages to", prevLogIndexes)(subject, words)
-
-    const mustSend = subject.lastEvent?.type === "heartbeatTimeout"
-    const isMissing = mustSend && sentOfType(subject.effects, "AppendEntries", id).length === 0
-    return isMissing ? { label: `the AppendEntries to ${id}`, got: [], expected: "at least one" } : claim
-  },
-
-  /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
-  startsNoLater: (subject, words) => {
-    const id = words.take(serverId)
-    const limit = (subject.stateBefore.nextIndex[id] ?? 1) - 1
-    return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
-  },
-
-  /** `minPrevLogIndex n2 <= 7`: the lowest prevLogIndex in the AppendEntries to n2. */
-  minPrevLogIndex: compareAppends("the lowest prevLogIndex in the messages to", (appends) => [
-    Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
-  ]),
-
-  // ---- Chapter 2: fast backtracking.
-  /** `conflict 4-5/2`: a refusal reports term 2, starting at index 4 or 5. */
-  conflict: ({ effects }, words) => {
-    const conflicts = sent(effects).map((message) => ("conflict" in message ? message.conflict : undefined))
-    const got = conflicts.filter((conflict) => !!conflict)
-    if (words.takeIf("none")) return { label: "conflicts in its replies", got, expected: [] }
-
-    const pattern = /^(\d+(?:-\d+)?)\/(\d+|null)$/
-    const [, indexes = "", term] = words.take((word) => pattern.exec(word) ?? unreadable(word, "4/2, 4-5/2 or 4/null"))
-    const [first = 0, highest = first] = indexes.split("-").map(natural)
-    const isTrue = got.some(
-      (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= highest,
-    )
-    return claimInWords("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
-  },
+  prevLogIndex: (subject, words) => prevLogIndexClaim(subject, words.take(serverId), parseBound(words)),
 
   // ---- Chapter 3: snapshots.
   /** `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration. */
@@ -398,7 +314,7 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
   /** `messages n2 = 1`: the number of AppendEntries sent to n2. */
-  messages: compareAppends("the number of AppendEntries to", (appends) => [appends.length]),
+  messages: (subject, words) => appendCountClaim(subject, words.take(serverId), parseBound(words)),
   /** `messagesWithEntries n2 = 0`: the number of AppendEntries to n2 that have entries. */
   messagesWithEntries: compareAppends("the number of messages with entries to", (appends) => [
     appends.filter(({ entries }) => entries.length > 0).length,

@@ -1,8 +1,10 @@
 /** Brings clusters and single servers into a test's starting state, using only events. */
+import { failOnSlip } from "#suite"
 import type { Log, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
 import type { Chapter, Saved } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { logOf, servers, vote } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
+import { appendEntriesFrom } from "../../../support/replica/inputs.ts"
 import { fieldOf } from "../../../support/tables/notation.ts"
 import {
   natural,
@@ -32,6 +34,10 @@ interface StartOptions {
   readonly snapshotLength?: number
 }
 
+export interface N1Options extends StartOptions {
+  readonly commitIndex?: number
+}
+
 /** Builds a server's persistent state from the options. If the log is compacted, the snapshot gets made-up data. */
 export function savedStateWith({
   currentTerm = 5,
@@ -55,6 +61,13 @@ function clusterOf(
 ): FullCluster {
   const step = checkedStepWith(chapters, lease)
   return new FullCluster(ids, { step, snapshotLength, saved: Object.fromEntries(ids.map((id) => [id, saved])) })
+}
+
+/** A cluster in which only n1 runs, so no server receives what it sends. */
+export function clusterOfN1(chapters: readonly Chapter[], options: N1Options): FullCluster {
+  const cluster = clusterOf(chapters, ["n1"], savedStateWith(options), options)
+  if (options.commitIndex !== undefined) commitUpTo(cluster, options.commitIndex)
+  return cluster
 }
 
 /** A cluster of `n` servers led by n1. No message is in flight, and everything is committed. */
@@ -99,7 +112,7 @@ function optionsFor(state: string): readonly string[] {
 }
 
 /** Collects the fields and settings in a row's first cell. */
-function parseOptions(phrases: readonly Phrase[], state: string): StartOptions & { readonly commitIndex?: number } {
+function parseOptions(phrases: readonly Phrase[], state: string): N1Options {
   const allowed = optionsFor(state)
   const parts = phrases.map((phrase) => {
     if (!allowed.includes(phrase.name))
@@ -133,9 +146,7 @@ export function clusterFromText(chapters: readonly Chapter[], text: string, kind
   if (clusterSize !== undefined) return clusterWithLeader(chapters, clusterSize, options)
   if (state.name === "configured") return clusterWithConfiguration(chapters, numberIn(state), options)
 
-  // n1 is on its own: no server receives what it sends.
-  const cluster = clusterOf(chapters, ["n1"], savedStateWith(options), options)
-  if (options.commitIndex !== undefined) commitUpTo(cluster, options.commitIndex)
+  const cluster = clusterOfN1(chapters, options)
 
   // Deliver the events that lead to the requested state. For example, `replicating` needs an election first.
   if (/leaderSilent|inPreVote/.test(state.name)) cluster.handle("n1", { type: "minimumElectionTimeout" })
@@ -149,12 +160,14 @@ export function clusterFromText(chapters: readonly Chapter[], text: string, kind
 
 /** Sends n1 a message from its leader, n2, saying that all entries up to `index` are committed. */
 function commitUpTo(cluster: FullCluster, index: number): void {
-  const indexAndTerm = `${index}/${termAt(cluster.node("n1").log, index)}`
-  handleText(cluster, "n1", `AppendEntries, prevLog ${indexAndTerm}, leaderCommit ${index}`)
+  const node = cluster.node("n1")
+  const prevLogTerm = termAt(node.log, index) ?? failOnSlip(`expected a commitIndex within the log, but got ${index}`)
+  const heartbeat = appendEntriesFrom("n2", { prevLogIndex: index, prevLogTerm, leaderCommit: index })
+  cluster.handle("n1", heartbeat.addressedTo({ node }))
 }
 
 /** Makes all other servers vote for n1. */
-function grantAllVotes(cluster: FullCluster): void {
+export function grantAllVotes(cluster: FullCluster): void {
   const { voters, oldVoters, currentTerm } = cluster.node("n1")
   for (const id of new Set([...voters, ...oldVoters].toSorted())) {
     if (id !== "n1") cluster.handle("n1", vote({ from: id, to: "n1", term: currentTerm }))

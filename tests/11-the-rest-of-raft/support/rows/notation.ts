@@ -5,7 +5,6 @@ import type {
   FullEffect,
   FullEvent,
   FullNode,
-  FullMessage,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
@@ -26,6 +25,7 @@ import {
   type Words,
 } from "../../../support/tables/words.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
+import { withRefusedIndex } from "../driver/inputs.ts"
 import { envelopeOf, events, type EventText } from "../../../support/tables/notation.ts"
 
 /** What the parser needs to know about a cluster in order to fill in an event's default values. */
@@ -118,9 +118,10 @@ function appendReplyOf(text: FullEventText): FullEvent {
   const reply = { ...events.success(text), ...detail("conflict", (value) => ({ conflict: value.take(conflictOf) })) }
   if (reply.success) return reply
 
-  // Unless the row says otherwise, a refusal answers the heartbeat that the leader would send now.
-  const prevLogIndex = (receiver.nextIndex[reply.from] ?? 1) - 1
-  return { ...reply, refusedIndex: detail("refusedIndex", aNumber) ?? prevLogIndex }
+  return withRefusedIndex(
+    { ...reply, ...detail("refusedIndex", (value) => ({ refusedIndex: aNumber(value) })) },
+    receiver,
+  )
 }
 
 function preVoteEnvelopeOf(text: FullEventText) {
@@ -188,20 +189,6 @@ function conflictOf(text: string): Conflict {
   const [, index, term] = /^(\d+)\/(\d+|null)$/.exec(text) ?? unreadable(text, "a conflict, such as 3/2 or 4/null")
   return { index: natural(index), term: term === "null" ? null : natural(term) }
 }
-
-export const messageTypes: readonly FullMessage["type"][] = [
-  "AppendEntries",
-  "AppendEntriesResponse",
-  "RequestVote",
-  "RequestVoteResponse",
-  "InstallSnapshot",
-  "InstallSnapshotResponse",
-  "Confirm",
-  "ConfirmResponse",
-  "PreVote",
-  "PreVoteResponse",
-  "TimeoutNow",
-]
 
 /** Reads the servers up to the next word that is not one, as in `n2 n3 term 5`. There must be at least one. */
 export function leadingServers(words: Words): readonly ServerId[] {

@@ -75,7 +75,6 @@
  *     lastIndex 3               its log ends at index 3; `equal log lengths`: all logs end at the same index
  *     peers n2 n3               the servers in its nextIndex
  *     configurations 2          its log has two configuration entries
- *     conflict 4-5/2            its refusal reports term 2, and any index from 4 to 5
  *     received 100 of 7         it reports 100 characters of the snapshot that ends at index 7; or `installed 7`
  *     offset n2 1000            the snapshot chunks for n2 start there; `chunks n2 1`: there is at most one
  *     readsServed 1 3           the row's first and third read were served; or `readsWaiting`, or `readsRefused`
@@ -92,8 +91,7 @@
  *
  * These results are about the AppendEntries that the events made n1 send to n2. They compare with `<=`, `=` or `>=`:
  *
- *     prevLogIndex n2 >= 5         the prevLogIndex of each; `minPrevLogIndex` is the lowest of them
- *     startsNoLater n2             none starts after the nextIndex that n1 had for n2 before the events
+ *     prevLogIndex n2 >= 5         the prevLogIndex of each
  *     lastIndexSent n2 = 9         the index of the last entry sent
  *     messages n2 = 1              their number
  *     messagesWithEntries n2 = 0   the number of those that have entries
@@ -107,9 +105,10 @@
 import type { Chapter } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { phrasesOf } from "../../../support/tables/words.ts"
 import { testsOf, withCells } from "../../../support/tables/table.ts"
-import { playCell, type RowState } from "./actions.ts"
+import { RecentEvents } from "../driver/recent-events.ts"
+import { playCell } from "./actions.ts"
 import { checkPhrase } from "./claims.ts"
-import { inOtherConfigurations } from "./every-configuration.ts"
+import { inOtherConfigurations, type ScenarioFacts } from "./every-configuration.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 import { clusterFromText } from "./initial-states.ts"
 import { failOnSlip } from "#suite"
@@ -125,28 +124,30 @@ export const rowWith = (chapters: readonly Chapter[]) =>
 
     for (const [start = "", ...laterCells] of alternatives(cells)) {
       play(clusterFromText(chapters, start), laterCells)
-      // With the membership chapter, a leader would end a joint configuration, which could change the row's results.
-      if (chapters.includes("membership")) continue
 
       const eventCells = laterCells.filter((_, i) => i % 2 === 0)
       const row = [start, ...eventCells].join(" | ")
-      inOtherConfigurations(row, (kind) => play(clusterFromText(chapters, start, kind), laterCells))
+      inOtherConfigurations(factsOf(chapters, row), (kind) => play(clusterFromText(chapters, start, kind), laterCells))
     }
   })
 
+/** @param row  its first cell and its events, without the results */
+function factsOf(chapters: readonly Chapter[], row: string): ScenarioFacts {
+  const involvesOthers = /\b(from|to|partition) n[3-9]|\bn[3-9] has/.test(row)
+  const silencesN2 = /\b(partition|lose|deliverExcept)( \w+)? n2/.test(row)
+  return {
+    chapters,
+    namesVoters: /\b(voters|oldVoters|configured)\b/.test(row),
+    size: Number(/\b(?:leads|servers) (\d+)/.exec(row)?.[1] ?? 3),
+    countsMajorities: /\b(leads|elect|elected|replicating|inPreVote|timeout|electionTimeout|TimeoutNow)\b/.test(row),
+    anotherMayLead: /\b(n[2-9]|all) (elect|timeout|electionTimeout|TimeoutNow)\b|transferLeadership/.test(row),
+    mayBypassN2: involvesOthers || silencesN2,
+  }
+}
+
 /** Plays the rest of a row, after its first cell. In `laterCells`, events and expected results alternate. */
 function play(cluster: FullCluster, laterCells: readonly string[]): void {
-  cluster.beginTrace()
-
-  const row: RowState = {
-    cluster,
-    before: cluster.nodes,
-    stepsBefore: 0,
-    effects: [],
-    observed: [],
-    lastEvent: undefined,
-    lastOperatorRequest: undefined,
-  }
+  const row = new RecentEvents(cluster)
   for (let i = 0; i < laterCells.length; i += 2) {
     const [events = "", result = ""] = laterCells.slice(i, i + 2)
     playCell(row, events)
