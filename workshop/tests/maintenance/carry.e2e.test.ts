@@ -140,7 +140,7 @@ const clone = new SharedClone()
 
 test("a stale bug is reported with its file and line, and not as the student's fault", async () => {
   clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
-  const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
+  const named = /tests\/07-leader-election\/verification\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
 
   expect(await clone.expectFailure("verify 7", named)).toMatch(/npm\s+run\s+carry/)
   expect(await clone.expectUsageError("search --bug vote-twice", named)).not.toContain("your files")

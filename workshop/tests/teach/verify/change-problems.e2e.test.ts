@@ -95,7 +95,7 @@ test("verify rejects a planted bug with a typo, although a test fails for it", a
 
   await clone.expectFailure(
     "verify 6 --bug my-change",
-    /tests\/06-consensus\/bugs\.diff:1: my-change .* name `prevLogIdex`/,
+    /tests\/06-consensus\/verification\/bugs\.diff:1: my-change .* name `prevLogIdex`/,
   )
 })
 
