@@ -123,8 +123,9 @@ group("1d", "An asynchronous queue", () => {
       }
 
       const got = await Promise.all(takers)
-      for (const items of got)
+      for (const items of got) {
         assertEqual(items, sorted(items), "ten consumers take a hundred items each: one consumer's items")
+      }
       assertEqual(sorted(got.flat()), upTo(1000), "ten consumers take a hundred items each: all items taken")
 
       for (const item of upTo(1500)) queue.push(item)
@@ -241,8 +242,9 @@ group("1d", "An asynchronous queue", () => {
 
       const runs = orders.map(play)
       await turn()
-      for (const { got, expected, scenario } of runs)
+      for (const { got, expected, scenario } of runs) {
         assertEqual(got, expected, `${scenario}: what each shift has returned`)
+      }
     },
   )
 

@@ -167,8 +167,9 @@ group("1e", "Framing", () => {
   })
 
   test("1e.6", "the decoder reads every kind of message", { rules: [20] }, () => {
-    for (const [value, wire] of encodings)
+    for (const [value, wire] of encodings) {
       assertMatches(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
+    }
     assertMatches(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
 
     const integers = bytes(":+5\r\n:-0\r\n:00000000000000000000007\r\n")

@@ -58,8 +58,9 @@ group("4e", "Late, repeated and empty messages", () => {
     const before = logOf(1, 1, 1, 2, 2)
 
     let log = before
-    for (const { prevIndex, prevTerm, terms } of delivered)
+    for (const { prevIndex, prevTerm, terms } of delivered) {
       log = append({ log, prevIndex, prevTerm, entryTerms: terms }).log
+    }
 
     const received = delivered.map(
       ({ prevIndex, prevTerm, terms }) => `(prevIndex ${prevIndex}, prevTerm ${prevTerm}, terms ${terms.join(" ")})`,

@@ -99,7 +99,7 @@ group("4g", "One leader, many followers", () => {
 
   test("4g.9", "sending the leader's whole log brings all four followers up to date", { rules: [5, 9, 11] }, () => {
     const whole = [1, 1, 1, 2, 3, 3, 3, 3]
-    for (const length of [5, 8, 2, 7])
+    for (const length of [5, 8, 2, 7]) {
       assertAccepts({
         log: logOf(...whole.slice(0, length)),
         prevIndex: 0,
@@ -107,6 +107,7 @@ group("4g", "One leader, many followers", () => {
         entryTerms: whole,
         expected: logOf(...whole),
       })
+    }
     assertRefuses({ log: logOf(1, 1), prevIndex: 7, prevTerm: 3, entryTerms: [3] })
     assertAccepts({
       log: logOf(...whole.slice(0, 7)),

@@ -1,5 +1,5 @@
 /**
- * The fields of the projects' contracts in which `matches` allows no additional keys: see
+ * The fields of the projects' contracts in which `assertMatches` allows no additional keys: see
  * `test-runner/suite/values/compare.ts`.
  */
 export const strictFields = {

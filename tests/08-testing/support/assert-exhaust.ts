@@ -88,8 +88,9 @@ export function assertViolation(
     schedule.actions.length,
     `${label}\nreplayed by the suite: actions taken`,
   )
-  if (actions !== undefined)
+  if (actions !== undefined) {
     assertEqual(schedule.actions.length, actions, `${label}\nits length (no shorter one exists)`)
+  }
 }
 
 export function formatSearch({ bounds, mode = "messages", symmetry = true, maxStates, properties }: Options): string {

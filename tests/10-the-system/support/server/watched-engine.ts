@@ -211,10 +211,11 @@ export class WatchedEngine {
     const { scenario } = this
     this.#checkTimers()
     const problem = this.#problem
-    if (problem)
+    if (problem) {
       citing([problem.rule], () =>
         assertTrue(false, { scenario: problem.scenario, expected: problem.expected, got: problem.got }),
       )
+    }
 
     const isRunning = this.#state === "running"
     const overdue = this.#queuedRaftInputs.map(({ name }) => name)

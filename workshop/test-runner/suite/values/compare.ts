@@ -1,6 +1,6 @@
 /**
- * The two comparisons behind `same` and `matches`. Neither cares about prototypes, the order of keys, or keys whose
- * value is undefined.
+ * The two comparisons behind `assertEqual` and `assertMatches`. Neither cares about prototypes, the order of keys, or
+ * keys whose value is undefined.
  */
 import { haveSameBytes, isDeepStrictEqual, types } from "#host/values"
 import { showOnOneLine } from "./show.ts"
@@ -13,7 +13,7 @@ class Exact {
   }
 }
 
-/** Marks a part of a pattern that must be equal, as with `same`. */
+/** Marks a part of a pattern that must be equal, as with `assertEqual`. */
 export const exactly = (value: unknown): unknown => new Exact(value)
 
 /** The names of the fields in which even a pattern allows nothing additional. */

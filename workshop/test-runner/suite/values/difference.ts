@@ -27,7 +27,7 @@ const maxExcerptLength = 200
 /**
  * Returns the texts for `wanted` and `got`. For long values, each text begins with the path to the first difference and
  * the value there, and may have the whole value in a second line.
- * @param isPattern  whether `got` may have more fields than `wanted`: see `matches`
+ * @param isPattern  whether `got` may have more fields than `wanted`: see `assertMatches`
  */
 export function describeDifference(
   got: unknown,
