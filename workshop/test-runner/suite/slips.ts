@@ -17,7 +17,8 @@ export function hasOnlyFields(options: unknown, fields: readonly string[]): bool
   return isLiteral && Object.keys(options).every((field) => fields.includes(field))
 }
 
-/** In fast-check, a body fails by returning `false`. Here, nothing would look at that. */
+/** In fast-check, a body fails by returning `false` or by rejecting. Here, nothing would look at that. */
 export function requireNoVerdict(returned: unknown): void {
   if (returned === false) failOnSlip("it returns false, but only an assertion such as assertTrue can fail a test")
+  if (returned instanceof Promise) failOnSlip("nothing waits for the body of forAll or forSeeds, so it cannot be async")
 }

@@ -14,7 +14,7 @@ import { currentRun, forgetRuns } from "./runs.ts"
 import { settings } from "./settings.ts"
 import { cancelPendingWaits, neverAborted, turn, withDeadline } from "./waiting.ts"
 import { keepAlive } from "./keep-alive.ts"
-import { requireNoVerdict, requireUsage } from "./slips.ts"
+import { failOnSlip, requireNoVerdict, requireUsage } from "./slips.ts"
 
 export interface Test {
   readonly info: TestInfo
@@ -62,6 +62,8 @@ export function group(
   currentGroup = outer
 }
 
+let isTestRunning = false
+
 /** The options of one test, with the numbers of the spec's rules that it checks. */
 export type RulesAndOptions = Pick<TestInfo, "rules"> & TestOptions
 
@@ -78,6 +80,7 @@ export type RulesAndOptions = Pick<TestInfo, "rules"> & TestOptions
  * - `startsPrograms`: whether it starts the project's programs. If so, only trusted submissions are graded with it
  */
 export function test(id: string, title: string, rulesAndOptions: RulesAndOptions, body: Body): void {
+  if (isTestRunning) failOnSlip(`it defines the test ${id} in its body, where that would never run`)
   if (typeof title !== "string" || !Array.isArray(rulesAndOptions?.rules) || typeof body !== "function") {
     throw new Error(
       `test ${id}: expected test("4a.1", "a title", { rules: [1] }, () => …), with all options before the body`,
@@ -107,12 +110,15 @@ async function runTest({ id, rules, timeFactor }: TestInfo, body: Body): Promise
   running.isMuted = false // a timeout in an earlier test may have skipped the `finally` in `muted`
 
   try {
+    isTestRunning = true
     await withBuildFor(id, async () => {
       if (settings().inspect) await setBreakpoints()
       await runBody(body, timeFactor)
     })
   } catch (thrown) {
     throw withSourceLocation(withCallAsScenario(toTestFailure(thrown, undefined)))
+  } finally {
+    isTestRunning = false
   }
 }
 

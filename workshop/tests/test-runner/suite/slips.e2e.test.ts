@@ -123,6 +123,8 @@ test("an assertion that is called wrongly is an error", async () => {
     'void suite.assertRejects(new Promise(() => {}), {}, "")',
     "suite.forSeeds({ first: 1, cuont: 5 }, () => assert.fail())",
     "suite.forAll(fc.nat(), (n) => n < 0)",
+    "suite.forAll(fc.nat(), async () => {})",
+    'suite.test("4z.99", "", { rules: [1] }, () => assert.fail())',
     "return project.lastIndex(logOf()) === 99",
   ]
   const failures = await failuresOf(4, testsWith(slips))
