@@ -19,11 +19,11 @@ import type {
 } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { isRead, adminCommandIn, read, toEntry, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
 import { error, redirect, tell } from "../../projects/11-the-rest-of-raft/given/replies.ts"
-import { fewestKept, nextCheckpoint } from "./checkpoint.ts"
-import { isNeededByFollower, trackFollowers } from "./followers.ts"
-import { limited, serveRead } from "./limits.ts"
-import { decide } from "./admin-commands.ts"
-import { connectionsOf, takeReads } from "./waiting-reads.ts"
+import { fewestKept, nextCheckpoint } from "./replica/checkpoint.ts"
+import { isNeededByFollower, trackFollowers } from "./replica/followers.ts"
+import { limited, serveRead } from "./replica/limits.ts"
+import { decide } from "./replica/admin-commands.ts"
+import { connectionsOf, takeReads } from "./replica/waiting-reads.ts"
 
 export function startFullReplica<C>(node: FullNode): FullReplica<C> {
   const machine = read(node.snapshot.data)
@@ -77,7 +77,7 @@ interface Requests<C> {
   readonly requests: RequestInput<C>[]
 }
 
-/** An input that is handled on its own. An admin command is an operator's request: see `admin-commands.ts`. */
+/** An input that is handled on its own. An admin command is an operator's request: see `replica/admin-commands.ts`. */
 type Single<C> =
   | Exclude<FullInput<C>, RequestInput<C>>
   | { readonly type: "adminCommand"; readonly client: C; readonly adminCommand: AdminCommand }
@@ -335,7 +335,7 @@ const maxLogFactor = 10
 
 /**
  * Compacts the log once it has `compactAt` applied entries. The snapshot is made from an earlier state of the state
- * machine (see `checkpoint.ts`), so that some applied entries stay in the log.
+ * machine (see `replica/checkpoint.ts`), so that some applied entries stay in the log.
  */
 function compact<C>(options: ReplicaOptions, old: FullReplica<C>): FullHandled<C> {
   const checkpoint = nextCheckpoint(options, old)

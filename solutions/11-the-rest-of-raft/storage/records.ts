@@ -2,7 +2,7 @@
 // was only partly written when the server crashed.
 
 import { crc32 } from "node:zlib"
-import { bytesOf } from "../../projects/11-the-rest-of-raft/given/text.ts"
+import { bytesOf } from "../../../projects/11-the-rest-of-raft/given/text.ts"
 
 /**
  * A record has four fields: the content length, the content checksum, a checksum of those eight bytes (all

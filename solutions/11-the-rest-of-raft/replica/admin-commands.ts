@@ -1,15 +1,15 @@
 /** An *admin command* is an operator's request to change the voters, or to transfer leadership. */
 
 import { isQuorum } from "#03-planning"
-import type { ServerId } from "../../projects/03-planning/contract.ts"
-import type { RespValue } from "../../projects/10-the-system/contract.ts"
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import type {
   FullReplica,
   AdminCommand,
   PendingAdminCommand,
   ReplicaOptions,
-} from "../../projects/11-the-rest-of-raft/contract.ts"
-import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { error } from "../../../projects/11-the-rest-of-raft/given/replies.ts"
 import { isHeardSince } from "./followers.ts"
 
 /** How many heartbeats the servers that an admin command needs may take to respond. */

@@ -1,9 +1,9 @@
-import type { StateMachine } from "../../projects/06-consensus/contract.ts"
-import type { MachineState, Request, RespValue } from "../../projects/10-the-system/contract.ts"
-import type { Limits } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { fullMachine, hasCommand, toEntry } from "../../projects/11-the-rest-of-raft/given/machine.ts"
-import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
-import { isSlowSearch, keysIn, sizeOf } from "../../projects/11-the-rest-of-raft/given/sizes.ts"
+import type { StateMachine } from "../../../projects/06-consensus/contract.ts"
+import type { MachineState, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
+import type { Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { fullMachine, hasCommand, toEntry } from "../../../projects/11-the-rest-of-raft/given/machine.ts"
+import { error } from "../../../projects/11-the-rest-of-raft/given/replies.ts"
+import { isSlowSearch, keysIn, sizeOf } from "../../../projects/11-the-rest-of-raft/given/sizes.ts"
 
 const tooLarge = error("ERR the state is too large: delete some keys")
 const tooSlow = error("ERR this search would take too long: use fewer characters after the first *")

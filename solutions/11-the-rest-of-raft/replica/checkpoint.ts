@@ -1,5 +1,5 @@
-import type { Index } from "../../projects/03-planning/contract.ts"
-import type { FullReplica, ReplicaOptions } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type { Index } from "../../../projects/03-planning/contract.ts"
+import type { FullReplica, ReplicaOptions } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { limited } from "./limits.ts"
 
 type Checkpoint = FullReplica<unknown>["checkpoint"]

@@ -1,8 +1,8 @@
 /** What a replica knows about the other servers, beyond what Raft knows. */
 
-import type { Index, ServerId } from "../../projects/03-planning/contract.ts"
-import type { FullEvent, FullReplica } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { isMessage } from "../../projects/03-planning/given/kernel.ts"
+import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { FullEvent, FullReplica } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { isMessage } from "../../../projects/03-planning/given/kernel.ts"
 
 /** A follower that has been silent for this many heartbeats no longer delays compaction. */
 const longestSilence = 40
