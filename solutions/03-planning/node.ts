@@ -5,6 +5,15 @@ function isMajority(servers: readonly ServerId[], agrees: (server: ServerId) => 
   return servers.filter(agrees).length > servers.length / 2
 }
 
+export function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
+  // Two majorities of the same list always have a server in common; majorities of two different lists might not.
+  return isMajority(voters, agrees) && (oldVoters.length === 0 || isMajority(oldVoters, agrees))
+}
+
+export function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[] {
+  return [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
+}
+
 export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode {
   const twice = voters.find((voter, i) => voters.indexOf(voter) !== i)
   if (twice !== undefined) throw new Error(`${twice} is listed twice in voters: list every server once`)
@@ -27,15 +36,6 @@ export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
     nextIndex: {},
     matchIndex: {},
   }
-}
-
-export function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
-  // Two majorities of the same list always have a server in common; majorities of two different lists might not.
-  return isMajority(voters, agrees) && (oldVoters.length === 0 || isMajority(oldVoters, agrees))
-}
-
-export function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[] {
-  return [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
 }
 
 // ---- Optional: a server in one line (rule 8). ----

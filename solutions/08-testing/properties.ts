@@ -113,42 +113,6 @@ const stateMachineSafety: Always & Unchanged = {
     ),
 }
 
-/**
- * Not in Figure 3. Figure 2 defines matchIndex as "known to be replicated", so followers must have the entries a leader
- * counts. A counting bug breaks this property immediately, but breaks the Figure 3 properties only if something else
- * also goes wrong. A follower in a later term is exempt, because it may follow another leader and may have lost the
- * entries that were counted.
- */
-const leadersCountWhatIsThere: Always & Unchanged = {
-  kind: "always",
-  name: "leaders count only what followers have",
-  of: "state",
-  hasSameInputs: (was, is) =>
-    was.role === is.role &&
-    was.currentTerm === is.currentTerm &&
-    was.log === is.log &&
-    was.matchIndex === is.matchIndex,
-  broken: ({ nodes }) =>
-    firstOf(nodes, (leader) => {
-      if (leader.role !== "leader") return null
-      return firstOf(nodes, (follower) => {
-        if (follower.id === leader.id || follower.currentTerm > leader.currentTerm) return null
-
-        const index = leader.matchIndex[follower.id] ?? 0
-        if (index <= Math.max(leader.log.base.index, follower.log.base.index)) return null
-
-        const counted = entryAt(leader.log, index)
-        const there = entryAt(follower.log, index)
-        if (counted !== undefined && counted.term === there?.term) return null
-
-        return (
-          `${leader.id}, leader of term ${String(leader.currentTerm)}, counts entry ${String(index)} as replicated ` +
-          `on ${follower.id}, which has ${formatLog(follower.log)}; ${leader.id} itself has ${formatLog(leader.log)}`
-        )
-      })
-    }),
-}
-
 const somebodyLeads: Sometimes = {
   kind: "sometimes",
   name: "a leader is elected",
@@ -170,31 +134,12 @@ const laterLeadersCommit: Sometimes = {
   happens: ({ history: { committed } }) => committed.some(({ by }) => by !== committed[0]?.by),
 }
 
-const aLogIsRepaired: Sometimes = {
-  kind: "sometimes",
-  name: "a follower loses an entry that was never committed",
-  of: "step",
-  happens: ({ before, after }) =>
-    before.log !== after.log &&
-    before.log.entries.length > 0 &&
-    termAt(after.log, lastIndex(before.log)) !== before.log.entries.at(-1)?.term,
-}
-
 export const figure3: readonly Always[] = [
   electionSafety,
   leaderAppendOnly,
   logMatching,
   leaderCompleteness,
   stateMachineSafety,
-]
-
-export const properties: readonly Property[] = [
-  ...figure3,
-  somebodyLeads,
-  somethingIsCommitted,
-  laterLeadersCommit,
-  aLogIsRepaired,
-  leadersCountWhatIsThere,
 ]
 
 /**
@@ -242,3 +187,62 @@ function firstOf<T>(list: readonly T[], wrong: (each: T, i: number) => string | 
   }
   return null
 }
+
+// ---- Not in the skeleton: two more properties, which no rule asks you for. ----
+
+const aLogIsRepaired: Sometimes = {
+  kind: "sometimes",
+  name: "a follower loses an entry that was never committed",
+  of: "step",
+  happens: ({ before, after }) =>
+    before.log !== after.log &&
+    before.log.entries.length > 0 &&
+    termAt(after.log, lastIndex(before.log)) !== before.log.entries.at(-1)?.term,
+}
+
+/**
+ * Not in Figure 3. Figure 2 defines matchIndex as "known to be replicated", so followers must have the entries a leader
+ * counts. A counting bug breaks this property immediately, but breaks the Figure 3 properties only if something else
+ * also goes wrong. A follower in a later term is exempt, because it may follow another leader and may have lost the
+ * entries that were counted.
+ */
+const leadersCountWhatIsThere: Always & Unchanged = {
+  kind: "always",
+  name: "leaders count only what followers have",
+  of: "state",
+  hasSameInputs: (was, is) =>
+    was.role === is.role &&
+    was.currentTerm === is.currentTerm &&
+    was.log === is.log &&
+    was.matchIndex === is.matchIndex,
+  broken: ({ nodes }) =>
+    firstOf(nodes, (leader) => {
+      if (leader.role !== "leader") return null
+      return firstOf(nodes, (follower) => {
+        if (follower.id === leader.id || follower.currentTerm > leader.currentTerm) return null
+
+        const index = leader.matchIndex[follower.id] ?? 0
+        if (index <= Math.max(leader.log.base.index, follower.log.base.index)) return null
+
+        const counted = entryAt(leader.log, index)
+        const there = entryAt(follower.log, index)
+        if (counted !== undefined && counted.term === there?.term) return null
+
+        return (
+          `${leader.id}, leader of term ${String(leader.currentTerm)}, counts entry ${String(index)} as replicated ` +
+          `on ${follower.id}, which has ${formatLog(follower.log)}; ${leader.id} itself has ${formatLog(leader.log)}`
+        )
+      })
+    }),
+}
+
+// ---- The skeleton's list, with those two added. It comes last, since a constant must be defined before use. ----
+
+export const properties: readonly Property[] = [
+  ...figure3,
+  somebodyLeads,
+  somethingIsCommitted,
+  laterLeadersCommit,
+  aLogIsRepaired,
+  leadersCountWhatIsThere,
+]

@@ -119,11 +119,6 @@ function chunk({ id, currentTerm, snapshot }: FullNode, to: ServerId, offset: nu
   return send({ type: "InstallSnapshot", from: id, to, term: currentTerm, ...which, offset, data, done })
 }
 
-function probe({ id, currentTerm, snapshot }: FullNode, to: ServerId, { offset, sent = 0 }: Installing): FullEffect {
-  const empty = { ...snapshot, offset, data: "", done: false }
-  return send({ type: "InstallSnapshot", from: id, to, term: currentTerm, ...empty, probe: sent })
-}
-
 /** The follower has the whole snapshot. From now on, it receives entries again. */
 function installed(node: FullNode, from: ServerId, index: number): Change<FullNode, FullEffect> {
   const { [from]: _done, ...installing } = node.installing
@@ -195,4 +190,11 @@ function withSnapshot({ log }: FullNode, snapshot: Snapshot): Pick<FullNode, "lo
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
   const entries = termAt(log, index) === term ? entriesFrom(log, index + 1) : []
   return { log: { base: { index, term }, entries }, snapshot }
+}
+
+// ---- Optional: probes (step 6, rule 19). Without them, a heartbeat calls `chunk` instead. ----
+
+function probe({ id, currentTerm, snapshot }: FullNode, to: ServerId, { offset, sent = 0 }: Installing): FullEffect {
+  const empty = { ...snapshot, offset, data: "", done: false }
+  return send({ type: "InstallSnapshot", from: id, to, term: currentTerm, ...empty, probe: sent })
 }
