@@ -17,6 +17,7 @@ export type KvState = readonly (readonly Bucket[])[]
 
 export const emptyState: KvState = Array.from({ length: tableSize }, () => Array.from({ length: tableSize }, () => []))
 
+/** Step 1, rules 1 to 5. */
 export function apply(state: KvState, command: Command): Applied<KvState> {
   return dispatch(state, command, {
     GET: (key) => bulk(read(state, key)),
@@ -76,12 +77,14 @@ function del(state: KvState, keys: readonly string[]): Applied<KvState> {
   return { state: [...gone].reduce(remove, state), result: integer(gone.size) }
 }
 
+/** Step 1, rule 2. */
 function increment(state: KvState, key: string, by: string): Applied<KvState> | RespValue {
   const before = toInt64(read(state, key) ?? "0")
   const step = toInt64(by)
   if (before === null || step === null) return error("ERR value is not an integer or out of range")
 
   const after = before + step
+  // The check for overflow is optional (rule 32).
   if (!isInt64(after)) return error("ERR increment or decrement would overflow")
   return { state: write(state, key, after.toString()), result: integer(after) }
 }
@@ -89,9 +92,12 @@ function increment(state: KvState, key: string, by: string): Applied<KvState> | 
 /** Sorts the keys: replicas with the same keys must give the same reply, regardless of insertion order. */
 function matchingKeys(state: KvState, pattern: string): RespValue {
   const all = state.flat(2).map(([key]) => key)
+  // The filter is optional (rule 33).
   const keys = all.filter((key) => matches(pattern, key))
   return array(keys.toSorted().map(bulk))
 }
+
+// ---- Optional: patterns (rule 33). Without them, `matchingKeys` returns every key. ----
 
 /**
  * Whether a key matches a pattern, in which `*` stands for any text and `?` for one character. Each `*` matches as
@@ -124,6 +130,8 @@ function matches(pattern: string, key: string): boolean {
   while (pattern[inPattern] === "*") inPattern++
   return inPattern === pattern.length
 }
+
+// ---- Optional: exact integers (rule 32). Without them, `increment` only checks for whole numbers. ----
 
 /**
  * Parses a signed 64-bit integer. Returns `null` unless the text is in canonical form (no plus sign or leading zeros).

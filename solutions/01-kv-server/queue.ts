@@ -23,6 +23,7 @@ export class AsyncQueue<T> implements Contract<T> {
     return this.#items.length
   }
 
+  /** Step 4, rules 11 and 13 to 15. */
   push(item: T): void {
     if (this.#closed) throw new QueueClosed("push after close")
 
@@ -31,6 +32,7 @@ export class AsyncQueue<T> implements Contract<T> {
     else this.#items.push(item)
   }
 
+  /** Step 4, rules 11 to 15. */
   shift(): Promise<T> {
     // An item may be `undefined`, so check the length instead of the item.
     if (this.#items.length > 0) return Promise.resolve(this.#items.shift() as T)

@@ -13,9 +13,13 @@ type Execute = (command: Command) => RespValue
  */
 const batchBytes = 65_536
 
-/** How long a client that violated the protocol may keep sending before it is disconnected, in milliseconds. */
+/**
+ * Optional, rule 35.
+ * How long a client that violated the protocol may keep sending before it is disconnected, in milliseconds.
+ */
 const lingerMs = 1000
 
+/** Step 2, rules 6 to 9. */
 export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): Promise<Server> {
   let state: KvState = emptyState
   const execute: Execute = (command) => {
@@ -26,7 +30,7 @@ export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): 
 
   const sockets = new Set<Socket>()
   // Without `allowHalfOpen`, Node would end our side as soon as the client ends its own, with replies still to be
-  // written.
+  // written (rule 34, optional).
   const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
     sockets.add(socket)
     socket.on("close", () => sockets.delete(socket))
@@ -59,8 +63,10 @@ function isNetworkError(error: unknown): boolean {
 }
 
 /**
+ * Step 2, rules 6 and 8.
  * Handles one connection in a single loop: read, execute, write. While a client is not reading its replies, `send`
- * does not return and no further requests are read, so a slow client cannot fill the server's memory (rule 34).
+ * does not return and no further requests are read, so a slow client cannot fill the server's memory.
+ * That waiting is optional (rule 34), and so is collecting the replies in batches.
  */
 async function serve(socket: Socket, execute: Execute): Promise<void> {
   const conversation = new Conversation(execute)
@@ -86,6 +92,8 @@ async function serve(socket: Socket, execute: Execute): Promise<void> {
 
   socket.end()
 }
+
+// ---- Optional: rules 34 and 35. Without them, `hangUp` is `socket.end` and `send` is `socket.write`. ----
 
 /**
  * Ends the connection (rule 35). Later input is read and discarded, because closing a socket with unread

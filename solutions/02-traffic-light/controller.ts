@@ -11,7 +11,10 @@ import { initial, lights, step } from "./crossing.ts"
 
 const directions: readonly Direction[] = ["NS", "EW"]
 
-/** The clock and the network only push events; a single loop handles them one at a time and executes the effects. */
+/**
+ * Step 4, rules 13 to 15.
+ * The clock and the network only push events; a single loop handles them one at a time and executes the effects.
+ */
 export async function startController(options: ControllerOptions): Promise<Controller> {
   const queue = new AsyncQueue<CrossingEvent>()
   const hardware = await openHardware(options, (direction) => {
@@ -44,7 +47,7 @@ export async function startController(options: ControllerOptions): Promise<Contr
   }
 }
 
-/** Returns the effects that set the lights to their initial colours, starting with the red light. */
+/** Step 4, rule 13. Returns the effects that set the lights to their initial colours, starting with the red light. */
 function allLights(): readonly SetLight[] {
   const shown = lights(initial)
   const all = directions.map((direction): SetLight => ({ type: "set", direction, colour: shown[direction] }))

@@ -22,10 +22,12 @@ export const initial: CrossingState = {
   asked: { NS: false, EW: false },
 }
 
+/** Step 1, rule 1. */
 export function lights({ moving, colour }: CrossingState): Readonly<Record<Direction, Colour>> {
   return moving === "NS" ? { NS: colour, EW: "red" } : { NS: "red", EW: colour }
 }
 
+/** Steps 1 to 3, rules 1 to 12. */
 export function step(state: CrossingState, event: CrossingEvent): Stepped<CrossingState, SetLight> {
   switch (event.type) {
     case "tick":
@@ -35,12 +37,13 @@ export function step(state: CrossingState, event: CrossingEvent): Stepped<Crossi
   }
 }
 
-/** A button has no effect while its direction is green. */
+/** Step 3, rules 9 and 10. A button has no effect while its direction is green. */
 function pressButton(state: CrossingState, direction: Direction): CrossingState {
   if (lights(state)[direction] === "green") return state
   return { ...state, asked: { ...state.asked, [direction]: true } }
 }
 
+/** Steps 1 to 3, rules 2 to 9. */
 function changeIfDue(state: CrossingState): Stepped<CrossingState, SetLight> {
   const { moving, colour, seconds, asked } = state
   const next = other(moving)

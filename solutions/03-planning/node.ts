@@ -1,6 +1,9 @@
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 
-/** Whether more than half of the servers agree. Half is not enough: the other half could decide something else. */
+/**
+ * Step 1, rule 1.
+ * Whether more than half of the servers agree. Half is not enough: the other half could decide something else.
+ */
 function isMajority(servers: readonly ServerId[], agrees: (server: ServerId) => boolean): boolean {
   return servers.filter(agrees).length > servers.length / 2
 }

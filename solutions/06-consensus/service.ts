@@ -1,10 +1,12 @@
 import type { Effect, Index, Term } from "../../projects/03-planning/contract.ts"
 import type { Answer, Served, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 
+/** Step 5, rule 12. */
 export function startService<M, R, P>(machine: StateMachine<M, R>): Service<M, P> {
   return { machine: machine.initial, waiting: [] }
 }
 
+/** Steps 5 and 6, rules 12 to 17. */
 export function serve<M, R, P>(
   machine: StateMachine<M, R>,
   service: Service<M, P>,
@@ -47,7 +49,10 @@ function isApplied<P>(waiting: Waiting<P>, index: Index, term: Term): boolean {
   return waiting.index === index && waiting.term === term
 }
 
-/** Does the entry that was applied, with this index and term, prove that the proposal's entry is lost for good? */
+/**
+ * Step 6, rule 17.
+ * Does the entry that was applied, with this index and term, prove that the proposal's entry is lost for good?
+ */
 function isOverwritten<P>(waiting: Waiting<P>, index: Index, term: Term): boolean {
   if (waiting.index === index) return waiting.term !== term
 
@@ -55,6 +60,7 @@ function isOverwritten<P>(waiting: Waiting<P>, index: Index, term: Term): boolea
   return waiting.index > index && waiting.term < term
 }
 
+/** Step 5, rule 16. */
 function required<P>(proposal: P | undefined, effect: Effect): P {
   if (proposal !== undefined) return proposal
   throw new Error(`proposal is missing: the effects contain "${effect.type}", which needs one`)

@@ -8,6 +8,7 @@ import { step } from "./index.ts"
 const heartbeatMs = 500
 const minElectionMs = 1_500
 
+/** Optional, rules 25 to 31. */
 export function startServer({ id, ports, socket, clock, folder, print }: ServerOptions): Server {
   const file = join(folder, "state.json")
   let node: RaftNode = { ...initialNode(id, Object.keys(ports)), ...load(file) }

@@ -6,7 +6,10 @@ import type { Entry, Index, Log, RaftNode } from "../../projects/03-planning/con
 
 export const emptyHistory: HistoryVariables = { leaders: {}, committed: [], applied: [] }
 
-/** Adds what is new in a server's state after a step: that it leads a term, or has committed or applied entries. */
+/**
+ * Step 1, rules 1 and 2.
+ * Adds what is new in a server's state after a step: that it leads a term, or has committed or applied entries.
+ */
 export function remember(history: HistoryVariables, after: RaftNode): HistoryVariables {
   const { log, currentTerm, commitIndex, lastApplied } = after
   const isNewLeader = after.role === "leader" && history.leaders[currentTerm] === undefined

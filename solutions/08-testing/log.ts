@@ -1,7 +1,6 @@
-/**
- * Functions that read logs without using project 4, because a checker must not depend on any part of the Raft under
- * test.
- */
+// Functions that read and compare logs. In your own code, take `lastIndex` and `termAt` from `#04-the-log`, as the
+// skeletons do. We have copies because our checker also judges other people's project 4, and a bug there must not
+// change its verdict. Our `termAt` returns `undefined` where project 4's returns `null`.
 
 import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, Term } from "../../projects/03-planning/contract.ts"

@@ -7,14 +7,14 @@ import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
 import { formatLog } from "./format.ts"
 
 /**
- * Reports whether a step has left the fields that a property reads unchanged. Used only by `inspect`, as an
- * optimization.
+ * An optimization that you do not need: skip `Unchanged` and every `hasSameInputs` as you read. That method reports
+ * whether a step has left the fields that a property reads unchanged, so that `inspect` can pass over the property.
  */
 interface Unchanged {
   hasSameInputs(was: RaftNode, is: RaftNode): boolean
 }
 
-/** Figure 3: at most one leader can be elected in a given term. */
+/** Step 2, rules 3 and 8. Figure 3: at most one leader can be elected in a given term. */
 const electionSafety: Always & Unchanged = {
   kind: "always",
   name: "Election Safety",
@@ -28,7 +28,10 @@ const electionSafety: Always & Unchanged = {
     }),
 }
 
-/** Figure 3: a leader never overwrites or deletes entries in its log; it only appends new entries. */
+/**
+ * Step 2, rules 4 and 8.
+ * Figure 3: a leader never overwrites or deletes entries in its log; it only appends new entries.
+ */
 const leaderAppendOnly: Always = {
   kind: "always",
   name: "Leader Append-Only",
@@ -45,7 +48,10 @@ const leaderAppendOnly: Always = {
   },
 }
 
-/** Figure 3: if two logs contain an entry with the same index and term, they are identical up to that entry. */
+/**
+ * Step 2, rules 5 and 8.
+ * Figure 3: if two logs contain an entry with the same index and term, they are identical up to that entry.
+ */
 const logMatching: Always & Unchanged = {
   kind: "always",
   name: "Log Matching",
@@ -66,7 +72,10 @@ const logMatching: Always & Unchanged = {
     }),
 }
 
-/** Figure 3: an entry committed in some term is in the logs of the leaders of all later terms. */
+/**
+ * Step 2, rules 6 and 8.
+ * Figure 3: an entry committed in some term is in the logs of the leaders of all later terms.
+ */
 const leaderCompleteness: Always & Unchanged = {
   kind: "always",
   name: "Leader Completeness",
@@ -92,6 +101,7 @@ const leaderCompleteness: Always & Unchanged = {
 }
 
 /**
+ * Step 2, rules 7 and 8.
  * Figure 3: if a server has applied an entry at an index, no other server ever applies a different one for that index.
  */
 const stateMachineSafety: Always & Unchanged = {
@@ -113,6 +123,7 @@ const stateMachineSafety: Always & Unchanged = {
     ),
 }
 
+/** Step 3, rule 10. */
 const somebodyLeads: Sometimes = {
   kind: "sometimes",
   name: "a leader is elected",
@@ -120,6 +131,7 @@ const somebodyLeads: Sometimes = {
   happens: ({ after }) => after.role === "leader",
 }
 
+/** Step 3, rule 10. */
 const somethingIsCommitted: Sometimes = {
   kind: "sometimes",
   name: "an entry is committed",
@@ -127,6 +139,7 @@ const somethingIsCommitted: Sometimes = {
   happens: ({ after }) => after.commitIndex > 0,
 }
 
+/** Step 3, rule 10. */
 const laterLeadersCommit: Sometimes = {
   kind: "sometimes",
   name: "entries are committed in two terms",
@@ -143,9 +156,10 @@ export const figure3: readonly Always[] = [
 ]
 
 /**
+ * Step 3, rule 11.
  * Returns the first `always` property that a transition violates, or `null`. A state property is not rechecked while
  * its inputs are unchanged: it must have held before, or the search would have stopped. Most actions change at most one
- * field, so this avoids most of the work.
+ * field, so this avoids most of the work. Yours can leave `hasSameInputs` out, and check every time.
  */
 export function inspect(
   properties: readonly (Property & Partial<Unchanged>)[],

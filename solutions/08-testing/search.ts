@@ -1,3 +1,6 @@
+// The fuzzer. You can read `ExtendedRaft` as `Raft`. It exists for our tools, which also run Rafts such as project
+// 11's.
+
 import type { Json, Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
   Action,
@@ -15,7 +18,10 @@ import { lastIndex } from "./log.ts"
 import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
 import { attempt, begin } from "./world.ts"
 
-/** The fuzzer: runs random schedules, one for each seed from `seed` on, until one of them violates a property. */
+/**
+ * Steps 6 and 7, rules 20 to 26.
+ * The fuzzer: runs random schedules, one for each seed from `seed` on, until one of them violates a property.
+ */
 export function search({
   raft,
   servers,
@@ -42,6 +48,7 @@ export function search({
 }
 
 /**
+ * Step 6, rules 20 to 24.
  * Runs one random schedule, up to its first violation. Any `sometimes` property that is satisfied is removed from
  * `awaited`.
  */
@@ -55,6 +62,7 @@ export function runRandomSchedule(
 ): Replayed {
   const next = random(seed)
   const mix = drawFaultMix(next)
+  // Only our tools pass a Raft with `moreActions`. You can leave `ownAction` out, and always call `choose`.
   const ownAction = raft.moreActions?.(seed)
 
   const actions: Action[] = []
@@ -101,7 +109,10 @@ interface FaultMix {
   readonly partitionUntilLag: number
 }
 
-/** Half of the schedules have frequent elections, and the others diverging logs. One in ten also has a partition. */
+/**
+ * Step 7, rules 25 and 26.
+ * Half of the schedules have frequent elections, and the others diverging logs. One in ten also has a partition.
+ */
 export function drawFaultMix(next: Random): FaultMix {
   const roll = next()
   return roll < 0.5 ? frequentElectionsMix(next) : { ...divergingLogsMix(next), partitionUntilLag: roll < 0.9 ? 0 : 10 }
@@ -143,7 +154,10 @@ function divergingLogsMix(next: Random): FaultMix {
 /** The maximum number of messages in flight. If there are more, the oldest ones are lost. */
 const maxInFlight = 30
 
-/** Draws the next action according to the fault mix. `count` selects the command, if the action is a proposal. */
+/**
+ * Step 7, rules 25 and 26.
+ * Draws the next action according to the fault mix. `count` selects the command, if the action is a proposal.
+ */
 export function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: number): Action {
   const oldest = inFlight[0]
   if (oldest && inFlight.length > maxInFlight) return { type: "drop", message: oldest }

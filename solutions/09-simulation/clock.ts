@@ -2,11 +2,13 @@
 
 import type { Millis, VirtualClock } from "../../projects/09-simulation/contract.ts"
 
+/** Step 1, rules 1 to 5. */
 export function createClock(): VirtualClock {
   return new Clock()
 }
 
 class Clock implements VirtualClock {
+  // The heap is optional (rule 24): any list that yields the earliest callback first works here.
   readonly #due = new Heap()
   #now: Millis = 0
   #scheduledCount = 0
@@ -61,6 +63,8 @@ interface Due {
 function isBefore(a: Due, b: Due): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order)
 }
+
+// ---- Optional: many callbacks (rule 24). Without it, an array sorted by `isBefore` will do. ----
 
 /** A binary heap: the item at i comes before those at 2i + 1 and 2i + 2, so the earliest is at 0. */
 class Heap {

@@ -1,3 +1,6 @@
+// Steps 2 to 4. Every `Server` uses `Disk` and `TimerPair`. They are in `optional/` because writing them is optional:
+// until you do, your server gets ours.
+
 import { serve, startService } from "#06-consensus"
 import { restart } from "#08-testing"
 import type { Effect, RaftNode, ServerId, Stepped } from "../../projects/03-planning/contract.ts"
@@ -12,8 +15,9 @@ import { TimerPair, type TimerName } from "./optional/timers.ts"
 /** A step that is being saved. */
 interface Saving {
   readonly cancel: () => void
+  /** Optional, rule 48. Lets `pause` finish the step later. */
   readonly finish: () => void
-  /** Whether the save finished while the server was paused. */
+  /** Optional, rule 48. Whether the save finished while the server was paused. */
   isOver: boolean
 }
 
@@ -30,7 +34,10 @@ export class Server {
   #service: Service<Values, Proposal> = startService(store)
   #queue: Incoming[] = []
   #saving: Saving | null = null
-  /** The number of active crash faults and pause faults on this server. */
+  /**
+   * The number of active crash faults and pause faults on this server.
+   * Pauses and overlapping faults are optional (rules 48 and 49). Without them, a boolean `isDown` replaces both.
+   */
   #crashes = 0
   #pauses = 0
 
@@ -43,6 +50,7 @@ export class Server {
     this.#startTimers()
   }
 
+  /** Step 2, rules 6 and 7. */
   get node(): RaftNode {
     return this.#node
   }
@@ -51,11 +59,12 @@ export class Server {
     return this.#crashes > 0
   }
 
-  /** Whether this server is neither down nor paused. */
+  /** Whether this server is neither down nor paused. The check of `#pauses` is optional (rule 48). */
   get runs(): boolean {
     return this.#crashes === 0 && this.#pauses === 0
   }
 
+  /** Steps 2 and 4, rules 7 to 9, 11, 14 and 15. */
   receive(incoming: Incoming): void {
     if (this.isDown) return
     this.#queue.push(incoming)
@@ -64,8 +73,9 @@ export class Server {
 
   // ---- Crashes. ----
 
-  /** Returns a function that ends the crash. */
+  /** Steps 3 and 4, rules 12 and 16. Returns a function that ends the crash. */
   crash(): () => void {
+    // Counting is optional (rule 49): it matters only if crashes overlap.
     this.#crashes++
     if (this.#crashes === 1) this.#goDown()
 
@@ -98,6 +108,7 @@ export class Server {
     this.#startTimer("heartbeatTimeout")
   }
 
+  /** Steps 2 and 4, rules 8, 9 and 15. */
   #startTimer(name: TimerName): void {
     // The timer may already have fired, leaving its event in the queue. Restarting it also cancels that event.
     if (this.#queue.length > 0) this.#queue = this.#queue.filter(({ event }) => event.type !== name)
@@ -107,6 +118,7 @@ export class Server {
     })
   }
 
+  /** Steps 2 and 4, rules 7 and 14. */
   #drainQueue(): void {
     while (this.runs && this.#saving === null) {
       const incoming = this.#queue.shift()
@@ -127,6 +139,7 @@ export class Server {
     else this.#save(time, incoming, stepped)
   }
 
+  /** Step 4, rule 14. */
   #save(time: number, incoming: Incoming, stepped: Stepped<RaftNode, Effect>): void {
     const { clock } = this.#context
     const finish = () => {
@@ -135,6 +148,7 @@ export class Server {
     }
 
     const cancel = clock.at(clock.now + time, () => {
+      // Pauses are optional (rule 48). Without them, always call `finish`.
       if (this.#pauses > 0) saving.isOver = true
       else finish()
       this.#drainQueue()
@@ -143,7 +157,10 @@ export class Server {
     this.#saving = saving
   }
 
-  /** Called once the step has been saved. Switches to the new state and executes the effects. */
+  /**
+   * Step 2, rules 9 and 10.
+   * Called once the step has been saved. Switches to the new state and executes the effects.
+   */
   #finish(incoming: Incoming, stepped: Stepped<RaftNode, Effect>): void {
     const { effects } = stepped
     const before = this.#node
@@ -159,6 +176,7 @@ export class Server {
 
   // ---- Optional: more faults. Each method returns a function that ends the fault. ----
 
+  /** Optional, rules 48 and 49. */
   pause(): () => void {
     this.#pauses++
     return () => {
@@ -177,7 +195,7 @@ export class Server {
   }
 }
 
-/** An error in the Raft under test is reported as a violation and must not crash the simulator. */
+/** Step 2, rule 11. An error in the Raft under test is reported as a violation and must not crash the simulator. */
 function reportingErrors<T>(attempt: () => T): T {
   try {
     return attempt()

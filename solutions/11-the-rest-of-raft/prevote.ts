@@ -1,3 +1,5 @@
+// Chapter 6, steps 1 to 3: pre-vote. Step 4 is in `transfer.ts`.
+
 import { isQuorum, others } from "#03-planning"
 import { lastIndex, lastTerm } from "#04-the-log"
 import { campaign } from "#07-leader-election"
@@ -30,6 +32,7 @@ export const prevote: Part<PreVoteEvent> = {
   name: "prevote",
   guards: {
     /**
+     * Step 1, rule 39.
      * Leader stickiness (section 6): a server that has recently heard from a leader ignores vote requests and does not
      * adopt their terms.
      */
@@ -37,6 +40,7 @@ export const prevote: Part<PreVoteEvent> = {
       isVoteRequest(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined,
 
     /**
+     * Step 2, rule 42.
      * Refuses a PreVote with a stale term and tells the sender the current term. Project 7's guard does not handle this
      * message type.
      */
@@ -45,11 +49,12 @@ export const prevote: Part<PreVoteEvent> = {
         ? { stop: true, effects: [answer(node, event, false)] }
         : undefined,
 
-    /** Before starting an election, a server asks whether it could win. Its term does not change. */
+    /** Step 2, rule 41. Before starting an election, a server asks whether it could win. Its term does not change. */
     preVoteFirst: (node, { type }) =>
       type === "electionTimeout" && node.role !== "leader" ? startPreVote(node) : undefined,
 
     /**
+     * Step 3, rule 44.
      * A leader steps down if it has not heard from a majority since the last timeout, as there may be another
      * leader. This is a guard because project 7 must not mistake the event for a follower's timeout.
      */
@@ -61,16 +66,19 @@ export const prevote: Part<PreVoteEvent> = {
     },
   },
   handlers: {
+    /** Step 2, rule 42. */
     PreVote: (node, question) => ({
       effects: [answer(node, question, question.proposedTerm > node.currentTerm && isUpToDate(node, question))],
     }),
 
+    /** Steps 2 and 3, rules 41, 43 and 44. */
     PreVoteResponse: (node, { from, proposedTerm, voteGranted }) => {
       const { term, granted } = node.preVote
       const counts = voteGranted && proposedTerm === term && isPreVoting(node) && !granted.includes(from)
       return counts ? { set: { preVote: { term, granted: [...granted, from] } } } : undefined
     },
 
+    /** Step 1, rule 40. */
     minimumElectionTimeout: ({ heard }) => (heard ? { set: { heard: false } } : undefined),
 
     AppendEntries: hearLeader,
@@ -81,19 +89,24 @@ export const prevote: Part<PreVoteEvent> = {
     ConfirmResponse: markActive,
   },
   triggers: {
+    /** Step 2, rule 41. */
     becomeCandidate: (node) =>
       isPreVoting(node) && isQuorum(node, (server) => node.preVote.granted.includes(server))
         ? startElection(node)
         : undefined,
 
     /**
+     * Step 2, rule 43.
      * Ends the pre-vote of a candidate that late votes have made the leader. Otherwise, its old grants could start an
      * election as soon as it steps down, even if it has left the cluster.
      */
     endPreVote: ({ role, preVote }) =>
       role === "leader" && preVote.granted.length > 0 ? { set: { preVote: { term: 0, granted: [] } } } : undefined,
 
-    /** Clears `active` on a server that is not the leader, so that old replies do not count if it is elected later. */
+    /**
+     * Step 3, rule 44.
+     * Clears `active` on a server that is not the leader, so that old replies do not count if it is elected later.
+     */
     resetActive: (node) => (node.role !== "leader" && node.active.length > 0 ? { set: { active: [] } } : undefined),
   },
 }
@@ -139,13 +152,19 @@ function answer(node: FullNode, { from, proposedTerm }: PreVote, voteGranted: bo
   })
 }
 
-/** Sets `heard`, which means that a leader has been in contact recently, and abandons any pre-vote in progress. */
+/**
+ * Steps 1 and 2, rules 40 and 43.
+ * Sets `heard`, which means that a leader has been in contact recently, and abandons any pre-vote in progress.
+ */
 function hearLeader(node: FullNode): Change<FullNode, FullEffect> | undefined {
   if (node.role === "leader" || (node.heard && node.preVote.granted.length === 0)) return undefined
   return { set: { heard: true, preVote: { term: 0, granted: [] } } }
 }
 
-/** Adds the sender to `active`: the servers that have replied to this leader since its last election timeout. */
+/**
+ * Step 3, rule 44.
+ * Adds the sender to `active`: the servers that have replied to this leader since its last election timeout.
+ */
 function markActive({ role, active }: FullNode, { from }: ToLeader): Change<FullNode, FullEffect> | undefined {
   return role !== "leader" || active.includes(from) ? undefined : { set: { active: [...active, from] } }
 }

@@ -1,6 +1,7 @@
-// A *replica* is a Raft node together with its state machine and its waiting clients. This file turns a batch of inputs
-// (messages, timeouts and client requests) into outputs (a save, messages and replies), and does no I/O itself. The
-// type parameter `C` is whatever the caller uses to identify a client.
+// Chapter 8, all of which is optional. Its helpers are in `replica/`. A *replica* is a Raft node together with its
+// state machine and its waiting clients. This file turns a batch of inputs (messages, timeouts and client requests)
+// into outputs (a save, messages and replies), and does no I/O itself. The type parameter `C` is whatever the caller
+// uses to identify a client.
 
 import { serve } from "#06-consensus"
 import type { Effect } from "../../projects/03-planning/contract.ts"
@@ -25,6 +26,7 @@ import { limited, serveRead } from "./replica/limits.ts"
 import { decide } from "./replica/admin-commands.ts"
 import { connectionsOf, takeReads } from "./replica/waiting-reads.ts"
 
+/** Step 1, rule 56. */
 export function startFullReplica<C>(node: FullNode): FullReplica<C> {
   const machine = read(node.snapshot.data)
   const checkpoint = { index: node.lastApplied, machine }
@@ -41,6 +43,7 @@ export function startFullReplica<C>(node: FullNode): FullReplica<C> {
 }
 
 /**
+ * Steps 1 to 6, rules 57 to 68.
  * Handles each input in turn, as if it had arrived alone, then saves once for all of them. Only the final state is
  * saved, and no message or reply is sent until it is safely on disk.
  */
@@ -83,6 +86,7 @@ type Single<C> =
   | { readonly type: "adminCommand"; readonly client: C; readonly adminCommand: AdminCommand }
 
 /**
+ * Steps 1 and 2, rules 58, 60 and 61.
  * Groups consecutive reads, and consecutive writes, so that each group needs only one step.
  * A read counts as a write if an earlier request on its connection is in the log. Otherwise it could overtake that
  * request.
@@ -148,6 +152,7 @@ function queueAdminCommand<C>(replica: FullReplica<C>, client: C, adminCommand: 
 type RequestInput<C> = Extract<FullInput<C>, { readonly type: "request" }>
 
 /**
+ * Steps 1 and 2, rules 58 and 61.
  * Proposes all the commands together, so that they go to each follower in one message. Reads that are still waiting on
  * the same connections go into the log first. Otherwise they could see writes that were sent after them.
  */
@@ -165,6 +170,7 @@ function propose<C>(
 }
 
 /**
+ * Step 2, rule 60.
  * Asks Raft for permission to serve a group of reads. They are not added to the log, but wait until Raft says that the
  * state machine may be read. Raft sees the group as a single read, with the timestamp of its last request.
  */
@@ -257,6 +263,7 @@ function concernsMachine(effect: FullEffect): effect is ServedEffect {
 }
 
 /**
+ * Step 3, rule 64.
  * Replaces the state machine with a snapshot's state. Clients that wait for an entry covered by the snapshot get
  * `UNKNOWN`, because a snapshot does not record the results of its entries.
  */
@@ -277,6 +284,7 @@ function restore<C>(replica: FullReplica<C>, { lastIncludedIndex, data }: Snapsh
 type ReadAnswer = Extract<FullEffect, { readonly type: "readable" | "notReadable" }>
 
 /**
+ * Step 2, rules 60 and 61.
  * Serves or redirects the reads that Raft has decided on, and any earlier reads on the same connections. With a lease,
  * Raft may allow a read before an earlier one. If the earlier read kept waiting, it could see a newer state than the
  * later read did.
@@ -298,7 +306,10 @@ function answerRead<C>(options: ReplicaOptions, replica: FullReplica<C>, answer:
   return { replica: { ...replica, reads }, outputs }
 }
 
-/** Starts or refuses the waiting admin command, if there is one and `decide` has reached a decision. */
+/**
+ * Step 6, rules 67 and 68.
+ * Starts or refuses the waiting admin command, if there is one and `decide` has reached a decision.
+ */
 function runAdminCommand<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {
   const { adminCommand } = replica
   const decision = adminCommand && decide(options, replica, adminCommand)
@@ -314,7 +325,10 @@ function runAdminCommand<C>(options: ReplicaOptions, replica: FullReplica<C>): F
 
 const unknown = error("UNKNOWN the command was not committed in time; it may still be applied later")
 
-/** Answers `UNKNOWN` to a client whose request has timed out, and forgets the request, if it is still waiting. */
+/**
+ * Step 1, rule 58.
+ * Answers `UNKNOWN` to a client whose request has timed out, and forgets the request, if it is still waiting.
+ */
 function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
   const { service } = replica
   const waiting = service.waiting.filter(({ proposal }) => proposal.client !== client)
@@ -334,6 +348,7 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
 const maxLogFactor = 10
 
 /**
+ * Steps 3 and 4, rules 62, 63 and 65.
  * Compacts the log once it has `compactAt` applied entries. The snapshot is made from an earlier state of the state
  * machine (see `replica/checkpoint.ts`), so that some applied entries stay in the log.
  */

@@ -1,3 +1,5 @@
+// Chapter 3: snapshots.
+
 import { entriesFrom, termAt } from "#04-the-log"
 import type { Change, HeartbeatTimeout, ServerId, Typed } from "../../projects/03-planning/contract.ts"
 import type {
@@ -21,6 +23,7 @@ export const snapshots: Part<SnapshotEvent> = {
   name: "snapshots",
   guards: {
     /**
+     * Step 2, rule 14.
      * Replies with the current term if the message has a stale one; otherwise, the sender would retry forever.
      * Project 7's guard does not handle snapshot messages.
      */
@@ -31,6 +34,7 @@ export const snapshots: Part<SnapshotEvent> = {
   },
   handlers: {
     /**
+     * Step 1, rules 11 and 12.
      * Replaces the entries up to `index` with a snapshot. They must have been applied, so that `data` includes them.
      */
     compact: (node, { index, data }) => {
@@ -41,9 +45,13 @@ export const snapshots: Part<SnapshotEvent> = {
       return { set: withSnapshot(node, { lastIncludedIndex: index, lastIncludedTerm, configuration, data }) }
     },
 
-    /** Figure 13, receiver. As with AppendEntries, the sender is the leader and the election timer restarts. */
+    /**
+     * Steps 2 and 4, rules 13, 14, 16 and 17.
+     * Figure 13, receiver. As with AppendEntries, the sender is the leader and the election timer restarts.
+     */
     InstallSnapshot: (node, message) => (node.role === "leader" ? undefined : receive(node, message)),
 
+    /** Steps 3 and 5, rules 15 and 18. */
     InstallSnapshotResponse: (node, answer) => {
       if (!Object.hasOwn(node.nextIndex, answer.from)) return undefined // the sender has left the cluster
 
@@ -52,7 +60,8 @@ export const snapshots: Part<SnapshotEvent> = {
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)
 
       // A probe is an empty chunk, sent with each heartbeat and numbered like the last real chunk (`sent`). It travels
-      // behind that chunk, so if its reply says that the chunk is missing, the chunk was lost (rule 19).
+      // behind that chunk, so if its reply says that the chunk is missing, the chunk was lost.
+      // Probes are optional (rule 19). Without them, only the comparison of `received` with `offset` remains.
       const needsChunk =
         answer.probe === undefined ? answer.received !== installing.offset : answer.probe === installing.sent
       if (!needsChunk) return undefined
@@ -60,8 +69,10 @@ export const snapshots: Part<SnapshotEvent> = {
     },
 
     /**
+     * Step 3, rule 15.
      * Sends a probe to each follower that is receiving the snapshot, to ask whether the current chunk has arrived.
-     * Resending the chunk itself would fill a slow link with copies (rule 19).
+     * Resending the chunk itself would fill a slow link with copies. Probes are optional (rule 19): for step 3, call
+     * `chunk` with `installing.offset` in place of `probe`.
      */
     heartbeatTimeout: (node) => {
       const receivers = Object.entries(node.installing).filter(([peer]) => needsSnapshot(node, peer))
@@ -71,7 +82,7 @@ export const snapshots: Part<SnapshotEvent> = {
     },
   },
   triggers: {
-    /** A follower that needs compacted entries is sent the latest snapshot, from the beginning. */
+    /** Step 3, rule 15. A follower that needs compacted entries is sent the latest snapshot, from the beginning. */
     beginToSend: (node) => {
       if (node.role !== "leader") return undefined
 
@@ -107,6 +118,7 @@ function isInProgress(
 
 function sendChunk(node: FullNode, to: ServerId, offset: number): Change<FullNode, FullEffect> {
   const { lastIncludedIndex } = node.snapshot
+  // `sent` is optional (rule 19): only probes use it.
   const sent = (node.installing[to]?.sent ?? 0) + 1
   const installing = { term: node.currentTerm, lastIncludedIndex, offset, sent }
   return { set: { installing: { ...node.installing, [to]: installing } }, effects: [chunk(node, to, offset)] }
@@ -133,6 +145,7 @@ function installed(node: FullNode, from: ServerId, index: number): Change<FullNo
 }
 
 /**
+ * Steps 2 and 4, rules 13, 14 and 17.
  * Handles a chunk on a follower: adds it to the chunks received so far, and installs the snapshot after the last one.
  * The reply says how many characters the follower has, so that the leader knows where to continue.
  */
@@ -178,11 +191,13 @@ function isChunk(event: Typed): event is InstallSnapshot {
 function answerTo(node: FullNode, chunk: InstallSnapshot, received: number, installed: boolean): FullEffect {
   const { from: to, lastIncludedIndex } = chunk
   const { id: from, currentTerm: term } = node
+  // `echo` is optional (rule 19): only probes use it.
   const echo = chunk.probe === undefined ? {} : { probe: chunk.probe }
   return send({ type: "InstallSnapshotResponse", from, to, term, lastIncludedIndex, received, installed, ...echo })
 }
 
 /**
+ * Steps 1 and 4, rules 11 and 16.
  * Returns the snapshot and the log that follows it. Entries after the snapshot are kept if they are consistent with
  * it, because they may already have been acknowledged.
  */

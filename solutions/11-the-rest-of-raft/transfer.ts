@@ -1,3 +1,5 @@
+// Chapter 6, step 4: leadership transfer.
+
 import { lastIndex } from "#04-the-log"
 import { campaign } from "#07-leader-election"
 import type { ElectionTimeout, ServerId } from "../../projects/03-planning/contract.ts"
@@ -14,6 +16,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
   name: "transfer",
   guards: {
     /**
+     * Step 4, rule 47.
      * Refuses proposals during a transfer. The successor needs every entry first, so new entries would keep delaying
      * it.
      */
@@ -23,6 +26,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
         : undefined,
   },
   handlers: {
+    /** Step 4, rules 45 and 46. */
     transferLeadership: (node, { to }) => {
       const why = whyNot(node, to)
       if (why !== undefined) return { effects: [declined(why)] }
@@ -30,6 +34,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
     },
 
     /**
+     * Step 4, rule 48.
      * Starts an election immediately. Without the `leadershipTransfer` flag, servers that still hear from the leader
      * would not vote.
      */
@@ -40,14 +45,20 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       return { ...(set && { set }), effects: effects.map(withTransferFlag) }
     },
 
-    /** The successor has not taken over in time and might never take over, so this server remains the leader. */
+    /**
+     * Step 4, rule 49.
+     * The successor has not taken over in time and might never take over, so this server remains the leader.
+     */
     electionTimeout: ({ role, transfer }) =>
       role === "leader" && transfer !== null
         ? { set: { transfer: null }, effects: [declined(`${transfer.to} did not take over in time`)] }
         : undefined,
   },
   triggers: {
-    /** Sends TimeoutNow once the successor has the whole log. With less, it might not win, or entries would be lost. */
+    /**
+     * Step 4, rule 46.
+     * Sends TimeoutNow once the successor has the whole log. With less, it might not win, or entries would be lost.
+     */
     handOver: (node) => {
       const { role, transfer, matchIndex, log, id, currentTerm } = node
       if (role !== "leader" || transfer === null || transfer.told) return undefined
@@ -58,7 +69,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       return { set: { transfer: { ...transfer, told: true }, toldIn: currentTerm }, effects: [send(message)] }
     },
 
-    /** Forgets the transfer once this server is no longer the leader. */
+    /** Step 4, rule 49. Forgets the transfer once this server is no longer the leader. */
     endTransfer: ({ role, transfer }) =>
       role !== "leader" && transfer !== null ? { set: { transfer: null } } : undefined,
   },

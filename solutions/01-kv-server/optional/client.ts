@@ -13,6 +13,7 @@ export class ConnectionLost extends Error {
   override readonly name = "ConnectionLost"
 }
 
+/** Optional, rules 27 to 31. */
 export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Promise<Client> {
   let connection: Promise<Connection> = Connection.open(host, port)
   let closed = false

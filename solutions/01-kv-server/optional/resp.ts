@@ -29,6 +29,7 @@ interface OpenArray {
 }
 
 /**
+ * Optional, rules 20 to 26.
  * Keeps three things between chunks: unconsumed bytes, the length of the pending bulk string, and the open arrays.
  * This way it never has to start over, no matter how the stream is split.
  */
@@ -200,6 +201,7 @@ function parseInteger(text: string): string {
   return value.toString()
 }
 
+/** Optional, rules 16 to 19. */
 export function encode(value: RespValue): Uint8Array {
   const text = toText(value)
   const wide = /[^\u0000-\u00ff]/u.exec(text)

@@ -8,6 +8,7 @@ interface Found<State, Event> {
 }
 
 /**
+ * Optional, rules 16 to 23.
  * Searches breadth-first: all states one event away, then those two events away, and so on. Every state is therefore
  * first reached by a shortest path, and so is the first violation.
  */

@@ -6,6 +6,7 @@ import type { Address, Cluster, Member, ServerId } from "../../../projects/03-pl
  */
 type Problems = string[]
 
+/** Optional, rules 9 to 13. */
 export function parseCluster(json: unknown): Cluster {
   const problems: Problems = []
   const members = Array.isArray(json) ? json.map((item, i) => parseMember(item, i, problems)) : []

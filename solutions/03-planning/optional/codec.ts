@@ -42,6 +42,7 @@ export function encodeMessage(message: Packet): Uint8Array {
   return Buffer.from(JSON.stringify({ v: version, ...message }), "utf8")
 }
 
+/** Optional, rules 14 to 18. */
 export function decodeMessage(bytes: Uint8Array): Packet {
   const json = parse(bytes)
   if (typeof json !== "object" || json === null || Array.isArray(json)) {

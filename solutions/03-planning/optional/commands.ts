@@ -9,6 +9,7 @@ import type {
 } from "../../../projects/03-planning/contract.ts"
 import { formatAddress } from "./addresses.ts"
 
+/** Optional, rules 33 to 37. */
 export function netCommands({ id, net, timeoutMs = 1000 }: PingOptions): NetCommands {
   /** Pings waiting for a Pong, keyed by nonce. */
   const waiting = new Map<number, { readonly server: ServerId; readonly answered: () => void }>()
@@ -71,6 +72,7 @@ export function netCommands({ id, net, timeoutMs = 1000 }: PingOptions): NetComm
   }
 }
 
+/** Optional, rules 38 to 41. */
 export async function runLine(commands: ConsoleCommands, line: string): Promise<string> {
   const [name = "", ...args] = line.trim().split(/\s+/)
   if (name === "") return ""

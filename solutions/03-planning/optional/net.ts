@@ -30,6 +30,7 @@ const connectionsPerPeer = 4
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 }
 
 /**
+ * Optional, rules 19 to 32.
  * Each server connects to every other server. It only writes to outgoing connections and only reads from incoming
  * ones, so there is nothing to negotiate when two servers connect to each other at the same time.
  */

@@ -11,6 +11,7 @@ import { Rounds } from "./exhaust/rounds.ts"
 import { none, StateSpace } from "./exhaust/space.ts"
 import { withoutSymmetry, withSymmetry, type Canonical } from "./exhaust/symmetry.ts"
 
+/** Optional, rules 33 to 40. */
 export function exhaust({
   raft,
   bounds,

@@ -9,6 +9,7 @@ import { properties as figure3 } from "../properties.ts"
 import { formatAction, formatReaction } from "./format-steps.ts"
 import { attempt, begin, replay } from "../world.ts"
 
+/** Optional, rules 30 to 32. */
 export function explain(raft: Raft, schedule: Schedule, properties: readonly Property[] = figure3): string {
   const { violation, schedule: taken } = replay(raft, schedule, properties)
   const count = taken.actions.length

@@ -5,6 +5,7 @@ import { properties as figure3 } from "../properties.ts"
 import { replayWith, replay } from "../world.ts"
 
 /**
+ * Optional, rules 27 to 29.
  * Removes actions in large chunks, then in smaller ones, as long as the remaining schedule still breaks the same
  * property. Stops when no single action can be removed, and there is no shortcut.
  */

@@ -8,6 +8,7 @@ import { logTests } from "./tests/log.ts"
 import { replicationTests } from "./tests/replication.ts"
 import { serviceTests } from "./tests/service.ts"
 
+/** Optional, rules 41 to 43. */
 export const tests: readonly Test[] = [
   ...replicationTests,
   ...commitmentTests,

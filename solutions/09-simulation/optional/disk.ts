@@ -3,7 +3,7 @@ import type { Distribution, Millis, Random } from "../../../projects/09-simulati
 import { sample } from "./distribution.ts"
 import { ActiveFaults } from "../../../projects/09-simulation/given/active-faults.ts"
 
-/** A server's disk. Only the time it takes to save is simulated. */
+/** Optional, rules 46 and 47. A server's disk. Only the time it takes to save is simulated. */
 export class Disk {
   readonly #usual: Distribution
   readonly #random: Random

@@ -1,6 +1,7 @@
 import type { Distribution, Millis, Random } from "../../../projects/09-simulation/contract.ts"
 import { requireDistribution } from "../../../projects/09-simulation/given/check.ts"
 
+/** Optional, rules 29 to 31. */
 export function sample(distribution: Distribution, random: Random): Millis {
   requireDistribution("distribution", distribution)
   switch (distribution.kind) {

@@ -5,6 +5,7 @@ import type { Distribution, Fault, FaultPlan, Random } from "../../../projects/0
 import { requireFaultPlan } from "../../../projects/09-simulation/given/check.ts"
 import { sample } from "./distribution.ts"
 
+/** Optional, rules 39 to 43. */
 export function scheduleFaults(plan: FaultPlan, servers: readonly ServerId[], random: Random): readonly Fault[] {
   requireFaultPlan("", plan)
   // Each kind has its own random stream, so that adding crashes does not change the partitions.

@@ -7,7 +7,7 @@ import type { HistoryVariables, Property } from "../../../projects/08-testing/co
 import type { Millis } from "../../../projects/09-simulation/contract.ts"
 import { Broken } from "../../../projects/09-simulation/given/broken.ts"
 
-/** Safety: nothing bad ever happens. Checks the whole cluster after every step and every crash. */
+/** Optional, rule 56. Safety: nothing bad ever happens. Checks the whole cluster after every step and every crash. */
 export class SafetyJudge {
   readonly #properties: readonly Property[]
   #nodes: readonly RaftNode[]
@@ -37,7 +37,7 @@ export class SafetyJudge {
   }
 }
 
-/** Liveness: once all faults are over, there is a leader and clients get replies. */
+/** Optional, rules 57 and 58. Liveness: once all faults are over, there is a leader and clients get replies. */
 export class LivenessJudge {
   /** A leader must be elected by this time, and clients must receive replies from then on. */
   readonly deadline: Millis

@@ -5,6 +5,7 @@ import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { requireLink } from "../../../projects/09-simulation/given/check.ts"
 import { sample } from "./distribution.ts"
 
+/** Optional, rules 32 to 38. */
 export function createNetwork(options: NetworkOptions, random: Random): Network {
   const { links = {}, ...everywhere } = options
   requireLink("", everywhere)

@@ -1,6 +1,7 @@
 import type { Random } from "../../../projects/09-simulation/contract.ts"
 import { requireNatural } from "../../../projects/09-simulation/given/check.ts"
 
+/** Optional, rules 25 to 28. */
 export function createRandom(seed: number): Random {
   requireNatural("seed", seed)
   return new Stream(scramble([seed % 2 ** 32, Math.floor(seed / 2 ** 32), 0, 1]))

@@ -13,6 +13,7 @@ import { createRandom } from "./random.ts"
 import { Tally } from "../../../projects/09-simulation/given/statistics.ts"
 import { Trace } from "../../../projects/09-simulation/given/trace.ts"
 
+/** Optional, rules 50 to 55 and 59 to 66. */
 export function simulate(options: SimulateOptions): Simulated {
   return new Simulation(resolveOptions(options)).run()
 }

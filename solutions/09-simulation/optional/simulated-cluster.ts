@@ -23,7 +23,7 @@ export interface Parts {
 /** Takes the times at which the network would deliver a message, and returns the times to use instead. */
 export type Reroute = (message: Message, usual: readonly Millis[]) => readonly Millis[]
 
-/** The servers, the network between them, and the faults affecting both. */
+/** Optional, rules 50, 52, 53 and 66. The servers, the network between them, and the faults affecting both. */
 export class Cluster {
   readonly servers: readonly Server[]
   readonly #parts: Parts

@@ -4,7 +4,7 @@ import { ActiveFaults } from "../../../projects/09-simulation/given/active-fault
 
 export type TimerName = "electionTimeout" | "heartbeatTimeout"
 
-/** A server's two timers. They run on the server's own clock, which may be fast or slow. */
+/** Optional, rules 44 and 45. A server's two timers. They run on the server's own clock, which may be fast or slow. */
 export class TimerPair {
   readonly #clock: VirtualClock
   readonly #timers: Timers

@@ -1,4 +1,5 @@
-/** An *admin command* is an operator's request to change the voters, or to transfer leadership. */
+// Chapter 8 (optional), step 6, rules 67 and 68. An *admin command* is an operator's request to change the voters, or
+// to transfer leadership.
 
 import { isQuorum } from "#03-planning"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"

@@ -1,3 +1,5 @@
+// Chapter 8 (optional), step 3, rules 62 and 63. Chooses the state that goes into the next snapshot.
+
 import type { Index } from "../../../projects/03-planning/contract.ts"
 import type { FullReplica, ReplicaOptions } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { limited } from "./limits.ts"

@@ -1,4 +1,4 @@
-/** What a replica knows about the other servers, beyond what Raft knows. */
+// Chapter 8 (optional), steps 1, 4 and 6. What a replica knows about the other servers, beyond what Raft knows.
 
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullReplica } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -10,7 +10,10 @@ const longestSilence = 40
 /** A snapshot with at most this many characters is sent in one message, so no compaction can interrupt it. */
 const smallSnapshot = 65_536
 
-/** Counts heartbeats, and records which followers reply or refuse. Call this before Raft sees the event. */
+/**
+ * Steps 1, 4 and 6, rules 59, 65 and 67.
+ * Counts heartbeats, and records which followers reply or refuse. Call this before Raft sees the event.
+ */
 export function trackFollowers<C>(replica: FullReplica<C>, event: FullEvent): FullReplica<C> {
   const { node, heartbeatCount, heardAt } = replica
   if (event.type === "heartbeatTimeout") return { ...replica, heartbeatCount: heartbeatCount + 1 }
@@ -43,6 +46,7 @@ export function isHeardSince<C>({ heardAt }: FullReplica<C>, server: ServerId, h
 }
 
 /**
+ * Step 4, rule 65.
  * Whether a responsive follower still lacks entries up to `index`, while the snapshot is too large for one message.
  * Compacting would then make that follower start over with a new snapshot. If that happened with every compaction, the
  * follower would never catch up.

@@ -1,3 +1,5 @@
+// Chapter 8 (optional), step 5, rule 66. Refuses commands that need too much space or time.
+
 import type { StateMachine } from "../../../projects/06-consensus/contract.ts"
 import type { MachineState, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import type { Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"

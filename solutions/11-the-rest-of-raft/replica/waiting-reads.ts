@@ -1,5 +1,6 @@
-// Helpers for the reads that wait in `replica.reads` until Raft allows them. The replica numbers each group of reads
-// that it gives to Raft, and keeps the group's requests under that number.
+// Chapter 8 (optional), step 2, rules 60 and 61. Helpers for the reads that wait in `replica.reads` until Raft allows
+// them. The replica numbers each group of reads that it gives to Raft, and keeps the group's requests under that
+// number.
 
 import type { FullReplica, PendingRequest } from "../../../projects/11-the-rest-of-raft/contract.ts"
 

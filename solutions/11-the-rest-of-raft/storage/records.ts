@@ -1,5 +1,5 @@
-// Frames the contents of the write-ahead log as checksummed records, and reads them back. A *torn* record is one that
-// was only partly written when the server crashed.
+// Chapter 1, steps 3 and 4. Frames the contents of the write-ahead log as checksummed records, and reads them back. A
+// *torn* record is one that was only partly written when the server crashed.
 
 import { crc32 } from "node:zlib"
 import { bytesOf } from "../../../projects/11-the-rest-of-raft/given/text.ts"
@@ -29,6 +29,7 @@ interface Records {
 }
 
 /**
+ * Steps 3 and 4, rules 6 and 7.
  * Returns the contents of a file's complete records.
  * @param name  the file name, for error messages
  * @throws Error if the file is damaged
@@ -68,6 +69,7 @@ function isWhole(file: Buffer, at: number): boolean {
 }
 
 /**
+ * Step 4, rule 7.
  * Whether the invalid record at `at` can be explained by a crash. Every record is fsynced before the next one is
  * written, so only the last record can be torn. If another record follows, the invalid one was once complete, and the
  * server may have acknowledged it.
