@@ -118,7 +118,7 @@ test("an infinite loop has its scenario and its line, although the function that
 })
 
 test("an error whose message is JSON shows more than its opening bracket", async () => {
-  const mistake = { file: "machine.ts", find: "shape.safeParse(json)", replace: "shape.parse(null)" }
+  const mistake = { file: "machine.ts", find: "requestSchema.safeParse(json)", replace: "requestSchema.parse(null)" }
   const { screen } = await failureOf(["10a.1"], mistake)
 
   expect(screen).toMatch(/threw ZodError: \[ \{.*expected object, received null/)
