@@ -18,7 +18,7 @@ import {
   requestVoteFrom,
   successFrom,
   voteFrom,
-} from "../../support/replica/inputs.ts"
+} from "../../support/inputs.ts"
 import { addresses, once, open, plain } from "../../support/store/requests.ts"
 import { project, sampledProject } from "../support/project.ts"
 import { formatInput, ModelledReplica, repliesIn, assertSavedIfChanged, serviceOf } from "../support/replica/model.ts"

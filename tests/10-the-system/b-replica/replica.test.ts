@@ -19,7 +19,7 @@ import {
   requestVoteFrom,
   successFrom,
   voteFrom,
-} from "../../support/replica/inputs.ts"
+} from "../../support/inputs.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { addresses, once, open } from "../../support/store/requests.ts"
 import { bulk, integer, ok } from "../../support/store/values.ts"

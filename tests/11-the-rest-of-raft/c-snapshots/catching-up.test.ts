@@ -5,10 +5,10 @@
  */
 import { test, group, assertTrue, assertEqual, forSeeds } from "#suite"
 import { maxChunk } from "../support/clusters/machines.ts"
-import { checkInterleavings } from "../support/rows/interleavings.ts"
+import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
 import { rowsWith } from "../support/rows/rows.ts"
-import { clusterWithLeader } from "../support/rows/initial-states.ts"
+import { clusterWithLeader } from "../support/clusters/initial-states.ts"
 import { measureSending } from "../support/snapshots/sending-costs.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
 

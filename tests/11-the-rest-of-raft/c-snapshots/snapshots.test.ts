@@ -5,7 +5,7 @@
  */
 import { test, group, assertEqual } from "#suite"
 import { rowsWith } from "../support/rows/rows.ts"
-import { clusterWithLeader } from "../support/rows/initial-states.ts"
+import { clusterWithLeader } from "../support/clusters/initial-states.ts"
 
 group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`

@@ -8,10 +8,10 @@ import { test, group, assertEqual, forSeeds } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { checkInterleavings } from "../support/rows/interleavings.ts"
+import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
 import { rowsWith } from "../support/rows/rows.ts"
-import { clusterWithLeader, clusterFromText } from "../support/rows/initial-states.ts"
+import { clusterWithLeader, clusterFromText } from "../support/clusters/initial-states.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
 
 // In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.

@@ -8,7 +8,7 @@ import { test, group, assertEqual } from "#suite"
 import { appendEntries, leader } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
 import { rowsWith } from "../support/rows/rows.ts"
-import { clusterFromText } from "../support/rows/initial-states.ts"
+import { clusterFromText } from "../support/clusters/initial-states.ts"
 
 group("11d", "Starting an election", () => {
   rowsWith(["membership"])(`

@@ -7,7 +7,7 @@
 import { test, group, assertEqual } from "#suite"
 import { project } from "../support/project.ts"
 import { rowsWith } from "../support/rows/rows.ts"
-import { clusterWithLeader } from "../support/rows/initial-states.ts"
+import { clusterWithLeader } from "../support/clusters/initial-states.ts"
 
 group("11d", "Starting a change", () => {
   rowsWith(["membership"])(`

@@ -6,9 +6,9 @@
 import { test, group, assertEqual } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "../support/reads/model.ts"
-import { checkInterleavings } from "../support/rows/interleavings.ts"
+import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { rowWith } from "../support/rows/rows.ts"
-import { clusterWithLeader } from "../support/rows/initial-states.ts"
+import { clusterWithLeader } from "../support/clusters/initial-states.ts"
 import type { FullCluster } from "../support/clusters/full-cluster.ts"
 import { runRandomWalks, type InterferingChapter } from "../support/random-walks/walk.ts"
 

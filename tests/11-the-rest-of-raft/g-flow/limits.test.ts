@@ -9,7 +9,7 @@ import type { AppendEntries, Index } from "../../../projects/03-planning/contrac
 import { successReply, sentOfType } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
 import { commandOfLength, handleText } from "../support/rows/notation.ts"
-import { clusterFromText } from "../support/rows/initial-states.ts"
+import { clusterFromText } from "../support/clusters/initial-states.ts"
 
 const lastIndexIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
 

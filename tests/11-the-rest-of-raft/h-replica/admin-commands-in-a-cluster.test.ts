@@ -3,7 +3,7 @@
  */
 import { test, group, assertTrue, assertEqual, show } from "#suite"
 import { servers } from "../../support/raft/build.ts"
-import { giveUp, request } from "../../support/replica/inputs.ts"
+import { giveUp, request } from "../../support/inputs.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { ReplicaCluster } from "../support/replica/replica-cluster.ts"
 

@@ -18,7 +18,7 @@ import {
   requestVoteFrom,
   successFrom,
   voteFrom,
-} from "../../support/replica/inputs.ts"
+} from "../../support/inputs.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { addresses, open } from "../../support/store/requests.ts"
 import { integer } from "../../support/store/values.ts"
@@ -35,7 +35,7 @@ import {
 } from "../support/replica/inputs.ts"
 import { TestReplica, leaderOfThree } from "../support/replica/replicas.ts"
 import { compactedAfter, sessionRequests, snapshotOf } from "../support/replica/snapshot-source.ts"
-import { configurationsIn } from "../support/rows/configurations.ts"
+import { configurationsIn } from "../support/configurations.ts"
 
 group("11h", "Admin commands", () => {
   test("11h.43", "clients are redirected to a leader even if it is not one of the voters", { rules: [58, 60] }, () => {

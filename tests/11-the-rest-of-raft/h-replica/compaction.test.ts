@@ -10,7 +10,7 @@ import { Random } from "../../../workshop/lib/random.ts"
 import { appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
 import { namesOfChangedFields } from "../../support/raft/changes.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { type RequestOrCommand, heartbeatTimeout, jsonOf, request } from "../../support/replica/inputs.ts"
+import { type RequestOrCommand, heartbeatTimeout, jsonOf, request } from "../../support/inputs.ts"
 import { once, open } from "../../support/store/requests.ts"
 import { TestReplica, soleLeader } from "../support/replica/replicas.ts"
 

@@ -5,7 +5,7 @@
  */
 import { test, forSeeds, group, assertTrue, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
-import { heartbeatTimeout, request, successFrom } from "../../support/replica/inputs.ts"
+import { heartbeatTimeout, request, successFrom } from "../../support/inputs.ts"
 import { array, bulk, integer, nothing, ok } from "../../support/store/values.ts"
 import { confirmResponseFrom, formatInput } from "../support/replica/inputs.ts"
 import { assertPipelinesKeepOrder } from "../support/replica/pipelines.ts"

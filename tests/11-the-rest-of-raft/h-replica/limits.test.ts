@@ -4,13 +4,7 @@
  * `tests/support/replica/driver.ts` explains how a test gives inputs to a replica and checks the results.
  */
 import { test, group, assertEqual } from "#suite"
-import {
-  appendEntriesFrom,
-  formatRequest,
-  heartbeatTimeout,
-  request,
-  successFrom,
-} from "../../support/replica/inputs.ts"
+import { appendEntriesFrom, formatRequest, heartbeatTimeout, request, successFrom } from "../../support/inputs.ts"
 import { errorWith, formatReplies, formatReply } from "../../support/replica/replies.ts"
 import { once, open } from "../../support/store/requests.ts"
 import { array, bulk, integer, ok, simple } from "../../support/store/values.ts"

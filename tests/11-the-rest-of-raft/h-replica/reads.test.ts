@@ -4,7 +4,7 @@
  * `tests/support/replica/driver.ts` explains how a test gives inputs to a replica and checks the results.
  */
 import { test, group, assertTrue, show } from "#suite"
-import { appendEntriesFrom, giveUp, heartbeatTimeout, request, successFrom } from "../../support/replica/inputs.ts"
+import { appendEntriesFrom, giveUp, heartbeatTimeout, request, successFrom } from "../../support/inputs.ts"
 import { errorWith } from "../../support/replica/replies.ts"
 import { once, open } from "../../support/store/requests.ts"
 import { array, bulk, integer, nothing, ok } from "../../support/store/values.ts"

@@ -16,7 +16,7 @@ import {
   request,
   requestVoteFrom,
   successFrom,
-} from "../../support/replica/inputs.ts"
+} from "../../support/inputs.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { once, open } from "../../support/store/requests.ts"
 import { integer, bulk, ok } from "../../support/store/values.ts"

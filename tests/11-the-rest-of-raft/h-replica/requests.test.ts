@@ -19,14 +19,14 @@ import {
   requestVoteFrom,
   successFrom,
   voteFrom,
-} from "../../support/replica/inputs.ts"
+} from "../../support/inputs.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { addresses, plain, open } from "../../support/store/requests.ts"
 import { integer, nothing, ok } from "../../support/store/values.ts"
 import { project, generousLimits, stepWith } from "../support/project.ts"
 import { transferLeadershipTo } from "../support/replica/inputs.ts"
 import { TestReplica, leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
-import { savedStateWith } from "../support/rows/initial-states.ts"
+import { savedStateWith } from "../support/clusters/initial-states.ts"
 
 group("11h", "Requests, as in project 10", () => {
   test(

@@ -3,7 +3,7 @@
  */
 import { test, group, assertTrue, assertEqual } from "#suite"
 import { lastIndex } from "../../support/reference.ts"
-import { heartbeatTimeout, request } from "../../support/replica/inputs.ts"
+import { heartbeatTimeout, request } from "../../support/inputs.ts"
 import { plain } from "../../support/store/requests.ts"
 import { project } from "../support/project.ts"
 import type { TestInput } from "../support/replica/inputs.ts"

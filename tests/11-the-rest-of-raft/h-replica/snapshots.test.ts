@@ -8,7 +8,7 @@ import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { sent, servers } from "../../support/raft/build.ts"
-import { appendEntriesFrom, electionTimeout, giveUp, heartbeatTimeout, request } from "../../support/replica/inputs.ts"
+import { appendEntriesFrom, electionTimeout, giveUp, heartbeatTimeout, request } from "../../support/inputs.ts"
 import { errorWith, formatReply } from "../../support/replica/replies.ts"
 import { once, open, plain } from "../../support/store/requests.ts"
 import { bulk, integer } from "../../support/store/values.ts"

@@ -6,7 +6,7 @@ import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#
 import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { appendEntries, leader, logOf, requestVote, servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { request } from "../../support/replica/inputs.ts"
+import { request } from "../../support/inputs.ts"
 import { once, open } from "../../support/store/requests.ts"
 import { integer } from "../../support/store/values.ts"
 import type { DiskClusterOptions } from "../support/clusters/disk-cluster.ts"

@@ -3,7 +3,7 @@ import { anything, objectWith, returns, subject } from "#suite"
 import * as z from "zod"
 import type { Chapter, FullStep, Limits, Project } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { startsServer, byteArray, id, log, natural } from "../../support/shapes.ts"
-import { withoutNoOpEntry } from "./rows/no-op-entry.ts"
+import { withoutNoOpEntry } from "./no-op-entry.ts"
 
 const snapshot = z.object({
   lastIncludedIndex: natural,

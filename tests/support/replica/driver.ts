@@ -18,7 +18,7 @@ import { logOf } from "../raft/build.ts"
 import { abridged } from "../raft/changes.ts"
 import { formatNode } from "../raft/format.ts"
 import { Trace } from "../raft/trace.ts"
-import { toRequest, type RequestOrCommand } from "./inputs.ts"
+import { toRequest, type RequestOrCommand } from "../inputs.ts"
 import { formatReply, type RepliesByClient, type Reply, formatReplies } from "./replies.ts"
 
 interface AnyReplica {

@@ -1,7 +1,7 @@
 /** Connects project 1's rows for state machines to project 10's machine, which has sessions. */
 import type { Request } from "../../../../projects/10-the-system/contract.ts"
 import { changedFields } from "../../../support/raft/changes.ts"
-import { formatRequest } from "../../../support/replica/inputs.ts"
+import { formatRequest } from "../../../support/inputs.ts"
 import { once, open, plain } from "../../../support/store/requests.ts"
 import { formatValue, machineRows } from "../../../support/tables/machine-rows.ts"
 import { Machine } from "../project.ts"

@@ -2,7 +2,7 @@
 import { requireUsage } from "#suite"
 import type { Conflict, Index, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
 import { sent } from "../../../support/raft/build.ts"
-import { requireOnlyFields } from "../../../support/replica/inputs.ts"
+import { requireOnlyFields } from "../../../support/inputs.ts"
 import { nextAboveMatchClaim } from "../../../support/tables/claims.ts"
 import { appendsTo, boundClaim, claimInWords, prevLogIndexClaim } from "../driver/claims.ts"
 import type { TestServer } from "../driver/driver.ts"

@@ -5,7 +5,7 @@ import { logOf, vote } from "../../../support/raft/build.ts"
 import type { LogPair } from "../../../support/raft/two-logs.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { stepWith } from "../project.ts"
-import { savedStateWith } from "../rows/initial-states.ts"
+import { savedStateWith } from "../clusters/initial-states.ts"
 
 /**
  * Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks

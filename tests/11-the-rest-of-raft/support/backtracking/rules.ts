@@ -6,7 +6,7 @@ import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../
 import { sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
 import { failProperty } from "../../../support/simulated-cluster/safety-monitor.ts"
-import type { ObservedStep } from "../rows/configurations.ts"
+import type { ObservedStep } from "../configurations.ts"
 
 /** Fails if the step violates rule 8 and 9 or 9. */
 export function checkBacktracking(step: ObservedStep): void {

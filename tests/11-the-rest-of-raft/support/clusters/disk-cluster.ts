@@ -22,7 +22,7 @@ import { runUntilPowerFails } from "../../../support/disk/stores.ts"
 import { Disk, type Files } from "../../../support/disk/disk.ts"
 import { openOn } from "../disk/saved-states.ts"
 import { project, generousLimits, stepWith } from "../project.ts"
-import { formatFullEvent, formatFullNode } from "../rows/format.ts"
+import { formatFullEvent, formatFullNode } from "../format.ts"
 
 export interface DiskClusterOptions {
   readonly chapters?: readonly Chapter[]

@@ -15,7 +15,7 @@ import { Network } from "../../../support/simulated-cluster/network.ts"
 import type { DiskCluster } from "./disk-cluster.ts"
 import { Machines } from "./machines.ts"
 import { project, stepWith } from "../project.ts"
-import { isBasicEvent, isRoutine, formatFullEvent, formatFullNode } from "../rows/format.ts"
+import { isBasicEvent, isRoutine, formatFullEvent, formatFullNode } from "../format.ts"
 
 interface ClusterOptions {
   readonly step?: FullStep

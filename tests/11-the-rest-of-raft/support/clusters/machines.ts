@@ -14,7 +14,7 @@ import type {
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { entryOf } from "../../../support/raft/build.ts"
 import { failProperty } from "../../../support/simulated-cluster/safety-monitor.ts"
-import { isConfiguration } from "../rows/configurations.ts"
+import { isConfiguration } from "../configurations.ts"
 
 /**
  * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a test can tell

@@ -16,10 +16,10 @@ import {
 } from "../../../support/simulated-cluster/schedule.ts"
 import { Random } from "../../../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
-import { configurationUpTo } from "../rows/configurations.ts"
-import { configurationFor } from "../rows/every-configuration.ts"
+import { configurationUpTo } from "../configurations.ts"
+import { configurationFor } from "./every-configuration.ts"
 import { project } from "../project.ts"
-import { savedStateWith } from "../rows/initial-states.ts"
+import { savedStateWith } from "./initial-states.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 interface FullSchedule {

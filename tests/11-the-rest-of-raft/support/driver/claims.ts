@@ -5,7 +5,7 @@ import type { FullEffect } from "../../../../projects/11-the-rest-of-raft/contra
 import { sent, sentOfType } from "../../../support/raft/build.ts"
 import type { RowClaim, RowOutcome } from "../../../support/tables/claims.ts"
 import { isServerId } from "../../../support/tables/words.ts"
-import { isBasicEvent } from "../rows/format.ts"
+import { isBasicEvent } from "../format.ts"
 import type { ClaimSubject } from "./recent-events.ts"
 
 /** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */

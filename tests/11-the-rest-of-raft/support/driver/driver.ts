@@ -13,7 +13,7 @@ import { requireUsage } from "#suite"
 import type { Index, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../../support/raft/build.ts"
-import { requireOnlyFields } from "../../../support/replica/inputs.ts"
+import { requireOnlyFields } from "../../../support/inputs.ts"
 import {
   atMostRefusalClaim,
   fieldClaim,
@@ -23,7 +23,7 @@ import {
   type RowClaim,
 } from "../../../support/tables/claims.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { inOtherConfigurations } from "../rows/every-configuration.ts"
+import { inOtherConfigurations } from "../clusters/every-configuration.ts"
 import {
   appendCountClaim,
   basicOutcomeOf,

@@ -1,8 +1,8 @@
-/** The inputs of a `TestServer`. Timeouts and messages are built by `tests/support/replica/inputs.ts`. */
+/** The inputs of a `TestServer`. Timeouts and messages are built by `tests/support/inputs.ts`. */
 import { requireUsage } from "#suite"
 import type { FullEvent, FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { proposalFor } from "../../../support/raft/build.ts"
-import type { Incoming } from "../../../support/replica/inputs.ts"
+import type { Incoming } from "../../../support/inputs.ts"
 
 export type ServerInput = FullEvent | Pick<Incoming<FullEvent, { readonly node: FullNode }>, "addressedTo">
 

@@ -4,7 +4,7 @@ import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullEvent } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import type { RowClaim } from "../../../support/tables/claims.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import type { ScenarioFacts } from "../rows/every-configuration.ts"
+import type { ScenarioFacts } from "../clusters/every-configuration.ts"
 import { RecentEvents, type ClaimSubject } from "./recent-events.ts"
 import type { Start } from "./starts.ts"
 

@@ -2,10 +2,10 @@
 import { requireUsage } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { electionTimeout, requireOnlyFields } from "../../../support/replica/inputs.ts"
+import { electionTimeout, requireOnlyFields } from "../../../support/inputs.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import type { ScenarioFacts } from "../rows/every-configuration.ts"
-import { clusterOfN1, clusterWithLeader, grantAllVotes, type N1Options } from "../rows/initial-states.ts"
+import type { ScenarioFacts } from "../clusters/every-configuration.ts"
+import { clusterOfN1, clusterWithLeader, grantAllVotes, type N1Options } from "../clusters/initial-states.ts"
 
 export interface Start {
   readonly facts: Omit<ScenarioFacts, "anotherMayLead" | "mayBypassN2">

@@ -7,7 +7,7 @@ import type { FullAppendEntriesResponse, FullNode } from "../../../../projects/1
 import { sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import type { RandomWalk } from "../random-walks/walk.ts"
-import type { ObservedStep } from "../rows/configurations.ts"
+import type { ObservedStep } from "../configurations.ts"
 
 /** A batch is full when it has this many entries, or `fullBatchLength` characters. */
 const fullBatchEntries = 500

@@ -7,12 +7,7 @@ import type { Configuration, FullNode } from "../../../../projects/11-the-rest-o
 import { sent } from "../../../support/raft/build.ts"
 import { entryAt, lastIndex, termAt } from "../../../support/reference.ts"
 import { failProperty } from "../../../support/simulated-cluster/safety-monitor.ts"
-import {
-  configurationUpTo,
-  isConfiguration,
-  type IndexedConfiguration,
-  type ObservedStep,
-} from "../rows/configurations.ts"
+import { configurationUpTo, isConfiguration, type IndexedConfiguration, type ObservedStep } from "../configurations.ts"
 
 /** A change that a leader has accepted, but not yet appended. */
 interface WaitingChange {

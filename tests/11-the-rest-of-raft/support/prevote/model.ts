@@ -7,7 +7,7 @@ import type { FullNode, PreVote } from "../../../../projects/11-the-rest-of-raft
 import { sent, sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
 import { isMajority, mayStartElection, peersOf, type RandomWalk } from "../random-walks/walk.ts"
-import type { ObservedStep } from "../rows/configurations.ts"
+import type { ObservedStep } from "../configurations.ts"
 
 export const lastTermOf = ({ log }: FullNode): number => termAt(log, lastIndex(log)) ?? 0
 

@@ -4,7 +4,7 @@ import type { Chapter, Configuration, FullMessage } from "../../../../projects/1
 import type { Random } from "../../../../workshop/lib/random.ts"
 import { successReply, refusalReply, sent } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
-import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
+import { configurationUpTo, type ObservedStep } from "../configurations.ts"
 import { FlowModel } from "../flow/model.ts"
 import { checkChunk, maxChunk } from "../clusters/machines.ts"
 import { stepRules } from "./step-rules.ts"

@@ -3,7 +3,7 @@
  */
 import type { Chapter, FullStep } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { checkBacktracking } from "../backtracking/rules.ts"
-import type { ObservedStep } from "../rows/configurations.ts"
+import type { ObservedStep } from "../configurations.ts"
 import { checkMembership } from "../membership/rules.ts"
 import { stepWith } from "../project.ts"
 import { checkSnapshots } from "../snapshots/rules.ts"

@@ -17,15 +17,15 @@ import { Random } from "../../../../workshop/lib/random.ts"
 import { compacted, logOf, sentOfType, servers } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import { checkInvariants } from "../../../support/simulated-cluster/safety-monitor.ts"
-import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
+import { configurationUpTo, type ObservedStep } from "../configurations.ts"
 import { formatReaction } from "../../../support/raft/changes.ts"
 import { Trace } from "../../../support/raft/trace.ts"
-import { formatFullEvent, formatFullNode, isRoutine } from "../rows/format.ts"
+import { formatFullEvent, formatFullNode, isRoutine } from "../format.ts"
 import { toMonitorEffects } from "../clusters/full-cluster.ts"
 import { uniqueText } from "../clusters/machines.ts"
 import { parseEvents } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
-import { savedStateWith } from "../rows/initial-states.ts"
+import { savedStateWith } from "../clusters/initial-states.ts"
 
 /**
  * The names and numbers that a walk uses. `name` maps an id such as n3 to the name that the server has in this walk (n1
@@ -54,7 +54,7 @@ const edgeCaseValues: NamesAndNumbers = {
 const externalSnapshotData = (id: ServerId, index: Index, term: Term, length: number): string =>
   uniqueText(`${id} up to ${index}/${term}`, length)
 
-/** The server of a random walk, and its steps so far. `../rows/interleavings.ts` also uses it, with scripted events. */
+/** The server of a random walk, and its steps so far. `./interleavings.ts` also uses it, with scripted events. */
 export class RandomWalk {
   node: FullNode
   readonly name: NamesAndNumbers["name"]

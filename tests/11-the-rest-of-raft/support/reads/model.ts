@@ -6,7 +6,7 @@ import { formatNumbered } from "../../../../workshop/lib/text/list.ts"
 import { sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
 import { isMajority, makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"
-import type { ObservedStep } from "../rows/configurations.ts"
+import type { ObservedStep } from "../configurations.ts"
 
 interface WaitingRead extends Read {
   /** The round that must get a majority before the read is served. "no round": a round or a lease has confirmed it. */

@@ -1,4 +1,4 @@
-/** The inputs that project 11 adds to those in `tests/support/replica/inputs.ts`. */
+/** The inputs that project 11 adds to those in `tests/support/inputs.ts`. */
 import { requireUsage } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullInput, FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
@@ -9,9 +9,9 @@ import {
   requireOnlyFields,
   type Incoming,
   type InTerm,
-} from "../../../support/replica/inputs.ts"
+} from "../../../support/inputs.ts"
 import { withRefusedIndex } from "../driver/inputs.ts"
-import { formatFullEvent } from "../rows/format.ts"
+import { formatFullEvent } from "../format.ts"
 
 interface Receiver {
   readonly node: FullNode

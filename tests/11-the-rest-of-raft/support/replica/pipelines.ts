@@ -5,7 +5,7 @@
 import { assertTrue } from "#suite"
 import type { Random } from "../../../../workshop/lib/random.ts"
 import { lastIndex } from "../../../support/reference.ts"
-import { heartbeatTimeout, request, successFrom } from "../../../support/replica/inputs.ts"
+import { heartbeatTimeout, request, successFrom } from "../../../support/inputs.ts"
 import { once, open } from "../../../support/store/requests.ts"
 import { type TestInput, confirmResponseFrom, formatBatch } from "./inputs.ts"
 import { type TestReplica, leaderOfThree } from "./replicas.ts"

@@ -15,13 +15,7 @@ import type {
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../../support/raft/build.ts"
 import { ReplicaDriver } from "../../../support/replica/driver.ts"
-import {
-  electionTimeout,
-  heartbeatTimeout,
-  requireOnlyFields,
-  successFrom,
-  voteFrom,
-} from "../../../support/replica/inputs.ts"
+import { electionTimeout, heartbeatTimeout, requireOnlyFields, successFrom, voteFrom } from "../../../support/inputs.ts"
 import { formatReply } from "../../../support/replica/replies.ts"
 import { addresses } from "../../../support/store/requests.ts"
 import { project, generousLimits, stepWith } from "../project.ts"

@@ -3,7 +3,7 @@ import { fail, hasOnlyFields, requireUsage } from "#suite"
 import type { Request } from "../../../../projects/10-the-system/contract.ts"
 import type { InstallSnapshot } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../../support/raft/build.ts"
-import { request } from "../../../support/replica/inputs.ts"
+import { request } from "../../../support/inputs.ts"
 import { once, open, plain } from "../../../support/store/requests.ts"
 import { type TestReplica, soleLeader } from "./replicas.ts"
 

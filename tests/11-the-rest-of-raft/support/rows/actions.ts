@@ -17,7 +17,7 @@ import {
   unreadable,
   type Words,
 } from "../../../support/tables/words.ts"
-import { configurationsIn } from "./configurations.ts"
+import { configurationsIn } from "../configurations.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 import { messageTypes } from "../driver/inputs.ts"
 import type { RecentEvents } from "../driver/recent-events.ts"

@@ -29,7 +29,7 @@ import {
 } from "../driver/claims.ts"
 import { messageTypes } from "../driver/inputs.ts"
 import type { ClaimSubject, RecentEvents } from "../driver/recent-events.ts"
-import { configurationsIn } from "./configurations.ts"
+import { configurationsIn } from "../configurations.ts"
 import { parseFields, leadingServers } from "./notation.ts"
 import {
   chunkReplyClaim,

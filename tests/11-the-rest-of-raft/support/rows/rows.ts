@@ -108,9 +108,9 @@ import { testsOf, withCells } from "../../../support/tables/table.ts"
 import { RecentEvents } from "../driver/recent-events.ts"
 import { playCell } from "./actions.ts"
 import { checkPhrase } from "./claims.ts"
-import { inOtherConfigurations, type ScenarioFacts } from "./every-configuration.ts"
+import { inOtherConfigurations, type ScenarioFacts } from "../clusters/every-configuration.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { clusterFromText } from "./initial-states.ts"
+import { clusterFromText } from "../clusters/initial-states.ts"
 import { failOnSlip } from "#suite"
 
 /** Returns a function that defines tests from headings and rows. Their servers have the given chapters. */

@@ -8,7 +8,7 @@ import type { FullNode, InstallSnapshot } from "../../../../projects/11-the-rest
 import { sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
 import { failProperty } from "../../../support/simulated-cluster/safety-monitor.ts"
-import { configurationUpTo, type ObservedStep } from "../rows/configurations.ts"
+import { configurationUpTo, type ObservedStep } from "../configurations.ts"
 
 /** The chunks of a snapshot that a follower has collected so far. */
 interface PartialSnapshot {

@@ -3,7 +3,7 @@ import { assertEqual } from "#suite"
 import { compacted, vote } from "../../../support/raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { maxChunk } from "../clusters/machines.ts"
-import { savedStateWith } from "../rows/initial-states.ts"
+import { savedStateWith } from "../clusters/initial-states.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
 /** Measures what it costs to send a long snapshot over a network that delivers every message twice. */

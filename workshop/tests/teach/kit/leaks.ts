@@ -95,7 +95,7 @@ const allowedCopies = [
   // The suites describe the same messages.
   { name: "codec.ts", source: "tests/support/raft/contract-shapes.ts", size: 6 },
   { name: "codec.ts", source: "tests/11-the-rest-of-raft/support/project.ts", size: 1 },
-  { name: "configuration.ts", source: "tests/11-the-rest-of-raft/support/rows/configurations.ts", size: 1 },
+  { name: "configuration.ts", source: "tests/11-the-rest-of-raft/support/configurations.ts", size: 1 },
 
   // Small helpers and types.
   { name: "broken.ts", source: "solutions/08-testing/world.ts", size: 1 },

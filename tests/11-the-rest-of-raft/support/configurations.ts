@@ -2,14 +2,14 @@
  * Reads cluster configurations from a server's log and snapshot, without using the student's code. Also defines
  * `ObservedStep`, which the models and the per-step rules take as their input.
  */
-import type { Index, Json } from "../../../../projects/03-planning/contract.ts"
+import type { Index, Json } from "../../../projects/03-planning/contract.ts"
 import type {
   Configuration,
   ConfigurationCommand,
   FullEffect,
   FullEvent,
   FullNode,
-} from "../../../../projects/11-the-rest-of-raft/contract.ts"
+} from "../../../projects/11-the-rest-of-raft/contract.ts"
 
 export function isConfiguration(command: Json): command is Json & ConfigurationCommand {
   return typeof command === "object" && command !== null && "type" in command && command.type === "configuration"

@@ -1,6 +1,6 @@
 /** Hides a new leader's optional no-op entry from the tests. */
-import type { FullEffect, FullStep } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { lastIndex, termAt } from "../../../support/reference.ts"
+import type { FullEffect, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { lastIndex, termAt } from "../../support/reference.ts"
 
 /**
  * Wraps `step` so that a new leader appends no no-op entry. If the student's code appends one, the wrapper removes it

@@ -12,11 +12,11 @@ import type {
   RequestVoteResponse,
   ServerId,
   Term,
-} from "../../../projects/03-planning/contract.ts"
-import type { Request } from "../../../projects/10-the-system/contract.ts"
-import { abridged, formatBriefly } from "../raft/changes.ts"
-import { lastIndex } from "../reference.ts"
-import { plain } from "../store/requests.ts"
+} from "../../projects/03-planning/contract.ts"
+import type { Request } from "../../projects/10-the-system/contract.ts"
+import { abridged, formatBriefly } from "./raft/changes.ts"
+import { lastIndex } from "./reference.ts"
+import { plain } from "./store/requests.ts"
 
 export const heartbeatTimeout = { type: "heartbeatTimeout" } as const
 export const electionTimeout = { type: "electionTimeout" } as const

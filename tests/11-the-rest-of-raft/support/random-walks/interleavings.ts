@@ -1,7 +1,7 @@
 /**
  * Tests the interleavings of two activities of a leader. An *activity* is something that a leader does in several
  * phases, such as a change of the voters or sending a snapshot. A test lets one activity begin and end between any two
- * phases of another, while a model compares every step with the spec. Random walks (`../random-walks/walk.ts`) reach
+ * phases of another, while a model compares every step with the spec. Random walks (`./walk.ts`) reach
  * most of these orders too rarely.
  */
 import { show } from "#suite"
@@ -11,9 +11,9 @@ import { successReply, logOf, refusalReply, sent, servers } from "../../../suppo
 import { lastIndex } from "../../../support/reference.ts"
 import { maxChunk } from "../clusters/machines.ts"
 import { project, stepWith } from "../project.ts"
-import { savedStateWith } from "./initial-states.ts"
-import { RandomWalk } from "../random-walks/walk.ts"
-import type { ObservedStep } from "./configurations.ts"
+import { savedStateWith } from "../clusters/initial-states.ts"
+import { RandomWalk } from "./walk.ts"
+import type { ObservedStep } from "../configurations.ts"
 
 /**
  * Simulates n1's followers. A follower replies only when the test calls a method, and only to a message that n1 has

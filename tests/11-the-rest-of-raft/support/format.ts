@@ -1,11 +1,11 @@
 /** Formats servers and events for failure messages. */
-import type { RaftEvent } from "../../../../projects/03-planning/contract.ts"
-import type { FullEvent, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { isReplicating } from "../../../../projects/11-the-rest-of-raft/given/progress.ts"
-import { server, raftEvents } from "../../../support/raft/build.ts"
-import { changedFields, formatBriefly } from "../../../support/raft/changes.ts"
+import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
+import type { FullEvent, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { isReplicating } from "../../../projects/11-the-rest-of-raft/given/progress.ts"
+import { server, raftEvents } from "../../support/raft/build.ts"
+import { changedFields, formatBriefly } from "../../support/raft/changes.ts"
 import type { ObservedStep } from "./configurations.ts"
-import { formatEvent, formatNode, hasDefaultVoters } from "../../../support/raft/format.ts"
+import { formatEvent, formatNode, hasDefaultVoters } from "../../support/raft/format.ts"
 
 /** Whether this event type also exists in projects 3 to 7. */
 export function isBasicEvent<E extends FullEvent>(event: E): event is E & RaftEvent {

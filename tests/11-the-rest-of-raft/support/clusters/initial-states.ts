@@ -4,7 +4,7 @@ import type { Log, ServerId, Term } from "../../../../projects/03-planning/contr
 import type { Chapter, Saved } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { logOf, servers, vote } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
-import { appendEntriesFrom } from "../../../support/replica/inputs.ts"
+import { appendEntriesFrom } from "../../../support/inputs.ts"
 import { fieldOf } from "../../../support/tables/notation.ts"
 import {
   natural,
@@ -16,9 +16,9 @@ import {
   unreadable,
 } from "../../../support/tables/words.ts"
 import type { ConfigurationKind } from "./every-configuration.ts"
-import { FullCluster } from "../clusters/full-cluster.ts"
-import { uniqueText } from "../clusters/machines.ts"
-import { handleText } from "./notation.ts"
+import { FullCluster } from "./full-cluster.ts"
+import { uniqueText } from "./machines.ts"
+import { handleText } from "../rows/notation.ts"
 import { project } from "../project.ts"
 import { checkedStepWith } from "../random-walks/step-rules.ts"
 
